@@ -41,8 +41,9 @@ bool compile_once(std::string const& text, Goal goal)
 std::int64_t bytes_needed(std::string const& text, Goal goal)
 {
     int ends[2];
-    if (pipe(ends) != 0)
+    if (pipe(ends) != 0) {
         return 0;
+    }
     pid_t const child = fork();
     if (child == 0) {
         rusage before{};
@@ -66,9 +67,11 @@ void run(benchmark::State& state, Goal goal)
     std::string const text = janus::bench::large_program(static_cast<std::size_t>(state.range(0)));
     double const lines = static_cast<double>(count_lines(text));
     double const bytes = static_cast<double>(bytes_needed(text, goal));
-    for (auto _ : state)
-        if (!compile_once(text, goal))
+    for (auto _ : state) {
+        if (!compile_once(text, goal)) {
             state.SkipWithError("the program has errors");
+        }
+    }
     using benchmark::Counter;
     state.counters["lines/s"] = Counter(lines, Counter::kIsIterationInvariantRate);
     state.counters["bytes/line"] = bytes / lines;
@@ -98,10 +101,12 @@ void start_and_check(benchmark::State& state)
     for (auto _ : state) {
         pid_t child = 0;
         int status = 1;
-        if (posix_spawn(&child, program.c_str(), nullptr, nullptr, words, environ) == 0)
+        if (posix_spawn(&child, program.c_str(), nullptr, nullptr, words, environ) == 0) {
             waitpid(child, &status, 0);
-        if (status != 0)
+        }
+        if (status != 0) {
             state.SkipWithError("janusc failed");
+        }
     }
     std::filesystem::remove_all(folder);
 }

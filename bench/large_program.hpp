@@ -218,12 +218,13 @@ inline std::string numbered(std::string_view part, std::size_t number, std::size
     std::string text;
     text.reserve(part.size() + part.size() / 8);
     for (char const letter : part) {
-        if (letter == '@')
+        if (letter == '@') {
             text += std::to_string(number);
-        else if (letter == '%' && text.back() != ' ')
+        } else if (letter == '%' && text.back() != ' ') {
             text += std::to_string(before);
-        else
+        } else {
             text += letter;
+        }
     }
     return text;
 }

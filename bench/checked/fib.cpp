@@ -3,8 +3,9 @@
 
 static std::int64_t fib(std::int64_t n)
 {
-    if (n < 2)
+    if (n < 2) {
         return n;
+    }
     return fib(n - 1) + fib(n - 2);
 }
 

@@ -10,8 +10,9 @@ static Matrix multiply(Matrix const& a, Matrix const& b, std::size_t n)
     for (std::size_t row = 0; row < n; ++row) {
         for (std::size_t column = 0; column < n; ++column) {
             std::int64_t sum = 0;
-            for (std::size_t k = 0; k < n; ++k)
+            for (std::size_t k = 0; k < n; ++k) {
                 sum += a[row * n + k] * b[k * n + column];
+            }
             product[row * n + column] = sum;
         }
     }

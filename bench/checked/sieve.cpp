@@ -9,8 +9,9 @@ static std::int64_t sieve(std::int64_t n)
     for (std::int64_t i = 2; i <= n; ++i) {
         if (!composite[static_cast<std::size_t>(i)]) {
             ++count;
-            for (std::int64_t multiple = i * i; multiple <= n; multiple += i)
+            for (std::int64_t multiple = i * i; multiple <= n; multiple += i) {
                 composite[static_cast<std::size_t>(multiple)] = 1;
+            }
         }
     }
     return count;
@@ -19,7 +20,8 @@ static std::int64_t sieve(std::int64_t n)
 int main()
 {
     std::int64_t total = 0;
-    for (std::int64_t round = 0; round < 40; ++round)
+    for (std::int64_t round = 0; round < 40; ++round) {
         total += sieve(1000000 + round);
+    }
     std::cout << total << '\n';
 }

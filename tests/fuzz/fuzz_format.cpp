@@ -25,8 +25,9 @@ struct Parsed {
 
 void require(bool holds, char const* what, std::string const& text)
 {
-    if (holds)
+    if (holds) {
         return;
+    }
     std::cerr << what << ":\n" << text << "\n";
     std::abort();
 }
@@ -36,8 +37,9 @@ void require(bool holds, char const* what, std::string const& text)
 extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* bytes, std::size_t size)
 {
     Parsed const before{std::string(reinterpret_cast<char const*>(bytes), size)};
-    if (!before.fine())
+    if (!before.fine()) {
         return 0;
+    }
     std::string const formatted = before.formatted();
     Parsed const after{formatted};
     require(after.fine(), "what the formatter made does not parse", formatted);

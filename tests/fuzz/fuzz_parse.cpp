@@ -15,8 +15,9 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* bytes, std::size_t siz
         sources.add("any.jan", "any", std::string(reinterpret_cast<char const*>(bytes), size));
     ast::Module const module = syntax::parse(file, problems);
     // Whatever is not understood is said.
-    if (!module.complete && !problems.has_errors())
+    if (!module.complete && !problems.has_errors()) {
         std::abort();
+    }
     (void)syntax::dump(module);
     (void)diagnostics::render_text(problems, sources);
     return 0;

@@ -15,8 +15,9 @@ int main(int count, char** words)
         std::ifstream file(words[at], std::ios::binary);
         std::string const text{std::istreambuf_iterator<char>(file), {}};
         auto const* bytes = reinterpret_cast<std::uint8_t const*>(text.data());
-        for (std::size_t const size : {text.size(), text.size() * 2 / 3, text.size() / 3})
+        for (std::size_t const size : {text.size(), text.size() * 2 / 3, text.size() / 3}) {
             LLVMFuzzerTestOneInput(bytes, size);
+        }
     }
     std::cout << count - 1 << " files\n";
     return count > 1 ? 0 : 1;

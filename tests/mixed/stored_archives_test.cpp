@@ -57,7 +57,7 @@ struct Assorted : Cash<int> {
 template <class Archive> void serialize(Archive& archive, Assorted& value, unsigned)
 {
     archive& boost::serialization::base_object<Cash<int>>(value);
-    archive& value.flags& value.options& value.letters& value.names& value.colours;
+    archive & value.flags & value.options & value.letters & value.names & value.colours;
     archive& boost::serialization::make_array(value.samples, 2);
     archive& boost::serialization::make_binary_object(value.raw, 3);
 }
@@ -76,7 +76,7 @@ Assorted assorted()
 
 struct Nest {
     std::vector<Nest> inner;
-    template <class Archive> void serialize(Archive& archive, unsigned) { archive& inner; }
+    template <class Archive> void serialize(Archive& archive, unsigned) { archive & inner; }
 };
 
 } // namespace

@@ -36,8 +36,9 @@ public:
     {
         diagnostics::Diagnostics diagnostics;
         trees_.push_back(syntax::parse(sources_.add(path, path, std::move(text)), diagnostics));
-        if (diagnostics.has_errors())
+        if (diagnostics.has_errors()) {
             throw std::runtime_error(diagnostics::render_text(diagnostics, sources_));
+        }
         return &trees_.back();
     }
 
@@ -49,22 +50,25 @@ private:
 void write_file(std::filesystem::path const& path, std::string const& text)
 {
     std::ofstream file(path);
-    if (!(file << text).flush())
+    if (!(file << text).flush()) {
         throw std::runtime_error(fmt::format("cannot write '{}'", path.string()));
+    }
 }
 
 std::string read_file(std::string const& path)
 {
     std::ostringstream text;
-    if (!(text << std::ifstream(path).rdbuf()))
+    if (!(text << std::ifstream(path).rdbuf())) {
         throw std::runtime_error(fmt::format("cannot read '{}'", path));
+    }
     return text.str();
 }
 
 std::string ending_of(Outcome const& outcome)
 {
-    if (outcome.ending == Outcome::Ending::returned)
+    if (outcome.ending == Outcome::Ending::returned) {
         return "returns";
+    }
     return (outcome.ending == Outcome::Ending::panicked ? "panics " : "incomparable ") +
            outcome.detail;
 }
@@ -93,13 +97,15 @@ void write_programs(std::filesystem::path const& folder, std::span<std::string c
     std::vector const imported{add({"shared", read_file(JANUS_ORACLE_SHARED_MODULE)}),
                                add({"types", family.module})};
     for (std::string const& seed : seeds) {
-        if (std::stoull(seed) / oracle::TypeFamily::size != family_number)
+        if (std::stoull(seed) / oracle::TypeFamily::size != family_number) {
             throw std::runtime_error(fmt::format(
                 "the seeds {} and {} use different types; write them to different folders",
                 seeds[0], seed));
+        }
         std::vector<ast::Module const*> program = imported;
-        for (auto const& module : oracle::random_program(std::stoull(seed), family))
+        for (auto const& module : oracle::random_program(std::stoull(seed), family)) {
             program.push_back(add(module));
+        }
         Outcome const outcome = interpret(program, "seed " + seed);
         write_file(folder / fmt::format("p{}.expected", seed), outcome.output);
         fmt::print("{} {}\n", seed, ending_of(outcome));
@@ -110,12 +116,14 @@ int run_program(std::span<std::string const> paths)
 {
     Modules modules;
     std::vector<ast::Module const*> program;
-    for (std::string const& path : paths)
+    for (std::string const& path : paths) {
         program.push_back(modules.parse(path, read_file(path)));
+    }
     Outcome const outcome = interpret(program, paths[0]);
     fmt::print("{}", outcome.output);
-    if (outcome.ending == Outcome::Ending::returned)
+    if (outcome.ending == Outcome::Ending::returned) {
         return 0;
+    }
     fmt::print(stderr, "{}\n", ending_of(outcome));
     return 1;
 }
@@ -131,8 +139,9 @@ int translate(std::string const& path, std::filesystem::path const& folder)
     auto const result = driver::compile(driver::Disk(), options);
     fmt::print(stderr, "{}", diagnostics::render_text(result->diagnostics, result->loaded.sources));
     std::filesystem::create_directories(folder);
-    for (driver::GeneratedFile const& file : result->generated)
+    for (driver::GeneratedFile const& file : result->generated) {
         write_file(folder / file.name, file.text);
+    }
     return result->ok() ? 0 : 1;
 }
 
@@ -146,10 +155,12 @@ int main(int argc, char** argv)
             write_programs(words[1], std::span(words).subspan(2));
             return 0;
         }
-        if (words.size() >= 2 && words[0] == "run")
+        if (words.size() >= 2 && words[0] == "run") {
             return run_program(std::span(words).subspan(1));
-        if (words.size() == 3 && words[0] == "translate")
+        }
+        if (words.size() == 3 && words[0] == "translate") {
             return translate(words[1], words[2]);
+        }
         fmt::print(stderr, "{}", usage);
     } catch (std::exception const& error) {
         fmt::print(stderr, "oracle: {}\n", error.what());

@@ -46,7 +46,8 @@ check_lengths() {
 }
 
 # Formatted code opens a function body, and little else, with a brace alone on its line. A `case`
-# with the line after it is a row of a table rather than a step, and does not count.
+# with the line after it is a row of a table rather than a step, and does not count. Nor does a
+# line that only closes a block.
 check_function_lengths() {
     own_files transpiler runtime-lib tests examples bench -- .cpp .hpp | xargs -r awk \
         -v lines_max=$lines_per_function_max '
@@ -68,7 +69,7 @@ check_function_lengths() {
         }
         start && /^ *(case .*|default):/ { row = 1; next }
         start && row { row = 0; next }
-        start { ++lines }'
+        start && !/^ *\}$/ { ++lines }'
 }
 
 check_names() {

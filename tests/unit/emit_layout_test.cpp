@@ -22,8 +22,9 @@ std::string lines(cpp::Stmt const& statement)
 cpp::Expr long_call(std::string callee, int count)
 {
     std::vector<cpp::Expr> arguments;
-    for (int i = 0; i < count; ++i)
+    for (int i = 0; i < count; ++i) {
         arguments.push_back(n("argument_" + std::to_string(i)));
+    }
     return cpp::call(std::move(callee), std::move(arguments));
 }
 
@@ -66,8 +67,9 @@ TEST_CASE("long calls fill their lines")
     CHECK(text.ends_with("argument_11);\n"));
     std::size_t begin = 0;
     for (std::size_t end = text.find('\n'); end != std::string::npos;
-         begin = end + 1, end = text.find('\n', begin))
+         begin = end + 1, end = text.find('\n', begin)) {
         CHECK(end - begin <= 92);
+    }
 }
 
 TEST_CASE("a long initialiser goes to the next line if it fits there")

@@ -39,8 +39,9 @@ struct Patterns : ProgramBuilder {
             Case& case_ = made.cases.emplace_back();
             case_.name = case_name;
             case_.tuple = fields == 1;
-            for (int i = 0; i < fields; ++i)
+            for (int i = 0; i < fields; ++i) {
                 case_.fields.push_back(field(i == 0 ? "w" : "h", i64()));
+            }
         }
         return &made;
     }
@@ -192,8 +193,9 @@ TEST_CASE_METHOD(Patterns, "examples of missing patterns show the part that matt
 {
     Variants* box = variants("Box", {{"One", 1}, {"Two", 2}});
     for (Case& made : box->cases) {
-        for (Field& field : made.fields)
+        for (Field& field : made.fields) {
             field.type = type(color);
+        }
     }
     arm(case_(box, 0, {either({case_(color, 0), case_(color, 1)})}));
     arm(case_(box, 1, {any(), case_(color, 0)}));
@@ -359,8 +361,9 @@ TEST_CASE_METHOD(Patterns, "long lists of missing patterns are cut")
 
 TEST_CASE_METHOD(Patterns, "a match with hundreds of literals is checked")
 {
-    for (std::int64_t i = 0; i < 400; ++i)
+    for (std::int64_t i = 0; i < 400; ++i) {
         arm(integer(i % 399));
+    }
     CHECK(missing(i64()) == Texts{"_"});
     CHECK(unreachable(i64()) == Indices{399});
 }
@@ -402,8 +405,9 @@ struct RandomPatterns : Patterns {
     }
     Sample truth_sample()
     {
-        if (roll(2) == 0)
+        if (roll(2) == 0) {
             return {any(), {true, true}};
+        }
         bool value = roll(2) == 0;
         return {truth_pattern(value), {!value, value}};
     }
@@ -434,8 +438,9 @@ struct RandomPatterns : Patterns {
                     {}};
         for (bool a : first.matches) {
             for (bool b : second.matches) {
-                for (bool c : third.matches)
+                for (bool c : third.matches) {
                     made.matches.push_back(a && b && c);
+                }
             }
         }
         return made;
@@ -444,8 +449,9 @@ struct RandomPatterns : Patterns {
     {
         Sample left = row();
         Sample right = row();
-        for (std::size_t i = 0; i < left.matches.size(); ++i)
+        for (std::size_t i = 0; i < left.matches.size(); ++i) {
             left.matches[i] = left.matches[i] || right.matches[i];
+        }
         return {either({left.pattern, right.pattern}), left.matches};
     }
 };
@@ -467,12 +473,15 @@ TEST_CASE_METHOD(RandomPatterns, "random matches agree with trying every value")
             bool guard = roll(5) == 0;
             arm(sample.pattern, guard);
             bool useful = false;
-            for (std::size_t value = 0; value < covered.size(); ++value)
+            for (std::size_t value = 0; value < covered.size(); ++value) {
                 useful = useful || (sample.matches[value] && !covered[value]);
-            if (!useful)
+            }
+            if (!useful) {
                 expected.push_back(i);
-            for (std::size_t value = 0; value < covered.size(); ++value)
+            }
+            for (std::size_t value = 0; value < covered.size(); ++value) {
                 covered[value] = covered[value] || (sample.matches[value] && !guard);
+            }
         }
         bool all = std::find(covered.begin(), covered.end(), false) == covered.end();
         Coverage coverage = check_coverage(whole, arms);

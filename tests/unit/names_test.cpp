@@ -51,8 +51,10 @@ TEST_CASE("the lists of C names can be searched")
     };
     CHECK(sorted(c_global_names()));
     CHECK(sorted(c_macro_names()));
-    for (std::string_view const name : {"time", "log", "index", "read", "link", "select", "clock"})
+    for (std::string_view const name :
+         {"time", "log", "index", "read", "link", "select", "clock"}) {
         CHECK(std::binary_search(c_global_names().begin(), c_global_names().end(), name));
+    }
 }
 
 TEST_CASE("a binding never hides another one")

@@ -20,8 +20,9 @@ struct Recursion : ProgramBuilder {
         made.kind = VariantsKind::union_;
         made.span = next_span();
         made.cases.emplace_back().fields.resize(fields);
-        for (Field& field : made.cases[0].fields)
+        for (Field& field : made.cases[0].fields) {
             field.type = i64();
+        }
         return made;
     }
     Field& field(Variants& of, std::size_t index) { return of.cases[0].fields[index]; }
@@ -148,8 +149,9 @@ TEST_CASE_METHOD(Recursion, "a long chain of types is walked once, and without t
     std::vector<Struct*> chain;
     for (std::size_t at = 0; at < length; ++at) {
         chain.push_back(&structure("S", 1));
-        if (at > 0)
+        if (at > 0) {
             chain[at - 1]->fields[0].type = type(*chain[at]);
+        }
     }
     CHECK(problems().empty());
 }
@@ -162,8 +164,9 @@ TEST_CASE_METHOD(Recursion, "a long chain of generic types holds its argument by
         Struct& made = structure("S", 1);
         made.generics = {{"T", program.types.parameter("T", at + 1, {})}};
         made.fields[0].type = made.generics[0].type;
-        if (at > 0)
+        if (at > 0) {
             chain[at - 1]->fields[0].type = type(made, {chain[at - 1]->generics[0].type});
+        }
         chain.push_back(&made);
     }
     Variants& tree = variants("Tree", 1);

@@ -37,8 +37,9 @@ std::set<std::string> placeholders(std::string_view text)
 {
     std::set<std::string> names;
     for (std::size_t at = text.find("${"); at != std::string_view::npos;
-         at = text.find("${", at + 2))
+         at = text.find("${", at + 2)) {
         names.emplace(text.substr(at + 2, text.find('}', at) - at - 2));
+    }
     return names;
 }
 
@@ -50,8 +51,9 @@ TEST_CASE("every template renders with the fields it names and never maps lines"
         std::string_view const text = embedded_template(name);
         Fields fields;
         std::set<std::string> const names = placeholders(text);
-        for (std::string const& field : names)
+        for (std::string const& field : names) {
             fields.emplace_back(field, "value");
+        }
         INFO(name);
         CHECK_NOTHROW(render(name, fields));
         CHECK(text.find("#line") == std::string_view::npos);

@@ -6,10 +6,13 @@ namespace janus::diagnostics {
 
 Explanation const* explanation(Code code) noexcept
 {
-    for (auto const table : {syntax_explanations(), semantic_explanations()})
-        for (Explanation const& entry : table)
-            if (entry.code == code)
+    for (auto const table : {syntax_explanations(), semantic_explanations()}) {
+        for (Explanation const& entry : table) {
+            if (entry.code == code) {
                 return &entry;
+            }
+        }
+    }
     return nullptr;
 }
 
@@ -21,13 +24,15 @@ std::string explanation_page(Code code)
     page += about.title;
     page += "\n";
     Explanation const* const entry = explanation(code);
-    if (!entry)
+    if (!entry) {
         return page;
+    }
     page += "\n";
     page += entry->text;
     page += "\n";
-    if (entry->example.empty())
+    if (entry->example.empty()) {
         return page;
+    }
     page += "\nFor example:\n\n";
     std::string_view rest = entry->example;
     while (!rest.empty()) {

@@ -55,9 +55,11 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 34> foreign_
 std::string folded(std::string_view name)
 {
     std::string made;
-    for (char const letter : name)
-        if (letter != '_')
+    for (char const letter : name) {
+        if (letter != '_') {
             made += letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+        }
+    }
     return made;
 }
 
@@ -67,18 +69,21 @@ std::size_t distance_between(std::string_view wanted, std::string_view candidate
 {
     std::size_t const longer = std::max(wanted.size(), candidate.size());
     std::size_t const shorter = std::min(wanted.size(), candidate.size());
-    if (wanted == candidate || shorter == 0 || longer - shorter > 2)
+    if (wanted == candidate || shorter == 0 || longer - shorter > 2) {
         return too_far;
-    if (longer > 1 && folded(wanted) == folded(candidate))
+    }
+    if (longer > 1 && folded(wanted) == folded(candidate)) {
         return 1;
+    }
     std::size_t const distance = edit_distance(wanted, candidate);
     bool const another_letter =
         wanted.size() == candidate.size() &&
         !std::is_permutation(wanted.begin(), wanted.end(), candidate.begin());
     bool const other_word = longer <= 3 && another_letter; // `new`, `now`
     bool const too_short = shorter < 2 && wanted.front() != wanted.back();
-    if (distance == 1)
+    if (distance == 1) {
         return too_short || other_word ? too_far : 1;
+    }
     // Two edits are more plausible if both are omissions or both are additions, as in `sqroot`.
     bool const alike = shorter > 5 || (shorter > 3 && longer - shorter == 2);
     bool const same_start = folded(wanted).substr(0, 1) == folded(candidate).substr(0, 1);
@@ -97,10 +102,12 @@ std::size_t shared_ends(std::string_view left, std::string_view right)
 std::string_view equivalent_of_foreign_name(std::string_view wanted,
                                             std::vector<std::string_view> const& candidates)
 {
-    for (auto const& [foreign, here] : foreign_names)
+    for (auto const& [foreign, here] : foreign_names) {
         if (foreign == wanted &&
-            std::find(candidates.begin(), candidates.end(), here) != candidates.end())
+            std::find(candidates.begin(), candidates.end(), here) != candidates.end()) {
             return here;
+        }
+    }
     return {};
 }
 
@@ -111,8 +118,9 @@ std::size_t edit_distance(std::string_view left, std::string_view right)
     std::vector<std::size_t> before(right.size() + 1);
     std::vector<std::size_t> above(right.size() + 1);
     std::vector<std::size_t> row(right.size() + 1);
-    for (std::size_t column = 0; column < row.size(); ++column)
+    for (std::size_t column = 0; column < row.size(); ++column) {
         row[column] = column;
+    }
     for (std::size_t line = 1; line <= left.size(); ++line) {
         std::swap(before, above);
         std::swap(above, row);
@@ -123,8 +131,9 @@ std::size_t edit_distance(std::string_view left, std::string_view right)
                 {above[column] + 1, row[column - 1] + 1, above[column - 1] + (same ? 0 : 1)});
             bool const exchanged = line > 1 && column > 1 && left[line - 1] == right[column - 2] &&
                                    left[line - 2] == right[column - 1];
-            if (exchanged)
+            if (exchanged) {
                 row[column] = std::min(row[column], before[column - 2] + 1);
+            }
         }
     }
     return row.back();
@@ -134,15 +143,17 @@ std::string_view nearest_name(std::string_view wanted,
                               std::vector<std::string_view> const& candidates)
 {
     constexpr std::size_t max_name_length = 64;
-    if (wanted.empty() || wanted.size() > max_name_length)
+    if (wanted.empty() || wanted.size() > max_name_length) {
         return {};
+    }
     std::string_view nearest;
     std::size_t best = too_far;
     std::size_t best_shared = 0;
     for (std::string_view candidate : candidates) {
         std::size_t const distance = distance_between(wanted, candidate);
-        if (distance == too_far || distance > best)
+        if (distance == too_far || distance > best) {
             continue;
+        }
         std::size_t const shared = shared_ends(wanted, candidate);
         // Ties are broken alphabetically, so that the order of the candidates does not matter.
         if (distance < best || shared > best_shared ||
@@ -170,8 +181,9 @@ bool suggest_nearest(Diagnostic& problem, std::string_view wanted,
                      std::vector<std::string_view> const& candidates)
 {
     std::string const near{nearest_name(wanted, candidates)};
-    if (near.empty())
+    if (near.empty()) {
         return false;
+    }
     problem.suggest(fmt::format("did you mean `{}`?", near), near);
     return true;
 }

@@ -44,21 +44,25 @@ ListNumber& list_of(void* block)
 
 void* from_malloc(std::size_t size)
 {
-    if (lists.fetched == 0)
+    if (lists.fetched == 0) {
         janus::platform::grow_heap_in_large_steps();
+    }
     char* const made = static_cast<char*>(std::malloc(size));
-    if (made == nullptr)
+    if (made == nullptr) {
         throw std::bad_alloc();
+    }
     lists.fetched += size;
-    if (lists.fetched > huge_page_threshold)
+    if (lists.fetched > huge_page_threshold) {
         janus::platform::prefer_huge_pages(made);
+    }
     return made;
 }
 
 void* make_large(std::size_t size)
 {
-    if (size > SIZE_MAX - alignment)
+    if (size > SIZE_MAX - alignment) {
         throw std::bad_alloc();
+    }
     void* const block = static_cast<char*>(from_malloc(size + alignment)) + alignment;
     list_of(block) = large;
     return block;
@@ -83,22 +87,26 @@ void* cut_from_slab(ListNumber list)
 void* operator new(std::size_t size)
 {
     ListNumber const list = (size + header_size - 1) / alignment;
-    if (list >= list_count)
+    if (list >= list_count) {
         return make_large(size);
+    }
     FreeBlock* const known = lists.free[list];
-    if (known == nullptr)
+    if (known == nullptr) {
         return cut_from_slab(list);
+    }
     lists.free[list] = known->next;
     return known;
 }
 
 void operator delete(void* block) noexcept
 {
-    if (block == nullptr)
+    if (block == nullptr) {
         return;
+    }
     ListNumber const list = list_of(block);
-    if (list == large)
+    if (list == large) {
         return std::free(static_cast<char*>(block) - alignment);
+    }
     auto* const known = static_cast<FreeBlock*>(block);
     known->next = lists.free[list];
     lists.free[list] = known;

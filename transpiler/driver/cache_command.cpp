@@ -10,8 +10,9 @@ namespace {
 int precompile_for_installation()
 {
     auto const found = find_toolchain(BuildMode::quick, nullptr);
-    if (auto const* const error = std::get_if<ToolchainError>(&found))
+    if (auto const* const error = std::get_if<ToolchainError>(&found)) {
         return fail(error->text);
+    }
     try {
         std::string const tool_output = install_precompiled_header(std::get<Toolchain>(found));
         return tool_output.empty()
@@ -33,8 +34,9 @@ void show_usage(BuildCache const& cache)
 {
     auto kinds = cache.usage_by_kind();
     std::uintmax_t total = 0;
-    for (auto const& [kind, usage] : kinds)
+    for (auto const& [kind, usage] : kinds) {
         total += usage.bytes;
+    }
     fmt::print("{}: {} of at most {}\n", cache.folder().string(), mebibytes(total),
                mebibytes(cache.limit()));
     auto const row = [&](std::string const& kind, std::string_view title) {
@@ -55,13 +57,15 @@ BuildCache cache_of(CommandLine const& line)
 
 int cache_command(CommandLine const& line)
 {
-    if (line.action == "precompile")
+    if (line.action == "precompile") {
         return precompile_for_installation();
+    }
     BuildCache const cache = cache_of(line);
     if (line.action == "clear") {
         BuildCache{cache.folder(), 0}.trim();
-        if (auto const problem = cache.prepare())
+        if (auto const problem = cache.prepare()) {
             return fail(fmt::format("cannot clear '{}': {}", cache.folder().string(), *problem));
+        }
     } else if (line.cache_size) {
         cache.trim();
     }

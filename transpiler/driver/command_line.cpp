@@ -157,10 +157,11 @@ CLI::Option* add_cache_size(CLI::App& command, CommandLine& line)
         auto const is = [&](std::string const& letter) {
             return unit == letter || unit == letter + "b" || unit == letter + "ib";
         };
-        if (error != std::errc{} || !(unit.empty() || is("k") || is("m") || is("g")))
+        if (error != std::errc{} || !(unit.empty() || is("k") || is("m") || is("g"))) {
             throw CLI::ValidationError(
                 "--cache-size",
                 fmt::format("'{}' is not a valid size; write, for example, 500M or 2G", text));
+        }
         line.cache_size = std::uintmax_t{number} << (is("k") ? 10 : is("g") ? 30 : 20);
     };
     return command
@@ -177,9 +178,8 @@ void add_program_options(CLI::App& command, CommandLine& line)
         ->group(group)
         ->type_name("FILE");
     auto const mode = [&](std::string const& name, BuildMode chosen, std::string const& help) {
-        return command
-            .add_flag_callback(
-                name, [&line, chosen] { line.mode = chosen; }, help)
+        return command.add_flag_callback(
+                          name, [&line, chosen] { line.mode = chosen; }, help)
             ->group(group);
     };
     CLI::Option* const gdb =
@@ -335,11 +335,13 @@ void add_dump(CLI::App& app, CommandLine& line, OptionWords& words)
 /// Removes and returns the arguments after `--` of `run` and `test`, which belong to the program.
 std::vector<std::string> split_program_arguments(std::vector<std::string>& arguments)
 {
-    if (arguments.empty() || (arguments.front() != "run" && arguments.front() != "test"))
+    if (arguments.empty() || (arguments.front() != "run" && arguments.front() != "test")) {
         return {};
+    }
     auto const mark = std::find(arguments.begin(), arguments.end(), "--");
-    if (mark == arguments.end())
+    if (mark == arguments.end()) {
         return {};
+    }
     std::vector<std::string> after_mark(mark + 1, arguments.end());
     arguments.erase(mark, arguments.end());
     return after_mark;
@@ -362,14 +364,17 @@ bool is_command(CLI::App const& app, std::string const& word)
 std::optional<EarlyExit> missing_command(CLI::App const& app,
                                          std::vector<std::string> const& arguments)
 {
-    if (arguments.empty())
+    if (arguments.empty()) {
         return usage_error("no command; to run a program: janusc run FILE.jan", "");
-    if (arguments.front().ends_with(".jan"))
+    }
+    if (arguments.front().ends_with(".jan")) {
         return usage_error(
             fmt::format("'{0}' is not a command; to run it: janusc run {0}", arguments.front()),
             "");
-    if (!arguments.front().starts_with("-") && !is_command(app, arguments.front()))
+    }
+    if (!arguments.front().starts_with("-") && !is_command(app, arguments.front())) {
         return usage_error(fmt::format("there is no command '{}'", arguments.front()), "");
+    }
     return std::nullopt;
 }
 
@@ -377,11 +382,14 @@ std::optional<EarlyExit> missing_command(CLI::App const& app,
 std::optional<std::string> misplaced_url(CommandLine const& line)
 {
     std::vector<std::string> names = line.options.load.files;
-    if (!line.operands.empty())
+    if (!line.operands.empty()) {
         names.push_back(line.operands.front());
-    for (std::string const& name : names)
-        if (name.find("://") != std::string::npos)
+    }
+    for (std::string const& name : names) {
+        if (name.find("://") != std::string::npos) {
             return name;
+        }
+    }
     return std::nullopt;
 }
 
@@ -389,8 +397,9 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
 {
     using diagnostics::Code;
     Options& options = line.options;
-    if (auto const url = misplaced_url(line))
+    if (auto const url = misplaced_url(line)) {
         return fmt::format("'{}' is a URL; to name a store, write --store before it", *url);
+    }
     options.out_folder = line.out_folder;
     bool const runs_tests = line.command == Command::test || words.tests;
     options.load.emit_imports = line.command == Command::run || line.command == Command::test ||
@@ -401,21 +410,26 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     // `check` also checks the `test` blocks.
     options.analyze.tests = runs_tests || line.command == Command::check;
     options.test_main = runs_tests;
-    if (line.command != Command::dump || line.phase == "cpp")
+    if (line.command != Command::dump || line.phase == "cpp") {
         options.goal = line.command == Command::check ? Goal::check : Goal::generate;
+    }
     line.json = words.diagnostics == "json";
     options.line_directives = !words.no_line || line.side_by_side;
     options.line_paths = line.side_by_side               ? LinePaths::as_given
                          : words.line_path == "absolute" ? LinePaths::absolute
                          : words.line_path == "relative" ? LinePaths::relative
                                                          : LinePaths::as_given;
-    if (options.analyze.strict)
+    if (options.analyze.strict) {
         options.policy.as_errors.insert(Code::W0008);
-    if (options.analyze.strict_receive)
+    }
+    if (options.analyze.strict_receive) {
         options.policy.as_errors.insert(Code::W0006);
-    for (std::string const& flag : words.warnings)
-        if (auto const problem = apply_warning_flag(flag, options.policy))
+    }
+    for (std::string const& flag : words.warnings) {
+        if (auto const problem = apply_warning_flag(flag, options.policy)) {
             return problem;
+        }
+    }
     return std::nullopt;
 }
 
@@ -442,8 +456,9 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
     add_cache(app, line);
     add_tools(app, line, words.diagnostics);
 
-    if (auto const early_exit = missing_command(app, arguments))
+    if (auto const early_exit = missing_command(app, arguments)) {
         return *early_exit;
+    }
     line.program_arguments = split_program_arguments(arguments);
     std::string const command = arguments.front();
     try {
@@ -455,13 +470,15 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
         return EarlyExit{0, app.help(), ""};
     } catch (CLI::ParseError const& error) {
         std::string text = error.what();
-        if (command == "run" && dynamic_cast<CLI::ExtrasError const*>(&error) != nullptr)
+        if (command == "run" && dynamic_cast<CLI::ExtrasError const*>(&error) != nullptr) {
             text += "\nPut the options of the program after --.";
+        }
         bool const known = is_command(app, command);
         return usage_error(text, known ? command : "");
     }
-    if (auto const problem = apply(words, line))
+    if (auto const problem = apply(words, line)) {
         return usage_error(*problem, command);
+    }
     return line;
 }
 
@@ -470,8 +487,9 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
 std::variant<CommandLine, EarlyExit> parse_command_line(std::vector<std::string> arguments)
 {
     auto parsed = parse_arguments(arguments);
-    if (auto* const early_exit = std::get_if<EarlyExit>(&parsed))
+    if (auto* const early_exit = std::get_if<EarlyExit>(&parsed)) {
         early_exit->error = without_passwords(early_exit->error, arguments);
+    }
     return parsed;
 }
 

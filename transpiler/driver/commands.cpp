@@ -21,8 +21,9 @@ namespace fs = std::filesystem;
 std::string report_text(Result const& result, bool json)
 {
     std::string text;
-    for (std::string const& problem : result.loaded.unreadable)
+    for (std::string const& problem : result.loaded.unreadable) {
         text += fmt::format("janusc: error: {}\n", problem);
+    }
     text += json ? diagnostics::render_json(result.diagnostics, result.loaded.sources)
                  : diagnostics::render_text(result.diagnostics, result.loaded.sources);
     return text;
@@ -31,8 +32,9 @@ std::string report_text(Result const& result, bool json)
 int report(Result const& result, bool json)
 {
     std::cerr << report_text(result, json) << std::flush;
-    if (!result.loaded.unreadable.empty())
+    if (!result.loaded.unreadable.empty()) {
         return 2;
+    }
     return result.ok() ? 0 : 1;
 }
 
@@ -40,15 +42,19 @@ int check_command(CommandLine const& line)
 {
     auto const result = compile(Disk{}, line.options);
     int const code = report(*result, line.json);
-    if (code != 0 || line.json || !result->program)
+    if (code != 0 || line.json || !result->program) {
         return code;
+    }
     for (semantics::Actor const& actor : result->program->actors) {
         std::string offers;
-        for (std::string_view const capability : actor.options.capabilities)
-            if (actor.grain && !semantics::is_software_capability(capability))
+        for (std::string_view const capability : actor.options.capabilities) {
+            if (actor.grain && !semantics::is_software_capability(capability)) {
                 offers.append(offers.empty() ? "" : ",").append(capability);
-        if (!offers.empty())
+            }
+        }
+        if (!offers.empty()) {
             std::cout << actor.name << " needs a node with --offers " << offers << '\n';
+        }
     }
     return 0;
 }
@@ -62,21 +68,27 @@ int fail(std::string const& problem)
 int compile_command(CommandLine const& line)
 {
     auto const result = compile(Disk{}, line.options);
-    if (int const code = report(*result, line.json))
+    if (int const code = report(*result, line.json)) {
         return code;
-    for (GeneratedFile const& file : result->generated)
+    }
+    for (GeneratedFile const& file : result->generated) {
         if (auto const problem =
-                write_if_different(fs::path{line.out_folder} / file.name, file.text))
+                write_if_different(fs::path{line.out_folder} / file.name, file.text)) {
             return fail(
                 fmt::format("{}; name a folder that can be written with --out-dir", *problem));
-    if (line.depfile.empty())
+        }
+    }
+    if (line.depfile.empty()) {
         return 0;
+    }
     std::vector<std::string> sources;
-    for (std::string const& file : result->loaded.read_files)
+    for (std::string const& file : result->loaded.read_files) {
         sources.push_back(fs::absolute(file).lexically_normal().string());
+    }
     if (auto const problem =
-            write_if_different(line.depfile, depfile_text(line.depfile_target, sources)))
+            write_if_different(line.depfile, depfile_text(line.depfile_target, sources))) {
         return fail(fmt::format("{}; name another file with --depfile", *problem));
+    }
     return 0;
 }
 
@@ -84,22 +96,27 @@ int compile_command(CommandLine const& line)
 /// they have no #line directives.
 static std::string beside_source(Result const& result, GeneratedFile const& file)
 {
-    for (source::SourceFile const& source : result.loaded.sources)
-        if (file.name == result.loaded.modules[source.id()].path + ".jan.cpp")
+    for (source::SourceFile const& source : result.loaded.sources) {
+        if (file.name == result.loaded.modules[source.id()].path + ".jan.cpp") {
             return side_by_side(source.text(), source.path(), file.text);
+        }
+    }
     return file.text;
 }
 
 int emit_command(CommandLine const& line)
 {
     auto const result = compile(Disk{}, line.options);
-    if (int const code = report(*result, line.json))
+    if (int const code = report(*result, line.json)) {
         return code;
-    for (GeneratedFile const& file : result->generated)
+    }
+    for (GeneratedFile const& file : result->generated) {
         std::cout << "// ---- " << file.name << "\n"
                   << (line.side_by_side ? beside_source(*result, file) : file.text);
-    if (!std::cout.flush())
+    }
+    if (!std::cout.flush()) {
         return fail("cannot write to standard output");
+    }
     return 0;
 }
 
@@ -108,17 +125,22 @@ int dump_command(CommandLine const& line)
     auto const result = compile(Disk{}, line.options);
     if (line.phase == "ast" && result->loaded.unreadable.empty()) {
         // The tree is shown even for a file with errors, because that is when it is most useful.
-        for (semantics::ModuleInput const& module : result->loaded.modules)
-            if (module.to_emit)
+        for (semantics::ModuleInput const& module : result->loaded.modules) {
+            if (module.to_emit) {
                 std::cout << syntax::dump(*module.syntax);
+            }
+        }
         return report(*result, line.json);
     }
-    if (int const code = report(*result, line.json))
+    if (int const code = report(*result, line.json)) {
         return code;
-    if (line.phase == "program")
+    }
+    if (line.phase == "program") {
         std::cout << semantics::dump(*result->program);
-    for (GeneratedFile const& file : result->generated)
+    }
+    for (GeneratedFile const& file : result->generated) {
         std::cout << "// ---- " << file.name << "\n" << file.text;
+    }
     std::cout << std::flush;
     return 0;
 }
@@ -126,8 +148,9 @@ int dump_command(CommandLine const& line)
 int explain_command(CommandLine const& line)
 {
     auto const code = diagnostics::find_code(line.code);
-    if (!code)
+    if (!code) {
         return fail(fmt::format("there is no diagnostic '{}'; codes look like S5001", line.code));
+    }
     std::cout << diagnostics::explanation_page(*code) << std::flush;
     return 0;
 }

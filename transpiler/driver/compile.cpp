@@ -37,10 +37,11 @@ GenerateOptions generate_options(Loaded const& loaded, Options const& options)
         return source_path(source, loaded, options);
     };
     // The debugger looks for the generated file where the C++ compiler was told it is.
-    if (!options.out_folder.empty() && options.line_paths != LinePaths::relative)
+    if (!options.out_folder.empty() && options.line_paths != LinePaths::relative) {
         chosen.generated_path = [&](std::string const& module) {
             return (std::filesystem::path{options.out_folder} / (module + ".jan.cpp")).string();
         };
+    }
     return chosen;
 }
 
@@ -51,20 +52,23 @@ std::unique_ptr<Result> compile(source::FileSystem const& files, Options const& 
     auto result = std::make_unique<Result>(options.policy);
     load(files, options.load, result->loaded, result->diagnostics);
     // Modules that import each other have no order in which they could be checked.
-    if (!result->loaded.unreadable.empty() || !result->loaded.acyclic)
+    if (!result->loaded.unreadable.empty() || !result->loaded.acyclic) {
         return result;
+    }
     result->program =
         semantics::analyze(result->loaded.modules, options.analyze, result->diagnostics);
-    if (options.goal != Goal::generate || result->diagnostics.has_errors())
+    if (options.goal != Goal::generate || result->diagnostics.has_errors()) {
         return result;
+    }
     for (GeneratedModule& module :
          generate(*result->program, result->loaded.sources,
                   generate_options(result->loaded, options), result->diagnostics)) {
         result->generated.push_back({module.module_path + ".jan.hpp", std::move(module.header)});
         result->generated.push_back({module.module_path + ".jan.cpp", std::move(module.source)});
-        if (!module.tables.empty())
+        if (!module.tables.empty()) {
             result->generated.push_back(
                 {module.module_path + ".jan.tables.cpp", std::move(module.tables)});
+        }
     }
     return result;
 }

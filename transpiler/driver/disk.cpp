@@ -11,8 +11,9 @@ namespace fs = std::filesystem;
 std::optional<std::string> Disk::read(std::string_view path) const
 {
     std::error_code error;
-    if (!fs::is_regular_file(path, error))
+    if (!fs::is_regular_file(path, error)) {
         return std::nullopt;
+    }
     return read_whole(path);
 }
 

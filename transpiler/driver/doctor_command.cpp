@@ -32,10 +32,11 @@ public:
 private:
     static void print(std::string_view verdict, std::string_view subject, std::string_view problem)
     {
-        if (problem.empty())
+        if (problem.empty()) {
             fmt::print("{:10}{}\n", "ok", subject);
-        else
+        } else {
             fmt::print("{:10}{}: {}\n", verdict, subject, problem);
+        }
     }
 
     bool can_build_ = true;
@@ -54,11 +55,13 @@ std::string header_problem(Toolchain const& toolchain)
         joined(joined({toolchain.compiler}, toolchain.compile_flags),
                {"-M", "-MF", "/dev/null", "-include", "janus/actor.hpp", "-x", "c++", "/dev/null"}),
         "."};
-    if (preprocessor.finish() == 0)
+    if (preprocessor.finish() == 0) {
         return "";
+    }
     std::string_view error = preprocessor.output();
-    if (std::size_t const at = error.find("error: "); at != error.npos)
+    if (std::size_t const at = error.find("error: "); at != error.npos) {
         error.remove_prefix(at);
+    }
     bool const is_boost = error.substr(0, error.find('\n')).find("boost/") != error.npos;
     return fmt::format("{}; {}", error.substr(0, error.find('\n')),
                        is_boost ? "install Boost 1.81 or later (Debian 12: libboost1.81-dev)"
@@ -89,8 +92,9 @@ void check_speed(Toolchain const& quick, BuildCache const& cache)
 {
     Checkup::recommend("clang for `janusc run`",
                        quick.is_clang ? "" : "builds are slower without it; install clang-19");
-    if (!platform::fast_linkers(quick.format).empty())
+    if (!platform::fast_linkers(quick.format).empty()) {
         Checkup::recommend("fast linker", !quick.fast_link_flags.empty() ? "" : "install mold");
+    }
     std::error_code ignored;
     Checkup::recommend("precompiled runtime",
                        std::filesystem::exists(quick.precompiled(), ignored)
@@ -116,8 +120,9 @@ int doctor_command(CommandLine const& line)
                            toolchain_problem(find_toolchain(BuildMode::release_static, nullptr)));
     }
     auto const quick = find_toolchain(BuildMode::quick, nullptr);
-    if (auto const* const toolchain = std::get_if<Toolchain>(&quick))
+    if (auto const* const toolchain = std::get_if<Toolchain>(&quick)) {
         check_speed(*toolchain, cache_of(line));
+    }
     Checkup::recommend(
         "libpq for PostgreSQL stores",
         ::dlopen(platform::libpq_name, RTLD_LAZY) ? "" : "install it (Debian and Ubuntu: libpq5)");

@@ -24,8 +24,9 @@ constexpr std::string_view standard_input = "-";
 
 std::optional<std::string> read_source(std::string const& path)
 {
-    if (path != standard_input)
+    if (path != standard_input) {
         return read_whole(path);
+    }
     return std::string(std::istreambuf_iterator<char>(std::cin), {});
 }
 
@@ -50,8 +51,9 @@ Outcome format_file(std::string const& path, bool check_only)
         std::cout << formatted;
         return Outcome::fine;
     }
-    if (formatted == *text)
+    if (formatted == *text) {
         return Outcome::fine;
+    }
     if (check_only) {
         std::cout << path << '\n';
         return Outcome::changed;
@@ -68,8 +70,9 @@ Outcome format_file(std::string const& path, bool check_only)
 int fmt_command(CommandLine const& line)
 {
     Outcome worst = Outcome::fine;
-    for (std::string const& path : line.options.load.files)
+    for (std::string const& path : line.options.load.files) {
         worst = std::max(worst, format_file(path, line.check_only));
+    }
     std::cout << std::flush;
     return worst == Outcome::unusable ? 2 : worst == Outcome::fine ? 0 : 1;
 }

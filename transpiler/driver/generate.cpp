@@ -14,8 +14,9 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
     lowering::EntityNames const names(program);
     std::vector<GeneratedModule> generated;
     for (semantics::Module const* module : program.modules) {
-        if (!module->to_emit)
+        if (!module->to_emit) {
             continue;
+        }
         lowering::cpp::Unit const unit =
             lowering::lower_module(program, *module, names, sources, options.lowering, diagnostics);
         source::SourceFile const& file = sources[module->file];

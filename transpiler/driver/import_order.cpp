@@ -21,8 +21,9 @@ public:
 
     void run()
     {
-        for (std::size_t index = 0; index < state_.size(); ++index)
+        for (std::size_t index = 0; index < state_.size(); ++index) {
             visit(index);
+        }
     }
 
 private:
@@ -31,13 +32,15 @@ private:
     // Recursion is safe here, because its depth is limited by the number of files.
     void visit(std::size_t index)
     {
-        if (state_[index] != State::unseen)
+        if (state_[index] != State::unseen) {
             return;
+        }
         state_[index] = State::open;
         path_.push_back(index);
         for (semantics::ResolvedImport& import : loaded_.modules[index].imports) {
-            if (import.module < 0)
+            if (import.module < 0) {
                 continue;
+            }
             auto const target = static_cast<std::size_t>(import.module);
             if (state_[target] == State::open) {
                 report(import, target);
@@ -56,8 +59,9 @@ private:
         bool inside = false;
         for (std::size_t index : path_) {
             inside = inside || index == target;
-            if (inside)
+            if (inside) {
                 chain += fmt::format("`{}` imports ", loaded_.modules[index].path);
+            }
         }
         chain += fmt::format("`{}`", loaded_.modules[target].path);
         Diagnostic problem{Code::S4003, import.syntax->span,
@@ -84,8 +88,9 @@ std::string namespace_key(std::string_view path)
     bool first = true;
     for (char character : path) {
         bool const digit = std::isdigit(static_cast<unsigned char>(character)) != 0;
-        if (first && digit)
+        if (first && digit) {
             key += 'm';
+        }
         first = character == '/';
         bool const kept = first || std::isalnum(static_cast<unsigned char>(character)) != 0;
         key += kept ? character : '_';
@@ -106,8 +111,9 @@ void report_shared_namespaces(Loaded const& loaded, diagnostics::Diagnostics& di
     for (std::uint32_t index = 0; index < loaded.modules.size(); ++index) {
         std::string const& path = loaded.modules[index].path;
         auto const [entry, is_new] = known.emplace(namespace_key(path), index);
-        if (is_new)
+        if (is_new) {
             continue;
+        }
         Diagnostic problem{Code::S0008,
                            {index, 0, 0},
                            fmt::format("module `{}` has the same C++ namespace as `{}`", path,

@@ -34,17 +34,22 @@ public:
 
     void run()
     {
-        for (std::string const& file : options_.files)
+        for (std::string const& file : options_.files) {
             add_named(file, true);
-        for (std::string const& file : options_.siblings)
+        }
+        for (std::string const& file : options_.siblings) {
             add_named(file, false);
-        if (!loaded_.unreadable.empty())
+        }
+        if (!loaded_.unreadable.empty()) {
             return;
+        }
         mark_named();
-        for (std::size_t index = 0; index < loaded_.modules.size(); ++index)
+        for (std::size_t index = 0; index < loaded_.modules.size(); ++index) {
             follow_imports(index);
-        for (semantics::ModuleInput& module : loaded_.modules)
+        }
+        for (semantics::ModuleInput& module : loaded_.modules) {
             module.to_emit = module.to_emit || options_.emit_imports;
+        }
         report_import_cycles(loaded_, diagnostics_);
         report_shared_namespaces(loaded_, diagnostics_);
     }
@@ -62,9 +67,9 @@ private:
             return;
         }
         std::string root = options_.module_root;
-        if (root.empty())
+        if (root.empty()) {
             root = source_folder(file);
-        else if (!is_below(absolute(root), absolute(file))) {
+        } else if (!is_below(absolute(root), absolute(file))) {
             loaded_.unreadable.push_back(fmt::format(
                 "'{}' is not below the module root '{}'; name a folder above it with --module-root",
                 file, root));
@@ -81,21 +86,25 @@ private:
 
     [[nodiscard]] std::string why_unreadable(std::string const& file) const
     {
-        if (files_.is_directory(file))
+        if (files_.is_directory(file)) {
             return fmt::format("'{}' is a folder; name the .jan files in it", file);
-        if (files_.exists(file))
+        }
+        if (files_.exists(file)) {
             return fmt::format(
                 "cannot read '{}'; it is not a regular file, or its permissions forbid it", file);
+        }
         return fmt::format("there is no file '{}'", file);
     }
 
     void mark_named()
     {
         bool const several = loaded_.modules.size() > 1;
-        for (semantics::ModuleInput& module : loaded_.modules)
+        for (semantics::ModuleInput& module : loaded_.modules) {
             module.sibling = several;
-        if (!loaded_.modules.empty())
+        }
+        if (!loaded_.modules.empty()) {
             loaded_.modules.front().entry = !options_.no_main;
+        }
     }
 
     void add(std::string const& file, std::string const& root, std::string text)
@@ -117,9 +126,11 @@ private:
     void follow_imports(std::size_t index)
     {
         std::vector<semantics::ResolvedImport> imports;
-        for (ast::Item const& item : loaded_.modules[index].syntax->items)
-            if (item.import)
+        for (ast::Item const& item : loaded_.modules[index].syntax->items) {
+            if (item.import) {
                 imports.push_back(resolve(index, *item.import));
+            }
+        }
         loaded_.modules[index].imports = std::move(imports);
     }
 
@@ -127,12 +138,14 @@ private:
     {
         semantics::ResolvedImport found{&import, -1, {}};
         if (import.kind == ast::Import::Kind::use_foreign ||
-            import.kind == ast::Import::Kind::graft)
+            import.kind == ast::Import::Kind::graft) {
             return found;
+        }
         std::string const wanted = import_text(import);
         found.module = find_module(importer, wanted, found.library);
-        if (found.module < 0 && found.library.empty())
+        if (found.module < 0 && found.library.empty()) {
             report_missing(importer, import, wanted);
+        }
         return found;
     }
 
@@ -141,7 +154,7 @@ private:
     int find_module(std::size_t importer, std::string const& wanted, std::string& library)
     {
         std::vector<std::string> looked_at;
-        for (Place const& place : places(importer))
+        for (Place const& place : places(importer)) {
             for (char const* ending : {".jan", "/mod.jan"}) {
                 std::string const file =
                     normal((fs::path{place.folder} / (wanted + ending)).string());
@@ -156,6 +169,7 @@ private:
                 }
                 looked_at.push_back(file);
             }
+        }
         note_absent(looked_at);
         library = semantics::library_of(wanted);
         return -1;
@@ -177,8 +191,9 @@ private:
             std::string const near =
                 dotted(std::string{semantics::nearest_name(wanted, semantics::library_paths())});
             problem.note("the standard library has no such module");
-            if (!near.empty())
+            if (!near.empty()) {
                 problem.suggest(fmt::format("did you mean `{}`?", near));
+            }
         } else {
             Place const place = places(importer).front();
             auto const path = [&](char const* ending) {
@@ -211,14 +226,17 @@ private:
         auto const id = static_cast<std::uint32_t>(importer);
         std::vector<Place> places{{source_folder(loaded_.sources[id].path()), root}};
         auto const add = [&](std::string const& folder, std::string const& its_root) {
-            for (Place const& place : places)
-                if (absolute(place.folder) == absolute(folder))
+            for (Place const& place : places) {
+                if (absolute(place.folder) == absolute(folder)) {
                     return;
+                }
+            }
             places.push_back({folder, its_root});
         };
         add(root, root);
-        for (std::string const& folder : options_.include_folders)
+        for (std::string const& folder : options_.include_folders) {
             add(folder, is_below(absolute(root), absolute(folder)) ? root : folder);
+        }
         return places;
     }
 
@@ -231,8 +249,9 @@ private:
     [[nodiscard]] std::string absolute(std::string const& path) const
     {
         std::string text = normal((fs::path{options_.working_folder} / path).string());
-        while (text.size() > 1 && text.back() == '/')
+        while (text.size() > 1 && text.back() == '/') {
             text.pop_back();
+        }
         return text;
     }
 

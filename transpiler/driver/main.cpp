@@ -23,21 +23,25 @@ static void apply(Project const& project, CommandLine& line)
 {
     LoadOptions& load = line.options.load;
     load.include_folders = joined(load.include_folders, project.imports);
-    if (!load.files.empty())
+    if (!load.files.empty()) {
         return;
+    }
     load.files = {project.entry};
-    if (line.executable.empty())
+    if (line.executable.empty()) {
         line.executable = project.name;
+    }
 }
 
 static int run(CommandLine& line)
 {
     if (uses_project(line.command)) {
-        if (std::optional<Project> const project = read_project())
+        if (std::optional<Project> const project = read_project()) {
             apply(*project, line);
-        if (line.options.load.files.empty())
+        }
+        if (line.options.load.files.empty()) {
             return fail("name a FILE, or run this in a folder whose janus.toml has a [project] "
                         "table; `janusc new NAME` makes one");
+        }
     }
     line.options.load.working_folder = std::filesystem::current_path().string();
     switch (line.command) {

@@ -38,8 +38,9 @@ std::string with_name(std::string_view pattern, std::string const& name)
 {
     constexpr std::string_view placeholder = "@name@";
     std::string text{pattern};
-    for (std::size_t at = 0; (at = text.find(placeholder, at)) != text.npos; at += name.size())
+    for (std::size_t at = 0; (at = text.find(placeholder, at)) != text.npos; at += name.size()) {
         text.replace(at, placeholder.size(), name);
+    }
     return text;
 }
 
@@ -49,9 +50,10 @@ ProjectFiles project_files(fs::path const& kind, fs::path const& folder, std::st
     ProjectFiles files;
     for (std::string_view const source : embedded_template_names()) {
         fs::path const path = fs::path{with_name(source, name)}.replace_extension();
-        if (*path.begin() == kind)
+        if (*path.begin() == kind) {
             files[(folder / path.lexically_relative(kind)).lexically_normal()] =
                 with_name(embedded_template(source), name);
+        }
     }
     return files;
 }
@@ -60,14 +62,17 @@ ProjectFiles project_files(fs::path const& kind, fs::path const& folder, std::st
 std::optional<std::string> create_all(ProjectFiles const& files)
 {
     std::error_code ignored;
-    for (auto const& [path, text] : files)
-        if (fs::exists(fs::symlink_status(path, ignored)))
+    for (auto const& [path, text] : files) {
+        if (fs::exists(fs::symlink_status(path, ignored))) {
             return fmt::format("'{}' already exists, so nothing was written; choose another name",
                                path.string());
+        }
+    }
     for (auto file = files.begin(); file != files.end(); ++file) {
         if (auto const problem = create_file(file->first, file->second)) {
-            for (auto created = files.begin(); created != file; ++created)
+            for (auto created = files.begin(); created != file; ++created) {
                 fs::remove(created->first, ignored);
+            }
             return problem;
         }
     }
@@ -82,16 +87,19 @@ int new_command(CommandLine const& line)
     // Normalising the path also yields a name for arguments such as `shop/` and `.`.
     std::string const name =
         (fs::current_path() / folder / "").lexically_normal().parent_path().filename();
-    if (folder.empty() || !is_project_name(name))
+    if (folder.empty() || !is_project_name(name)) {
         return fail(
             fmt::format("'{}' cannot be the name of a project; begin with a letter, and use "
                         "only letters, digits, - and _",
                         folder.empty() ? folder : name));
-    if (line.uses_cmake && is_reserved_by_cmake(name))
+    }
+    if (line.uses_cmake && is_reserved_by_cmake(name)) {
         return fail(fmt::format("CMake reserves the name '{}'; choose another name", name));
+    }
     if (auto const problem =
-            create_all(project_files(line.uses_cmake ? "cmake" : "service", folder, name)))
+            create_all(project_files(line.uses_cmake ? "cmake" : "service", folder, name))) {
         return fail(*problem);
+    }
     fmt::print("Created the project {} in '{}'; see its README.md. In that folder, run:\n  {}\n",
                name, folder,
                line.uses_cmake

@@ -29,20 +29,23 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
     for (auto const* list :
          {&options.load.files, &options.load.siblings, &options.load.include_folders}) {
         hash.add(static_cast<std::uint64_t>(list->size()));
-        for (std::string const& word : *list)
+        for (std::string const& word : *list) {
             hash.add(word);
+        }
     }
     semantics::AnalyzeOptions const& analyze = options.analyze;
     for (bool flag :
          {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
           analyze.implicit_interpolation, analyze.tests, options.test_main, options.load.no_main,
-          line.json, line.simulates, options.policy.warnings_are_errors})
+          line.json, line.simulates, options.policy.warnings_are_errors}) {
         hash.add(std::uint64_t{flag});
+    }
     for (auto const* codes :
          {&options.policy.enabled, &options.policy.disabled, &options.policy.as_errors}) {
         hash.add(static_cast<std::uint64_t>(codes->size()));
-        for (diagnostics::Code code : *codes)
+        for (diagnostics::Code code : *codes) {
             hash.add(static_cast<std::uint64_t>(code));
+        }
     }
     return hash.text();
 }
@@ -55,13 +58,15 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
     };
     std::string const& file = line.options.load.files.front();
     auto const has_main = [](semantics::Module const* module) { return module->main != nullptr; };
-    if (line.simulates && any(has_main))
+    if (line.simulates && any(has_main)) {
         return "";
-    if (line.command != Command::test)
+    }
+    if (line.command != Command::test) {
         return any(has_main) ? ""
                              : fmt::format("nothing to run: '{}' has neither a `main` nor "
                                            "statements outside of functions",
                                            file);
+    }
     return any([](semantics::Module const* module) { return !module->tests.empty(); })
                ? ""
                : fmt::format("nothing to test: there is no `test \"name\" do … end` in '{}'", file);
@@ -71,14 +76,18 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
 std::vector<std::string> header_folders(Result const& result, LoadOptions const& load)
 {
     bool foreign = false;
-    for (ast::Module const& module : result.loaded.syntax)
-        for (ast::Item const& item : module.items)
+    for (ast::Module const& module : result.loaded.syntax) {
+        for (ast::Item const& item : module.items) {
             foreign |= item.import && item.import->kind == ast::Import::Kind::use_foreign;
+        }
+    }
     std::vector<std::string> folders;
-    if (!foreign)
+    if (!foreign) {
         return folders;
-    for (std::string const& file : result.loaded.read_files)
+    }
+    for (std::string const& file : result.loaded.read_files) {
         folders.push_back(fs::absolute(file).parent_path().string());
+    }
     folders.insert(folders.end(), load.include_folders.begin(), load.include_folders.end());
     return folders;
 }
@@ -87,13 +96,17 @@ std::vector<std::string> header_folders(Result const& result, LoadOptions const&
 Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
 {
     Inputs inputs;
-    for (source::SourceFile const& source : loaded.sources)
+    for (source::SourceFile const& source : loaded.sources) {
         inputs.add(loaded.read_files[source.id()], source.text());
-    for (std::string const& file : loaded.absent_files)
+    }
+    for (std::string const& file : loaded.absent_files) {
         inputs.add(file, std::nullopt);
-    for (auto const* named : {&load.files, &load.siblings})
-        for (std::string const& file : *named)
+    }
+    for (auto const* named : {&load.files, &load.siblings}) {
+        for (std::string const& file : *named) {
             inputs.add(file, Disk{}.read(file));
+        }
+    }
     return inputs;
 }
 
@@ -106,10 +119,12 @@ std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::str
     program.inputs = Inputs::read(cached);
     std::string entry;
     std::string warnings;
-    if (cached >> entry >> std::quoted(warnings) && program.inputs.are_unchanged())
+    if (cached >> entry >> std::quoted(warnings) && program.inputs.are_unchanged()) {
         program.executable = cached_program(cache, entry);
-    if (!program.executable)
+    }
+    if (!program.executable) {
         return std::nullopt;
+    }
     std::cerr << warnings << std::flush;
     return program;
 }
@@ -120,17 +135,20 @@ PreparedProgram prepare_program(CommandLine const& line)
 {
     BuildCache const cache = cache_of(line);
     auto const found = find_toolchain(line.mode, &cache);
-    if (auto const* const error = std::get_if<ToolchainError>(&found))
+    if (auto const* const error = std::get_if<ToolchainError>(&found)) {
         return {std::nullopt, fail(error->text), inputs_of({}, line.options.load)};
+    }
     Toolchain const& toolchain = std::get<Toolchain>(found);
     std::string const name = "run-" + run_key(line, toolchain);
-    if (auto const known = find_cached_run(cache, name))
+    if (auto const known = find_cached_run(cache, name)) {
         return *known;
+    }
 
     auto const result = compile(Disk{}, line.options);
     Inputs inputs = inputs_of(result->loaded, line.options.load);
-    if (int const code = report(*result, line.json))
+    if (int const code = report(*result, line.json)) {
         return {std::nullopt, code, inputs};
+    }
     if (std::string const problem = missing_entry_point(line, *result->program); !problem.empty()) {
         std::cerr << "janusc: error: " << problem << std::endl;
         return {std::nullopt, 1, inputs};

@@ -26,53 +26,61 @@ std::string path_in(toml::node const& node)
 std::string name_in(toml::node const& node)
 {
     std::string const name = path_in(node);
-    if (name.empty() || name.find('/') != name.npos)
+    if (name.empty() || name.find('/') != name.npos) {
         refuse(node, "'name' must be a file name without a folder, such as \"shop\"");
+    }
     return name;
 }
 
 std::string entry_in(toml::node const& node)
 {
     std::string const entry = path_in(node);
-    if (!entry.ends_with(".jan"))
+    if (!entry.ends_with(".jan")) {
         refuse(node, "'entry' must name a Janus file, such as \"src/main.jan\"");
-    if (!Disk{}.exists(entry))
+    }
+    if (!Disk{}.exists(entry)) {
         refuse(node, "the file that 'entry' names does not exist");
+    }
     return entry;
 }
 
 std::vector<std::string> imports_in(toml::node const& node)
 {
-    if (!node.is_array())
+    if (!node.is_array()) {
         refuse(node, "'imports' must be an array of folders, such as [\"lib\"]");
+    }
     std::vector<std::string> folders;
     for (toml::node const& element : *node.as_array()) {
         folders.push_back(path_in(element));
-        if (!Disk{}.is_directory(folders.back()))
+        if (!Disk{}.is_directory(folders.back())) {
             refuse(element, fmt::format("element {} of 'imports' does not name an existing folder",
                                         folders.size()));
+        }
     }
     return folders;
 }
 
 Project project_in(toml::node const& table)
 {
-    if (!table.is_table())
+    if (!table.is_table()) {
         refuse(table, "'project' must be a table; write [project] on a line of its own");
+    }
     Project project;
     for (auto const& [key, node] : *table.as_table()) {
-        if (key == "name")
+        if (key == "name") {
             project.name = name_in(node);
-        else if (key == "entry")
+        } else if (key == "entry") {
             project.entry = entry_in(node);
-        else if (key == "imports")
+        } else if (key == "imports") {
             project.imports = imports_in(node);
-        else
+        } else {
             refuse(node, "[project] takes only 'name', 'entry' and 'imports'; options of the "
                          "program belong above it");
+        }
     }
-    if (project.entry.empty())
+    if (project.entry.empty()) {
         refuse(table, "[project] needs a line such as entry = \"src/main.jan\"");
+    }
     return project;
 }
 
@@ -80,13 +88,15 @@ Project project_in(toml::node const& table)
 
 std::optional<Project> read_project()
 {
-    if (!Disk{}.exists(project_file))
+    if (!Disk{}.exists(project_file)) {
         return std::nullopt;
+    }
     std::optional<std::string> const text = Disk{}.read(project_file);
-    if (!text)
+    if (!text) {
         throw ProjectError(fmt::format("cannot read '{}'; it is not a regular file, or its "
                                        "permissions forbid it",
                                        project_file));
+    }
     try {
         toml::table const file = toml::parse(*text);
         toml::node const* const table = file.get("project");

@@ -14,13 +14,14 @@ namespace fs = std::filesystem;
 /// Stores grains in memory unless the user names a store. The program's own --store overrides this.
 void choose_store(CommandLine const& line)
 {
-    if (!line.store.empty())
+    if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
-    else if (char const* const store = std::getenv("JANUS_STORE");
-             line.command == Command::test && !(store && *store))
+    } else if (char const* const store = std::getenv("JANUS_STORE");
+               line.command == Command::test && !(store && *store)) {
         ::setenv("JANUS_STORE", "memory", 1); // tests must not write to the store of janus.toml
-    else
+    } else {
         ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml overrides this default
+    }
 }
 
 int debug(fs::path const& program, std::vector<std::string> const& arguments)
@@ -45,13 +46,15 @@ int start(CommandLine const& line, Executable const& program)
     std::vector<std::string> arguments = line.test_arguments;
     if (line.simulates) {
         std::string files;
-        for (std::string const& file : line.options.load.files)
+        for (std::string const& file : line.options.load.files) {
             files += (files.empty() ? "" : " ") + file;
+        }
         arguments.insert(arguments.end(), {"--repeat-as", files});
     }
     arguments.insert(arguments.end(), line.program_arguments.begin(), line.program_arguments.end());
-    if (line.mode == BuildMode::debug)
+    if (line.mode == BuildMode::debug) {
         return debug(program.path(), arguments);
+    }
     static_cast<void>(exec_program(program.path(), arguments));
     // Another process may have just cleared the cache. `path()` then returns the open descriptor.
     return fail(exec_program(program.path(), arguments));
@@ -61,9 +64,10 @@ int start(CommandLine const& line, Executable const& program)
 
 int run_command(CommandLine const& line)
 {
-    if (line.watches)
+    if (line.watches) {
         return watch([&] { return prepare_program(line); },
                      [&](Executable const& program) { return start(line, program); });
+    }
     PreparedProgram const program = prepare_program(line);
     return program.executable ? start(line, *program.executable) : program.exit_code;
 }

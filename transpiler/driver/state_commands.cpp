@@ -36,12 +36,15 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
         return false;
     }
     std::string all;
-    for (semantics::Actor const& actor : result->program->actors)
-        if (std::string const schema = semantics::schema_of(actor); !schema.empty())
+    for (semantics::Actor const& actor : result->program->actors) {
+        if (std::string const schema = semantics::schema_of(actor); !schema.empty()) {
             all += (all.empty() ? "" : ", ") + schema;
+        }
+    }
     out << '[' << all << ']' << std::endl;
-    if (!out)
+    if (!out) {
         fail("cannot write the schemas");
+    }
     return !out.fail();
 }
 
@@ -49,26 +52,31 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
 
 int state_command(CommandLine const& line)
 {
-    if (!line.store.empty())
+    if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
+    }
     return exec_tool(line, line.operands);
 }
 
 int schema_command(CommandLine const& line)
 {
-    if (line.action == "show" && !line.operands.empty())
+    if (line.action == "show" && !line.operands.empty()) {
         return write_schemas(line, line.operands, std::cout) ? 0 : 2;
-    if (line.operands.size() != 2)
+    }
+    if (line.operands.size() != 2) {
         return fail("usage: janusc schema show FILE..., or janusc schema diff OLD NEW");
+    }
     Words files = line.operands;
     for (std::string& file : files) {
-        if (!file.ends_with(".jan"))
+        if (!file.ends_with(".jan")) {
             continue;
+        }
         // An anonymous file survives the exec of janus-state and needs no cleanup.
         int const held = platform::open_anonymous_file();
         std::string const path = platform::path_of_descriptor(held);
-        if (std::ofstream out{path}; !write_schemas(line, {file}, out))
+        if (std::ofstream out{path}; !write_schemas(line, {file}, out)) {
             return 2;
+        }
         ::lseek(held, 0, SEEK_SET); // on macOS, reopening the path shares this file position
         file = path;
     }

@@ -13,8 +13,9 @@ namespace {
 /// The runtime has the same rule in store/store_address.cpp, which the transpiler cannot include.
 bool may_contain_password(std::string text)
 {
-    for (char& letter : text)
+    for (char& letter : text) {
         letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    }
     return std::ranges::any_of(std::array{"@", ":/", "passw", "pwd"},
                                [&](char const* sign) { return text.find(sign) != text.npos; });
 }
@@ -35,11 +36,13 @@ std::string without_passwords(std::string message, std::vector<std::string> argu
     for (std::string const& argument : arguments) {
         std::size_t const equals = argument.starts_with("--") ? argument.find('=') : argument.npos;
         std::string const value = equals == argument.npos ? argument : argument.substr(equals + 1);
-        if (value.empty() || !may_contain_password(argument))
+        if (value.empty() || !may_contain_password(argument)) {
             continue;
+        }
         for (std::size_t at = message.find(value); at != message.npos;
-             at = message.find(value, at + placeholder.size()))
+             at = message.find(value, at + placeholder.size())) {
             message.replace(at, value.size(), placeholder);
+        }
     }
     return message;
 }

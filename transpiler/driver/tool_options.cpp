@@ -23,10 +23,12 @@ CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& he
     command.parse_complete_callback([&line, &command] {
         bool is_literal = false;
         for (std::string const& word : command.remaining()) {
-            if (!is_literal && word.starts_with("--") && word != "--")
+            if (!is_literal && word.starts_with("--") && word != "--") {
                 throw CLI::ExtrasError({word});
-            if (word != "--" || std::exchange(is_literal, true))
+            }
+            if (word != "--" || std::exchange(is_literal, true)) {
                 line.operands.push_back(word);
+            }
         }
     });
     return command;
@@ -82,12 +84,13 @@ void add_cert(CLI::App& app, CommandLine& line)
 {
     CLI::App& command = *app.add_subcommand(
         "cert", "Create a test certificate authority and a certificate for --tls");
-    for (char const* const name : {"CLUSTER", "FOLDER"})
+    for (char const* const name : {"CLUSTER", "FOLDER"}) {
         command
             .add_option_function<std::string>(
                 name, [&line](auto const& word) { line.operands.push_back(word); })
             ->required()
             ->type_name("");
+    }
     command.callback([&line] {
         line.command = Command::state;
         line.action = "cert";

@@ -27,14 +27,15 @@ std::sig_atomic_t volatile program_got_terminal_signal = 0;
 
 void end_on_signals()
 {
-    struct sigaction action {};
+    struct sigaction action{};
     action.sa_flags = SA_SIGINFO | SA_RESTART;
     action.sa_sigaction = [](int signal, siginfo_t* info, void*) {
         stop_requested = 1;
         program_got_terminal_signal = signal == SIGINT && platform::is_from_terminal(*info);
     };
-    for (int const signal : {SIGINT, SIGTERM, SIGHUP})
+    for (int const signal : {SIGINT, SIGTERM, SIGHUP}) {
         ::sigaction(signal, &action, nullptr);
+    }
 }
 
 void pause_for(int milliseconds)
@@ -64,16 +65,18 @@ public:
             platform::terminate_with_parent(); // if janusc is killed
             ::_exit(start());
         }
-        if (pid_ < 0)
+        if (pid_ < 0) {
             fail(fmt::format("cannot start the program: {}", std::strerror(errno)));
+        }
     }
 
     /// Reaps the process if it has exited, and describes how it did. Otherwise returns nothing.
     std::optional<std::string> end()
     {
         int status = 0;
-        if (!is_running() || ::waitpid(pid_, &status, WNOHANG) == 0)
+        if (!is_running() || ::waitpid(pid_, &status, WNOHANG) == 0) {
             return std::nullopt;
+        }
         pid_ = -1;
         return WIFEXITED(status) ? fmt::format("exit code {}", WEXITSTATUS(status))
                                  : std::string{::strsignal(WTERMSIG(status))};
@@ -83,8 +86,9 @@ private:
     void stop()
     {
         // After Ctrl-C, a second signal would end the program without running its `on_stop` hooks.
-        if (is_running() && !program_got_terminal_signal)
+        if (is_running() && !program_got_terminal_signal) {
             ::kill(pid_, SIGTERM);
+        }
         for (int waited = 0; is_running() && !end(); waited += 5) {
             if (waited == stop_milliseconds) {
                 print_status("the program did not stop in time and is being killed");
@@ -106,11 +110,13 @@ int watch(std::function<PreparedProgram()> const& prepare,
     WatchedProgram running;
     for (bool first = true; !stop_requested; first = false) {
         PreparedProgram const program = prepare();
-        if (stop_requested)
+        if (stop_requested) {
             break;
+        }
         if (program.executable) {
-            if (!first)
+            if (!first) {
                 print_status("restarting");
+            }
             running.restart([&] { return start(*program.executable); });
         } else {
             print_status(running.is_running()
@@ -118,8 +124,9 @@ int watch(std::function<PreparedProgram()> const& prepare,
                              : "waiting for a change");
         }
         while (!stop_requested && program.inputs.are_unchanged()) {
-            if (auto const how = running.end())
+            if (auto const how = running.end()) {
                 print_status(fmt::format("ended ({}); waiting for a change", *how));
+            }
             pause_for(poll_milliseconds);
         }
         pause_for(20); // some editors empty a file before they write it

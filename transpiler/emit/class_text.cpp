@@ -17,15 +17,18 @@ namespace {
 std::string constructor_text(std::string const& name, std::vector<cpp::Parameter> const& parameters,
                              std::vector<cpp::Field> const& members)
 {
-    if (parameters.empty())
+    if (parameters.empty()) {
         return {};
+    }
     std::vector<std::string> items;
-    for (cpp::Parameter const& parameter : parameters)
+    for (cpp::Parameter const& parameter : parameters) {
         items.push_back(parameter_text(parameter));
+    }
     std::string initials;
-    for (cpp::Field const& member : members)
+    for (cpp::Field const& member : members) {
         initials += fmt::format("{}{}({})", initials.empty() ? "" : ", ", member.name,
                                 expression_text(*member.initial));
+    }
     std::string const head = fmt::format("{}{}(", parameters.size() == 1 ? "explicit " : "", name);
     std::string text = list_text(head, items, ")", 4);
     bool const fits =
@@ -41,12 +44,14 @@ std::string members_text(std::vector<cpp::Field> const& constants,
                          std::vector<cpp::Field> const& state)
 {
     std::string text;
-    for (cpp::Field const& member : constants)
+    for (cpp::Field const& member : constants) {
         text += member_text(member.type, member.name, nullptr, 4);
-    for (cpp::Field const& member : state)
+    }
+    for (cpp::Field const& member : state) {
         text +=
             lines_text(member.doc) +
             member_text(member.type, member.name, member.initial ? &*member.initial : nullptr, 4);
+    }
     return text;
 }
 
@@ -54,8 +59,9 @@ std::string class_text(cpp::Lines const& doc, std::string const& name, std::stri
                        std::string const& open, std::string const& hidden)
 {
     Fields fields{{"doc", lines_text(doc)}, {"name", name}, {"base", base}, {"public", open}};
-    if (hidden.empty())
+    if (hidden.empty()) {
         return render("class_public.hpp.in", fields);
+    }
     fields.emplace_back("private", hidden);
     return render("class.hpp.in", fields);
 }
@@ -70,8 +76,9 @@ std::string joined_groups(std::string const& first, std::string const& second)
 std::string names_text(std::string const& name, std::vector<std::string> const& names)
 {
     std::vector<std::string> items;
-    for (std::string const& one : names)
+    for (std::string const& one : names) {
         items.push_back(fmt::format("\"{}\"", one));
+    }
     return list_text(
         fmt::format("static constexpr std::array<std::string_view, {}> {}{{", items.size(), name),
         items, "};", 4);
@@ -100,9 +107,11 @@ std::string block(std::string text)
 std::string session_fields(std::vector<cpp::Field> const& state)
 {
     std::string names;
-    for (cpp::Field const& field : state)
-        if (field.session)
+    for (cpp::Field const& field : state) {
+        if (field.session) {
             names += (names.empty() ? "" : ", ") + field.name;
+        }
+    }
     return names;
 }
 
@@ -113,18 +122,22 @@ std::string actor_class_text(cpp::Actor const& actor)
     std::string open = block(constructor_text(actor.name, actor.parameters, actor.constants));
     open +=
         fmt::format("janus::Behaviour run(janus::Mailbox<{}>& {});\n", actor.message, actor.inbox);
-    for (cpp::Function const& hook : actor.hooks)
+    for (cpp::Function const& hook : actor.hooks) {
         open += signature_text(hook, false, ";", 4);
-    if (std::string const stored = stored_text(actor.state); actor.durable && stored.empty())
+    }
+    if (std::string const stored = stored_text(actor.state); actor.durable && stored.empty()) {
         open += "\ntemplate <class Archive> void serialize(Archive&, unsigned) {}\n";
-    else if (actor.durable)
+    } else if (actor.durable) {
         open += "\n" + render("serialize.hpp.in", {{"stored", stored}});
-    if (std::string const fields = session_fields(actor.state); !fields.empty())
+    }
+    if (std::string const fields = session_fields(actor.state); !fields.empty()) {
         open += "\n" + render("session.hpp.in", {{"fields", fields}});
+    }
     std::string functions;
     for (cpp::Function const& function : actor.functions) {
-        if (!function.template_head.empty())
+        if (!function.template_head.empty()) {
             functions += function.template_head + "\n";
+        }
         functions += signature_text(function, false, ";", 4);
     }
     std::string const members = members_text(actor.constants, actor.state);
@@ -134,8 +147,9 @@ std::string actor_class_text(cpp::Actor const& actor)
 
 std::string grain_type_text(cpp::Actor const& actor)
 {
-    if (!actor.grain || !actor.template_head.empty())
+    if (!actor.grain || !actor.template_head.empty()) {
         return {};
+    }
     return fmt::format("template struct janus::grain_table<{}>;\n", actor.qualified);
 }
 
@@ -147,40 +161,52 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts += "static constexpr bool hibernates = true;\n";
         facts += fmt::format("using key = std::tuple<{}>;\n", actor.key);
         facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
-        if (!actor.persist.empty())
+        if (!actor.persist.empty()) {
             facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",
                                  actor.persist);
-        if (!actor.persist_interval_ms.empty())
+        }
+        if (!actor.persist_interval_ms.empty()) {
             facts += fmt::format("static constexpr std::int64_t persist_interval_ms = {};\n",
                                  actor.persist_interval_ms);
-        if (actor.refuses_unknown)
+        }
+        if (actor.refuses_unknown) {
             facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
-        if (!actor.former_names.empty())
+        }
+        if (!actor.former_names.empty()) {
             facts += list_text("static constexpr std::array<std::string_view, " +
                                    std::to_string(actor.former_names.size()) + "> former_names{",
                                stored_names(actor, actor.former_names), "};", 4);
-        if (!actor.durable)
+        }
+        if (!actor.durable) {
             facts += "static constexpr bool durable = false;\n";
+        }
     }
-    if (!actor.mailbox.empty())
+    if (!actor.mailbox.empty()) {
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);
-    if (!actor.reductions.empty())
+    }
+    if (!actor.reductions.empty()) {
         facts += fmt::format("static constexpr std::uint32_t reductions = {};\n", actor.reductions);
-    if (actor.shares_variables)
+    }
+    if (actor.shares_variables) {
         facts += "static constexpr bool shares_variables = true;\n";
-    if (!actor.pledges.empty())
+    }
+    if (!actor.pledges.empty()) {
         facts += list_text("static constexpr janus::Pledge pledge{", actor.pledges, "};", 4);
-    if (!actor.reentrant.empty())
+    }
+    if (!actor.reentrant.empty()) {
         facts += names_text("reentrant", actor.reentrant);
+    }
     if (!actor.capabilities.empty()) {
         facts += names_text("requires_capabilities", actor.capabilities);
     }
-    if (actor.has_transient)
+    if (actor.has_transient) {
         facts += "static constexpr bool has_transient = true;\n";
-    if (!actor.idle_timeout_ms.empty())
+    }
+    if (!actor.idle_timeout_ms.empty()) {
         facts += fmt::format("static constexpr std::int64_t idle_timeout_ms = {};\n",
                              actor.idle_timeout_ms);
+    }
     std::string const head = actor.template_head.empty() ? "template <>" : actor.template_head;
     return render("actor_traits.hpp.in", {{"template", head},
                                           {"type", actor.qualified + actor.template_arguments},
@@ -219,8 +245,9 @@ std::string supervisor_class_text(cpp::Supervisor const& supervisor)
     open += "janus::List<janus::ChildSpec> children() const override;\n";
     std::string functions;
     for (cpp::Function const& function : supervisor.functions) {
-        if (!function.template_head.empty())
+        if (!function.template_head.empty()) {
             functions += function.template_head + "\n";
+        }
         functions += signature_text(function, false, ";", 4);
     }
     std::string const members = members_text(supervisor.constants, {});

@@ -11,8 +11,9 @@ namespace cpp = lowering::cpp;
 std::string lines_text(std::vector<std::string> const& lines)
 {
     std::string text;
-    for (std::string const& line : lines)
+    for (std::string const& line : lines) {
         text.append(line) += '\n';
+    }
     return text;
 }
 
@@ -72,13 +73,15 @@ std::string member_text(std::string const& type, std::string const& name, cpp::E
                         std::size_t indent)
 {
     std::string const head = fmt::format("{} {}", type, name);
-    if (!initial)
+    if (!initial) {
         return head + ";\n";
+    }
     std::string const plain = type.ends_with(" const") ? type.substr(0, type.size() - 6) : type;
     bool const same = initial->kind == cpp::ExprKind::construct &&
                       (initial->text.empty() || initial->text == plain);
-    if (!same)
+    if (!same) {
         return wrapped_text(head + " = ", *initial, ";", indent);
+    }
     cpp::Expr braces = *initial;
     braces.text.clear();
     return wrapped_text(head, braces, ";", indent);

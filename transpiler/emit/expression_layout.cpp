@@ -43,12 +43,15 @@ constexpr std::array operators{
 
 int binary_level(std::string_view text)
 {
-    if (text.size() > 2)
+    if (text.size() > 2) {
         return assignment_level;
+    }
     int const key = operator_key(text);
-    for (Operator const& entry : operators)
-        if (entry.key == key)
+    for (Operator const& entry : operators) {
+        if (entry.key == key) {
             return entry.level;
+        }
+    }
     return assignment_level;
 }
 
@@ -77,8 +80,9 @@ bool is_comparison(int level)
 bool needs_parentheses_for_clarity(Expr const& outer, Expr const& inner)
 {
     // g++ and clang ask for parentheses in these mixtures.
-    if (inner.kind != ExprKind::binary)
+    if (inner.kind != ExprKind::binary) {
         return false;
+    }
     int const level = level_of(outer);
     bool const bits = (level >= 5 && level <= 7) || level == 10;
     bool const or_over_and = level == 3 && level_of(inner) == 4;
@@ -95,10 +99,11 @@ void add_in_parentheses(Layout& layout, Expr const& inner)
 
 void add_operand(Layout& layout, Expr const& outer, Expr const& inner, int level)
 {
-    if (level_of(inner) >= level && !needs_parentheses_for_clarity(outer, inner))
+    if (level_of(inner) >= level && !needs_parentheses_for_clarity(outer, inner)) {
         add_expression(layout, inner);
-    else
+    } else {
         add_in_parentheses(layout, inner);
+    }
 }
 
 bool begins_with_lambda(Expr const& expression)
@@ -115,8 +120,9 @@ void add_list(Layout& layout, std::vector<Expr> const& elements, std::size_t fro
     for (std::size_t i = from; i < elements.size(); ++i) {
         layout.soft_break(i == from ? "" : " ");
         add_expression(layout, elements[i]);
-        if (i + 1 < elements.size())
+        if (i + 1 < elements.size()) {
             layout.text(",");
+        }
     }
     layout.text(close);
 }
@@ -126,10 +132,11 @@ void add_call(Layout& layout, Expr const& expression)
     add_operand(layout, expression, expression.parts[0], postfix_level);
     // Beside a lambda, arguments are easier to read with one on each line.
     if (std::ranges::any_of(expression.parts,
-                            [](Expr const& part) { return part.lambda != nullptr; }))
+                            [](Expr const& part) { return part.lambda != nullptr; })) {
         layout.open_group();
-    else
+    } else {
         layout.open_fill();
+    }
     layout.text("(");
     add_list(layout, expression.parts, 1, ")");
     layout.close();
@@ -149,10 +156,11 @@ void add_chain(Layout& layout, Expr const& expression, int level)
 {
     Expr const& left = expression.parts[0];
     if (left.kind == ExprKind::binary && left.text == expression.text &&
-        level != assignment_level && !is_comparison(level))
+        level != assignment_level && !is_comparison(level)) {
         add_chain(layout, left, level);
-    else
+    } else {
         add_operand(layout, expression, left, level);
+    }
     layout.soft_break(" ");
     layout.text(expression.text);
     layout.text(" ");
@@ -209,8 +217,9 @@ void add_head(Layout& layout, Lambda const& lambda)
     layout.text(lambda.mutable_ ? ") mutable" : ")");
     layout.close();
     if (!lambda.result.empty()) {
-        if (breaks)
+        if (breaks) {
             layout.soft_break(" ");
+        }
         layout.text(breaks ? "-> " : " -> ");
         layout.text(lambda.result);
     }
@@ -227,8 +236,9 @@ void add_lambda(Layout& layout, Lambda const& lambda)
 {
     Lines const body = body_lines(lambda.body, layout.column + 4);
     std::size_t const count = body.count();
-    if (count == 0)
+    if (count == 0) {
         return layout.text(head_text(lambda) + " {}");
+    }
     if (count == 1 && !body.has_comment(0) && body.size(0) < 70) {
         std::string line = head_text(lambda);
         if (body.size(0) + line.size() < 70) {
@@ -238,12 +248,14 @@ void add_lambda(Layout& layout, Lambda const& lambda)
         }
     }
     bool const breaks = !lambda.parameters.empty();
-    if (breaks)
+    if (breaks) {
         layout.open_group();
+    }
     add_head(layout, lambda);
     layout.text(" {");
-    if (breaks)
+    if (breaks) {
         layout.close();
+    }
     std::string line;
     for (std::size_t i = 0; i < count; ++i) {
         line.clear();
@@ -261,10 +273,11 @@ void add_prefix(Layout& layout, Expr const& expression)
     layout.text(expression.text);
     // - -x, not --x.
     bool const separate = expression.text == "-" && expression_text(inner).starts_with('-');
-    if (separate)
+    if (separate) {
         add_in_parentheses(layout, inner);
-    else
+    } else {
         add_operand(layout, expression, inner, prefix_level);
+    }
 }
 
 } // namespace
@@ -286,10 +299,11 @@ void add_expression(Layout& layout, Expr const& expression)
     case ExprKind::index:
         add_operand(layout, expression, expression.parts[0], postfix_level);
         layout.text("[");
-        if (begins_with_lambda(expression.parts[1])) // `[[` begins an attribute
+        if (begins_with_lambda(expression.parts[1])) { // `[[` begins an attribute
             add_in_parentheses(layout, expression.parts[1]);
-        else
+        } else {
             add_expression(layout, expression.parts[1]);
+        }
         return layout.text("]");
     case ExprKind::prefix:
         return add_prefix(layout, expression);
@@ -318,11 +332,13 @@ std::string parameter_text(lowering::cpp::Parameter const& parameter)
 
 void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused)
 {
-    if (parameter.maybe_unused && may_be_unused)
+    if (parameter.maybe_unused && may_be_unused) {
         layout.text("[[maybe_unused]] ");
+    }
     layout.text(parameter.type);
-    if (parameter.name.empty())
+    if (parameter.name.empty()) {
         return;
+    }
     layout.text(" ");
     layout.text(parameter.name);
 }

@@ -23,16 +23,18 @@ namespace {
 /// Wraps `content` in the namespace. Returns an empty string if there is no content.
 std::string in_namespace(std::string const& name_space, std::string const& content)
 {
-    if (content.empty())
+    if (content.empty()) {
         return {};
+    }
     return fmt::format("namespace {} {{\n\n{}\n}}  // namespace {}\n", name_space, content,
                        name_space);
 }
 
 void append(std::string& text, std::string const& more)
 {
-    if (more.empty())
+    if (more.empty()) {
         return;
+    }
     text += (text.empty() ? "" : "\n") + more;
 }
 
@@ -43,18 +45,20 @@ std::string types_text(cpp::Unit const& unit)
     std::string name_space = unit.name_space;
     bool previous_short = false;
     for (cpp::DataType const& type : unit.types) {
-        if (type.foreign)
+        if (type.foreign) {
             continue;
+        }
         if (type.name_space != name_space) {
             append(all, in_namespace(name_space, std::exchange(text, {})));
             name_space = type.name_space;
         }
         std::string const one = type_text(type);
         bool const is_short = type.kind == cpp::DataKind::forward;
-        if (is_short && previous_short)
+        if (is_short && previous_short) {
             text += one;
-        else
+        } else {
             append(text, one);
+        }
         previous_short = is_short;
     }
     append(all, in_namespace(name_space, text));
@@ -65,11 +69,13 @@ std::string prototypes_text(cpp::Unit const& unit)
 {
     std::string text;
     for (cpp::Function const& function : unit.functions) {
-        if (!function.declared)
+        if (!function.declared) {
             continue;
+        }
         text += lines_text(function.doc);
-        if (!function.template_head.empty())
+        if (!function.template_head.empty()) {
             text += function.template_head + "\n";
+        }
         text += signature_text(function, false, ";", 0);
     }
     return text;
@@ -78,44 +84,51 @@ std::string prototypes_text(cpp::Unit const& unit)
 std::string globals_text(cpp::Unit const& unit)
 {
     std::string text;
-    for (cpp::Global const& global : unit.globals)
+    for (cpp::Global const& global : unit.globals) {
         text += lines_text(global.doc) +
                 member_text((global.constant ? "inline constexpr " : "inline ") + global.type,
                             global.name, &global.value, 0);
+    }
     return text;
 }
 
 std::string classes_text(cpp::Unit const& unit)
 {
     std::string text;
-    for (cpp::Actor const& actor : unit.actors)
+    for (cpp::Actor const& actor : unit.actors) {
         append(text, actor_class_text(actor));
-    for (cpp::Supervisor const& supervisor : unit.supervisors)
+    }
+    for (cpp::Supervisor const& supervisor : unit.supervisors) {
         append(text, supervisor_class_text(supervisor));
+    }
     return text;
 }
 
 void template_bodies(Writer& writer, cpp::Unit const& unit)
 {
     auto const separate = [&writer] {
-        if (!writer.is_empty())
+        if (!writer.is_empty()) {
             writer.blank();
+        }
     };
     for (cpp::DataType const& type : unit.types) {
-        if (type.kind != cpp::DataKind::trait || type.name_space != unit.name_space)
+        if (type.kind != cpp::DataKind::trait || type.name_space != unit.name_space) {
             continue;
+        }
         separate();
         writer.text(trait_object_text(type));
     }
     for (cpp::Actor const& actor : unit.actors) {
-        if (actor.template_head.empty())
+        if (actor.template_head.empty()) {
             define_templates(writer, actor);
-        else
+        } else {
             define_actor(writer, actor);
+        }
     }
     for (cpp::Function const& function : unit.functions) {
-        if (!function.in_header)
+        if (!function.in_header) {
             continue;
+        }
         separate();
         writer.function(
             fmt::format("{}\n{}", function.template_head, signature_text(function, true, "", 0)),
@@ -127,8 +140,9 @@ void template_bodies(Writer& writer, cpp::Unit const& unit)
 /// that counts. `#pragma once` would skip it.
 std::string guard_text(cpp::Unit const& unit)
 {
-    if (!unit.is_reentered)
+    if (!unit.is_reentered) {
         return "#pragma once";
+    }
     std::string name = unit.name_space;
     std::ranges::replace(name, ':', '_');
     return fmt::format(
@@ -146,18 +160,21 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     std::string facts;
     if (!unit.types_elsewhere) {
         types = types_text(unit);
-        for (cpp::DataType const& type : unit.types)
+        for (cpp::DataType const& type : unit.types) {
             append(facts, type_facts_text(type));
+        }
     }
     std::string traits;
     for (cpp::Actor const& actor : unit.actors) {
         std::string const grain = grain_type_text(actor);
         append(traits, actor_traits_text(actor) + (grain.empty() ? "" : "extern " + grain));
     }
-    for (cpp::Supervisor const& supervisor : unit.supervisors)
+    for (cpp::Supervisor const& supervisor : unit.supervisors) {
         append(traits, supervisor_traits_text(supervisor));
-    for (cpp::Impl const& impl : unit.impls)
+    }
+    for (cpp::Impl const& impl : unit.impls) {
         append(traits, impl_text(impl));
+    }
     std::string declarations = prototypes_text(unit);
     append(declarations, globals_text(unit));
     append(declarations, classes_text(unit));
@@ -166,20 +183,24 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     append(body, facts);
     append(body, in_namespace(unit.name_space, declarations));
     append(body, traits);
-    for (std::string const& include : unit.late_includes)
+    for (std::string const& include : unit.late_includes) {
         append(body, fmt::format("#include <{}.jan.hpp>\n", include));
+    }
 
     Writer writer(sources, lines);
     template_bodies(writer, unit);
     std::string const bodies = writer.take();
     append(body, in_namespace(unit.name_space, bodies));
     std::string includes = runtime_includes(body);
-    if (!unit.foreign_declarations.empty())
+    if (!unit.foreign_declarations.empty()) {
         includes += fmt::format("\n{}\n", lines_text(unit.foreign_declarations));
-    for (std::string const& include : unit.includes)
+    }
+    for (std::string const& include : unit.includes) {
         includes += fmt::format("#include <{}.jan.hpp>\n", include);
-    for (std::string const& include : unit.foreign_headers)
+    }
+    for (std::string const& include : unit.foreign_headers) {
         includes += fmt::format("#include \"{}\"\n", include);
+    }
 
     HeaderText made;
     made.text = render("header.hpp.in", {{"version", std::string(version)},
@@ -192,8 +213,9 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     auto const before = made.text.begin() + static_cast<std::ptrdiff_t>(made.text.rfind(bodies));
     auto const lines_before =
         static_cast<std::uint32_t>(std::count(made.text.begin(), before, '\n'));
-    for (MarkedLine& line : made.lines)
+    for (MarkedLine& line : made.lines) {
         line.header += lines_before;
+    }
     return made;
 }
 

@@ -16,8 +16,9 @@ std::string virtual_call_text(cpp::ImplMethod const& method)
     cpp::Function signature = method.signature;
     signature.is_static = true;
     std::vector<std::string> arguments;
-    for (std::size_t at = 1; at < signature.parameters.size(); ++at)
+    for (std::size_t at = 1; at < signature.parameters.size(); ++at) {
         arguments.push_back(signature.parameters[at].name);
+    }
     return fmt::format("    {}    {{\n        return {}->{}({});\n    }}\n",
                        signature_text(signature, false, "", 4), signature.parameters[0].name,
                        method.target, fmt::join(arguments, ", "));
@@ -28,14 +29,16 @@ std::string pointer_text(cpp::ImplMethod const& method)
 {
     cpp::Function const& signature = method.signature;
     std::vector<std::string> types;
-    for (cpp::Parameter const& parameter : signature.parameters)
+    for (cpp::Parameter const& parameter : signature.parameters) {
         types.push_back(parameter.type);
+    }
     std::string const head =
         signature.template_head.empty() ? "" : fmt::format("    {}\n", signature.template_head);
-    if (method.form == cpp::ImplMethod::Form::returning_unit)
+    if (method.form == cpp::ImplMethod::Form::returning_unit) {
         return head + "    " +
                list_text("static constexpr janus::ReturningUnit<", types,
                          fmt::format("> {}{{&{}}};", signature.name, method.target), 4);
+    }
     // The pointer is not constexpr, because g++ 16 then warns about a lambda that calls it.
     return head + "    " +
            list_text(fmt::format("static inline {} (*const {})(", signature.result, signature.name),
@@ -47,9 +50,10 @@ std::string pointer_text(cpp::ImplMethod const& method)
 std::string impl_text(cpp::Impl const& impl)
 {
     std::string text = fmt::format("{} struct {} {{\n", impl.template_head, impl.specialisation);
-    for (cpp::ImplMethod const& method : impl.methods)
+    for (cpp::ImplMethod const& method : impl.methods) {
         text += method.form == cpp::ImplMethod::Form::virtual_call ? virtual_call_text(method)
                                                                    : pointer_text(method);
+    }
     return text + "};\n";
 }
 

@@ -28,8 +28,9 @@ std::size_t Lines::size(std::size_t line) const
 void Lines::copy(std::size_t line, std::string& to) const
 {
     to += text(line);
-    if (!lines_[line].trailing.empty())
+    if (!lines_[line].trailing.empty()) {
         to.append(before_comment).append(lines_[line].trailing);
+    }
 }
 
 /// Prints one layout that does not fit on a line.
@@ -80,10 +81,11 @@ private:
         std::size_t inside = 0; // items before this index are inside a nested group
         for (std::size_t i = layout_.items_[at].next; i < part.last; ++i) {
             Item const& item = layout_.items_[i];
-            if (item.kind == Kind::group)
+            if (item.kind == Kind::group) {
                 inside = std::max(inside, item.next);
-            else if (item.kind == Kind::forced_break || mode.broken || i < inside)
+            } else if (item.kind == Kind::forced_break || mode.broken || i < inside) {
                 return item.begin - from;
+            }
         }
         return part.end - from + mode.rest;
     }
@@ -99,17 +101,20 @@ private:
             switch (item.kind) {
             case Kind::forced_break:
                 new_line(base_ + item.indent);
-                if (!item.origin.empty())
+                if (!item.origin.empty()) {
                     lines_.set_origin(lines_.count() - 1, item.origin);
+                }
                 break;
             case Kind::soft_break: {
                 bool taken = mode.broken;
-                if (mode.fill && mode.broken && !std::exchange(first, false))
+                if (mode.fill && mode.broken && !std::exchange(first, false)) {
                     taken = column() + item.end - item.begin + columns_after(i, part, mode) > width;
-                if (taken)
+                }
+                if (taken) {
                     new_line(mode.depth);
-                else
+                } else {
                     copy(item.begin, item.end);
+                }
                 break;
             }
             case Kind::group:
@@ -127,12 +132,14 @@ private:
         std::size_t const columns =
             one_line ? group.end - group.begin + rest : group.first_line - group.begin;
         bool const fits = column() + columns <= width;
-        if (fits && one_line)
+        if (fits && one_line) {
             return copy(group.begin, group.end);
+        }
         Part const part{at + 1, group.next, group.begin, group.end};
         int const base = base_;
-        if (!fits)
+        if (!fits) {
             base_ = depth + 1;
+        }
         print_parts(part, {fits ? depth : depth + 1, !fits, group.fill, rest});
         base_ = base;
     }
@@ -155,8 +162,9 @@ void Layout::soft_break(std::string_view otherwise)
 void Layout::forced_break(int indent, source::Span origin)
 {
     std::size_t const begin = text_.size();
-    for (std::size_t const group : open_)
+    for (std::size_t const group : open_) {
         items_[group].first_line = std::min(items_[group].first_line, begin);
+    }
     items_.push_back(
         {Kind::forced_break, false, indent, origin, begin, begin, items_.size() + 1, never});
     forced_ = true;
@@ -188,8 +196,9 @@ std::string Layout::flat() const
     std::string line;
     std::size_t begin = 0;
     for (Item const& item : items_) {
-        if (item.kind != Kind::forced_break)
+        if (item.kind != Kind::forced_break) {
             continue;
+        }
         line.append(text_, begin, item.begin - begin);
         line += ' ';
         begin = item.begin;
@@ -199,8 +208,9 @@ std::string Layout::flat() const
 
 void Layout::print(Lines& lines, std::size_t spaces, std::size_t indent) const
 {
-    if (forced_ || indent + spaces + text_.size() > width)
+    if (forced_ || indent + spaces + text_.size() > width) {
         return LayoutPrinter(*this, lines, spaces, indent).run();
+    }
     lines.begin(spaces);
     lines.add(text_);
 }

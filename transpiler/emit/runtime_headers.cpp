@@ -73,8 +73,9 @@ bool has(Header const& header, std::string_view name)
         std::string_view known = names.substr(0, names.find(' '));
         names.remove_prefix(known.size() + 1);
         if (known == name ||
-            (known.back() == '*' && name.starts_with(known.substr(0, known.size() - 1))))
+            (known.back() == '*' && name.starts_with(known.substr(0, known.size() - 1)))) {
             return true;
+        }
     }
     return false;
 }
@@ -88,8 +89,9 @@ std::set<std::string_view> names_in(std::string_view text)
         at += scope.size();
         std::size_t end = at;
         while (end < text.size() &&
-               (std::isalnum(static_cast<unsigned char>(text[end])) || text[end] == '_'))
+               (std::isalnum(static_cast<unsigned char>(text[end])) || text[end] == '_')) {
             ++end;
+        }
         names.insert(text.substr(at, end - at));
     }
     return names;
@@ -105,8 +107,9 @@ std::string runtime_includes(std::string_view text, std::string_view included)
         std::string const line = fmt::format("#include <janus/{}>\n", header.path);
         if (included.find(line) == included.npos &&
             std::any_of(names.begin(), names.end(),
-                        [&](std::string_view name) { return has(header, name); }))
+                        [&](std::string_view name) { return has(header, name); })) {
             lines += line;
+        }
     }
     return lines;
 }

@@ -22,16 +22,19 @@ void define(Writer& writer, cpp::Function const& function)
     writer.blank();
     writer.text(lines_text(function.comments));
     std::string head;
-    for (std::string const* line : {&function.class_head, &function.template_head})
-        if (!line->empty())
+    for (std::string const* line : {&function.class_head, &function.template_head}) {
+        if (!line->empty()) {
             head += *line + "\n";
+        }
+    }
     writer.function(head + signature_text(function, true, "", 0), function.body, function.written);
 }
 
 void define(Writer& writer, cpp::Actor const& actor)
 {
-    if (actor.template_head.empty())
+    if (actor.template_head.empty()) {
         define_actor(writer, actor);
+    }
 }
 
 void define(Writer& writer, cpp::Supervisor const& supervisor)
@@ -39,18 +42,20 @@ void define(Writer& writer, cpp::Supervisor const& supervisor)
     writer.blank();
     writer.text(fmt::format("{}// {}\n", lines_text(supervisor.comments), supervisor.section));
     writer.text(supervisor_children_text(supervisor));
-    for (cpp::Function const& function : supervisor.functions)
+    for (cpp::Function const& function : supervisor.functions) {
         define(writer, function);
+    }
 }
 
 /// Returns the code that registers the module's tests.
 std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
 {
     std::string tests;
-    for (cpp::Test const& test : unit.tests)
+    for (cpp::Test const& test : unit.tests) {
         tests += fmt::format("        janus::test_case({}, {}, {}, &{}),\n",
                              lowering::quoted(test.title), lowering::quoted(source_name), test.line,
                              test.function);
+    }
     return render("tests.cpp.in", {{"namespace", unit.name_space},
                                    {"number", std::to_string(unit.number)},
                                    {"tests", tests}});
@@ -60,8 +65,9 @@ std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
 std::string not_simulable_text(cpp::Unit const& unit)
 {
     std::string functions;
-    for (std::string const& function : unit.not_simulable)
+    for (std::string const& function : unit.not_simulable) {
         functions += (functions.empty() ? "" : ", ") + lowering::quoted(function);
+    }
     return render("not_simulable.cpp.in",
                   {{"namespace", unit.name_space}, {"functions", functions}});
 }
@@ -70,9 +76,11 @@ std::string not_simulable_text(cpp::Unit const& unit)
 std::string module_variables_text(cpp::Unit const& unit)
 {
     std::string variables;
-    for (cpp::Global const& global : unit.globals)
-        if (!global.constant && !global.type.ends_with(" const"))
+    for (cpp::Global const& global : unit.globals) {
+        if (!global.constant && !global.type.ends_with(" const")) {
             variables += (variables.empty() ? "&" : ", &") + global.name;
+        }
+    }
     return variables.empty() ? variables
                              : render("module_variables.cpp.in",
                                       {{"namespace", unit.name_space}, {"variables", variables}});
@@ -83,24 +91,27 @@ std::string tables_text(cpp::Unit const& unit)
 {
     std::string text;
     if (!unit.types_elsewhere) {
-        for (cpp::DataType const& type : unit.types)
+        for (cpp::DataType const& type : unit.types) {
             text += wire_text(type);
+        }
     }
     for (cpp::Actor const& actor : unit.actors) {
         text += grain_type_text(actor);
-        if (!actor.schema.empty() && actor.template_head.empty())
+        if (!actor.schema.empty() && actor.template_head.empty()) {
             text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
                                                           {"grain", actor.name},
                                                           {"name", actor.stored_name},
                                                           {"schema", actor.schema}});
+        }
     }
     return text;
 }
 
 std::string source_head(std::string includes, cpp::Unit const& unit, std::string_view version)
 {
-    for (std::string const& include : unit.source_includes)
+    for (std::string const& include : unit.source_includes) {
         includes += fmt::format("#include <{}.jan.hpp>\n", include);
+    }
     return render("source.cpp.in", {{"version", std::string(version)},
                                     {"source", unit.module_path + ".jan"},
                                     {"header", unit.module_path + ".jan.hpp"},
@@ -115,8 +126,9 @@ std::string header_lines_text(cpp::Unit const& unit, std::string const& source_n
     for (MarkedLine const& line : lines) {
         std::string const one = fmt::format("{{{}, {}}},", line.header, line.source);
         bool const fits = columns + one.size() < 90;
-        if (!pairs.empty())
+        if (!pairs.empty()) {
             pairs += fits ? " " : "\n";
+        }
         columns = fits ? columns + one.size() + 1 : one.size();
         pairs += one;
     }
@@ -132,21 +144,27 @@ std::string header_lines_text(cpp::Unit const& unit, std::string const& source_n
 void define_actor(Writer& writer, cpp::Actor const& actor)
 {
     writer.blank();
-    if (actor.template_head.empty())
+    if (actor.template_head.empty()) {
         writer.text(fmt::format("{}// {}\n", lines_text(actor.comments), actor.section));
+    }
     writer.text(actor_run_text(actor));
-    for (cpp::Function const& hook : actor.hooks)
+    for (cpp::Function const& hook : actor.hooks) {
         define(writer, hook);
-    for (cpp::Function const& function : actor.functions)
-        if (!function.in_header || !actor.template_head.empty())
+    }
+    for (cpp::Function const& function : actor.functions) {
+        if (!function.in_header || !actor.template_head.empty()) {
             define(writer, function);
+        }
+    }
 }
 
 void define_templates(Writer& writer, cpp::Actor const& actor)
 {
-    for (cpp::Function const& function : actor.functions)
-        if (function.in_header)
+    for (cpp::Function const& function : actor.functions) {
+        if (function.in_header) {
             define(writer, function);
+        }
+    }
 }
 
 namespace {
@@ -172,27 +190,34 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
             break;
         }
     }
-    if (!unit.closing_comments.empty())
+    if (!unit.closing_comments.empty()) {
         writer.text("\n" + lines_text(unit.closing_comments));
+    }
     writer.text("\n}  // namespace " + unit.name_space + "\n");
-    if (!tables.empty())
+    if (!tables.empty()) {
         writer.text("\n" + tables);
+    }
     std::string const module_variables = module_variables_text(unit);
-    if (!module_variables.empty())
+    if (!module_variables.empty()) {
         writer.text("\n" + module_variables);
-    if (!header_lines.empty())
+    }
+    if (!header_lines.empty()) {
         writer.text("\n" + header_lines_text(unit, source_name, header_lines));
-    if (!unit.not_simulable.empty())
+    }
+    if (!unit.not_simulable.empty()) {
         writer.text("\n" + not_simulable_text(unit));
-    if (!unit.tests.empty())
+    }
+    if (!unit.tests.empty()) {
         writer.text("\n" + tests_text(unit, source_name));
-    if (unit.runs_tests)
+    }
+    if (unit.runs_tests) {
         writer.text("\n" + render("main_tests.cpp.in",
                                   {{"program", unit.program_name},
                                    {"main", unit.main.empty() ? "" : ", &" + unit.main}}));
-    else if (!unit.main.empty())
+    } else if (!unit.main.empty()) {
         writer.text("\n" +
                     render("main.cpp.in", {{"program", unit.program_name}, {"main", unit.main}}));
+    }
     return writer.take();
 }
 

@@ -18,20 +18,24 @@ public:
 
     void add(Stmt const& statement)
     {
-        for (std::string const& comment : statement.comments)
+        for (std::string const& comment : statement.comments) {
             comment_line(comment);
+        }
         // A statement without a source position belongs to the statement before it.
-        if (!statement.span.empty())
+        if (!statement.span.empty()) {
             lines_.set_place(statement.span);
+        }
         source::Span const place = lines_.place();
         std::size_t const first = lines_.count();
         layout_.column = indent_ + spaces();
         add_kind(statement);
         lines_.set_place(place);
-        if (lines_.count() == first)
+        if (lines_.count() == first) {
             return;
-        if (!statement.trailing.empty())
+        }
+        if (!statement.trailing.empty()) {
             lines_.set_trailing(mark_ ? *mark_ : lines_.count() - 1, statement.trailing);
+        }
     }
 
 private:
@@ -102,16 +106,18 @@ private:
     void add_kind(Stmt const& statement)
     {
         mark_ = nullptr;
-        if (statement.unrolled)
+        if (statement.unrolled) {
             line("JANUS_UNROLLED");
+        }
         switch (statement.kind) {
         case StmtKind::expression:
             return wrapped(statement.value, ";");
         case StmtKind::declare:
             return declare(statement);
         case StmtKind::return_:
-            if (!statement.has_value)
+            if (!statement.has_value) {
                 return line(statement.keyword, ";");
+            }
             add_texts(statement.keyword, " ");
             return wrapped(statement.value, ";");
         case StmtKind::if_:
@@ -157,11 +163,13 @@ private:
 
     void declare(Stmt const& statement)
     {
-        if (!statement.has_value)
+        if (!statement.has_value) {
             return line(statement.type, " ", statement.name, statement.braced ? ";" : "{};");
+        }
         add_texts(statement.type, " ", statement.name);
-        if (statement.braced)
+        if (statement.braced) {
             return wrapped(statement.value, ";");
+        }
         layout_.text(" =");
         layout_.open_group();
         layout_.soft_break(" ");
@@ -207,8 +215,9 @@ private:
         }
         add_texts(" ");
         std::string tail = ";";
-        for (std::size_t i = 0; i < statement.step.size(); ++i)
+        for (std::size_t i = 0; i < statement.step.size(); ++i) {
             tail += (i == 0 ? " " : ", ") + expression_text(statement.step[i]);
+        }
         block_with_head(statement.value, tail + ") {", statement.body);
         line("}");
     }
@@ -218,29 +227,35 @@ private:
         layout_.text("switch (");
         wrapped(statement.value, ") {");
         mark();
-        for (SwitchCase const& entry : statement.cases)
+        for (SwitchCase const& entry : statement.cases) {
             add_case(entry);
+        }
         line("}");
     }
 
     void add_case(SwitchCase const& entry)
     {
-        for (std::string const& comment : entry.comments)
+        for (std::string const& comment : entry.comments) {
             comment_line(comment);
+        }
         bool scope = false;
-        for (Stmt const& statement : entry.body)
+        for (Stmt const& statement : entry.body) {
             scope = scope || statement.kind == StmtKind::declare;
+        }
         std::string_view const end = scope ? ": {" : ":";
-        if (entry.labels.empty())
+        if (entry.labels.empty()) {
             line("default", end);
-        for (std::size_t i = 0; i < entry.labels.size(); ++i)
+        }
+        for (std::size_t i = 0; i < entry.labels.size(); ++i) {
             line("case ", entry.labels[i], i + 1 == entry.labels.size() ? end : ":");
+        }
         std::size_t const first = mark_value_;
         body(entry.body);
         mark_value_ = first;
         mark_ = &mark_value_;
-        if (scope)
+        if (scope) {
             line("}");
+        }
     }
 
     Lines& lines_;
@@ -256,8 +271,9 @@ private:
 void add_statements(std::vector<Stmt> const& statements, std::size_t indent, Lines& lines)
 {
     Text text(lines, indent);
-    for (Stmt const& statement : statements)
+    for (Stmt const& statement : statements) {
         text.add(statement);
+    }
 }
 
 Lines body_lines(std::vector<Stmt> const& statements, std::size_t indent)

@@ -22,8 +22,9 @@ public:
             text = last ? std::string_view{} : text.substr(end + 1);
         }
         for (std::size_t i = 0; i < fields_.size(); ++i) {
-            if (!used_[i])
+            if (!used_[i]) {
                 throw std::logic_error("template field not used: " + std::string(fields_[i].first));
+            }
         }
         return std::move(result_);
     }
@@ -50,25 +51,30 @@ private:
             return;
         }
         add_inline(line);
-        if (with_end)
+        if (with_end) {
             result_ += '\n';
+        }
     }
 
     void add_lines(std::string_view indentation, std::string_view text)
     {
-        if (text.ends_with('\n'))
+        if (text.ends_with('\n')) {
             text.remove_suffix(1);
-        if (text.empty())
+        }
+        if (text.empty()) {
             return;
+        }
         for (;;) {
             std::size_t const end = text.find('\n');
             std::string_view const line = text.substr(0, end);
             // Empty lines get no indentation.
-            if (!line.empty())
+            if (!line.empty()) {
                 result_.append(indentation).append(line);
+            }
             result_ += '\n';
-            if (end == std::string_view::npos)
+            if (end == std::string_view::npos) {
                 return;
+            }
             text.remove_prefix(end + 1);
         }
     }
@@ -78,8 +84,9 @@ private:
         for (;;) {
             std::size_t const dollar = line.find('$');
             result_.append(line.substr(0, dollar));
-            if (dollar == std::string_view::npos)
+            if (dollar == std::string_view::npos) {
                 return;
+            }
             line.remove_prefix(dollar + 1);
             if (line.starts_with('$')) {
                 result_ += '$';
@@ -87,8 +94,9 @@ private:
                 continue;
             }
             std::size_t const end = line.find('}');
-            if (!line.starts_with('{') || end == std::string_view::npos)
+            if (!line.starts_with('{') || end == std::string_view::npos) {
                 throw std::logic_error("template has a stray dollar");
+            }
             result_ += value(line.substr(1, end - 1));
             line.remove_prefix(end + 1);
         }
@@ -109,8 +117,9 @@ std::string render_text(std::string_view text, Fields const& fields)
 std::string render(std::string_view name, Fields const& fields)
 {
     std::string_view const text = embedded_template(name);
-    if (text.data() == nullptr)
+    if (text.data() == nullptr) {
         throw std::logic_error("no template called " + std::string(name));
+    }
     try {
         return render_text(text, fields);
     } catch (std::logic_error const& problem) {

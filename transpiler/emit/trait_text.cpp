@@ -12,8 +12,9 @@ namespace {
 
 std::string arguments_text(cpp::Function const& method, std::string first)
 {
-    for (cpp::Parameter const& parameter : method.parameters)
+    for (cpp::Parameter const& parameter : method.parameters) {
         first += (first.empty() ? "" : ", ") + parameter.name;
+    }
     return first;
 }
 

@@ -18,9 +18,10 @@ namespace {
 std::string fields_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
-    for (cpp::Field const& field : fields)
+    for (cpp::Field const& field : fields) {
         text += lines_text(field.doc) +
                 member_text(field.type, field.name, field.initial ? &*field.initial : nullptr, 8);
+    }
     return text;
 }
 
@@ -28,9 +29,11 @@ std::string fields_text(std::vector<cpp::Field> const& fields)
 std::string default_functions_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
-    for (cpp::Field const& field : fields)
-        if (!field.default_function.empty())
+    for (cpp::Field const& field : fields) {
+        if (!field.default_function.empty()) {
             text += fmt::format("static {} {}();\n", field.type, field.default_function);
+        }
+    }
     return text;
 }
 
@@ -43,8 +46,9 @@ bool is_comparable(std::vector<cpp::Field> const& fields)
 
 std::string equality_text(std::string const& name, bool comparable)
 {
-    if (!comparable)
+    if (!comparable) {
         return {};
+    }
     return fmt::format("friend bool operator==({} const&, {} const&) = default;", name, name);
 }
 
@@ -52,8 +56,9 @@ std::string equality_text(std::string const& name, bool comparable)
 std::string name_unused_by_fields(std::string name, std::vector<cpp::Field> const& fields)
 {
     while (std::any_of(fields.begin(), fields.end(),
-                       [&](cpp::Field const& field) { return field.name == name; }))
+                       [&](cpp::Field const& field) { return field.name == name; })) {
         name += '_';
+    }
     return name;
 }
 
@@ -63,9 +68,10 @@ std::string late_equality_text(std::string const& name, std::vector<cpp::Field> 
     std::string const left = name_unused_by_fields("left", fields);
     std::string const right = name_unused_by_fields("right", fields);
     std::string equal;
-    for (cpp::Field const& field : fields)
+    for (cpp::Field const& field : fields) {
         equal += fmt::format("{}{}.{} == {}.{}", equal.empty() ? "" : " && ", left, field.name,
                              right, field.name);
+    }
     return fmt::format("template <std::same_as<{}> Same>\nfriend bool operator==(Same const& {}, "
                        "Same const& {})\n{{\n    return {};\n}}",
                        name, left, right, equal);
@@ -84,8 +90,9 @@ std::string own_equality_text(std::string const& name, std::vector<cpp::Field> c
 std::string equality_text(std::string const& name, std::vector<cpp::Field> const& fields,
                           bool defers_equality)
 {
-    if (defers_equality && !fields.empty() && is_comparable(fields))
+    if (defers_equality && !fields.empty() && is_comparable(fields)) {
         return late_equality_text(name, fields);
+    }
     return equality_text(name, is_comparable(fields));
 }
 
@@ -99,8 +106,9 @@ std::string record_text(std::string const& name, std::string const& head, cpp::L
                   {"name", name},
                   {"fields", fields_text(fields) + more},
                   {"equality", default_functions_text(fields) + equality}};
-    if (stored.empty())
+    if (stored.empty()) {
         return render("struct_empty.hpp.in", values);
+    }
     values.emplace_back("stored", stored);
     return render("struct.hpp.in", values);
 }
@@ -108,8 +116,9 @@ std::string record_text(std::string const& name, std::string const& head, cpp::L
 std::vector<std::string> case_names(cpp::DataType const& type)
 {
     std::vector<std::string> names;
-    for (cpp::Case const& one : type.cases)
+    for (cpp::Case const& one : type.cases) {
         names.push_back(one.name);
+    }
     return names;
 }
 
@@ -117,8 +126,9 @@ std::vector<std::string> case_names(cpp::DataType const& type)
 /// `janus::reply_field` cannot be specialised for a class nested in a template.
 std::string reply_member(cpp::DataType const& type, cpp::Case const& one)
 {
-    if (type.template_head.empty() || one.reply_field.empty())
+    if (type.template_head.empty() || one.reply_field.empty()) {
         return {};
+    }
     return fmt::format("static constexpr auto reply_pointer = &{}::{};\n", one.name,
                        one.reply_field);
 }
@@ -184,8 +194,9 @@ std::string stored_cases(cpp::DataType const& type)
         items.push_back(quoted_name(one.stored_as.empty() ? one.stored_name : one.stored_as));
         differs = differs || !one.stored_as.empty();
     }
-    if (!differs)
+    if (!differs) {
         return {};
+    }
     return list_text("static constexpr std::array<std::string_view, " +
                          std::to_string(items.size()) + "> stored_cases{",
                      items, "};", 4);
@@ -194,8 +205,9 @@ std::string stored_cases(cpp::DataType const& type)
 /// Declares `wire`. A generic message also defines it here, because it has no source file.
 std::string wire_fact(cpp::DataType const& type)
 {
-    if (type.template_head.empty())
+    if (type.template_head.empty()) {
         return "static janus::WireMessage const wire;\n";
+    }
     return fmt::format(
         "static inline janus::WireMessage const wire = janus::wire_message<{}{}>();\n",
         type.qualified, type.template_arguments);
@@ -206,13 +218,16 @@ std::string defaults_fact(cpp::DataType const& type)
 {
     std::vector<std::string> names;
     auto const add = [&](std::string const& prefix, std::vector<cpp::Field> const& fields) {
-        for (cpp::Field const& field : fields)
-            if (field.has_default)
+        for (cpp::Field const& field : fields) {
+            if (field.has_default) {
                 names.push_back(quoted_name(prefix + field.stored_name));
+            }
+        }
     };
     add("", type.fields);
-    for (cpp::Case const& one : type.cases)
+    for (cpp::Case const& one : type.cases) {
         add(one.stored_name + ".", one.fields);
+    }
     return names.empty()
                ? ""
                : list_text("static constexpr std::string_view defaults[]{", names, "};", 4);
@@ -223,15 +238,18 @@ std::string json_names_fact(cpp::DataType const& type)
 {
     std::vector<std::string> names;
     auto const add = [&](std::string const& prefix, auto const& parts) {
-        for (auto const& part : parts)
-            if (!part.json_name.empty())
+        for (auto const& part : parts) {
+            if (!part.json_name.empty()) {
                 names.push_back(fmt::format("{{{}, {}}}", quoted_name(prefix + part.stored_name),
                                             lowering::quoted(part.json_name)));
+            }
+        }
     };
     add("", type.fields);
     add("", type.cases);
-    for (cpp::Case const& one : type.cases)
+    for (cpp::Case const& one : type.cases) {
         add(one.stored_name + ".", one.fields);
+    }
     return names.empty()
                ? ""
                : list_text("static constexpr janus::RenamedInJson json_names[]{", names, "};", 4);
@@ -240,13 +258,15 @@ std::string json_names_fact(cpp::DataType const& type)
 std::string facts_of(cpp::DataType const& type)
 {
     std::string facts = type.error ? "static constexpr bool is_error = true;\n" : "";
-    if (type.flags)
+    if (type.flags) {
         facts += "static constexpr bool is_flags = true;\n";
+    }
     std::string const count = std::to_string(type.cases.size());
     std::vector<std::string> items;
     if (type.kind == cpp::DataKind::sum) {
-        for (cpp::Case const& one : type.cases)
+        for (cpp::Case const& one : type.cases) {
             items.push_back(quoted_name(one.stored_name));
+        }
         facts += list_text(
             fmt::format("static constexpr std::array<std::string_view, {}> cases{{", count), items,
             "};", 4);
@@ -254,9 +274,10 @@ std::string facts_of(cpp::DataType const& type)
         facts += type.message ? wire_fact(type) : "";
     }
     if (type.kind == cpp::DataKind::enumeration) {
-        for (cpp::Case const& one : type.cases)
+        for (cpp::Case const& one : type.cases) {
             items.push_back(fmt::format("{{{}::{}, {}}}", type.qualified, one.name,
                                         quoted_name(one.stored_name)));
+        }
         facts +=
             list_text(fmt::format("static constexpr std::array<janus::EnumCase<{}>, {}> cases{{{{",
                                   type.qualified, count),
@@ -271,14 +292,15 @@ std::string stored_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
     for (cpp::Field const& field : fields) {
-        if (field.stored && !field.stored_as.empty())
+        if (field.stored && !field.stored_as.empty()) {
             text += fmt::format("archive & janus::stored_field(\"{}\", {}, \"{}\");\n",
                                 field.stored_name, field.name, field.stored_as);
-        else if (field.stored)
+        } else if (field.stored) {
             text += fmt::format("archive & boost::serialization::make_nvp(\"{}\", {});\n",
                                 field.stored_name, field.name);
-        else if (field.local)
+        } else if (field.local) {
             text += fmt::format("archive & janus::local_field({});\n", field.name);
+        }
     }
     return text;
 }
@@ -316,8 +338,9 @@ std::string type_facts_text(cpp::DataType const& type)
 {
     bool const named = type.kind == cpp::DataKind::structure || type.kind == cpp::DataKind::sum ||
                        type.kind == cpp::DataKind::enumeration;
-    if (!named)
+    if (!named) {
         return {};
+    }
     std::string const head = type.template_head.empty() ? "template <>" : type.template_head;
     std::string const spelled = type.qualified + type.template_arguments;
     std::string text = render("type_info.hpp.in", {{"template", head},
@@ -325,8 +348,9 @@ std::string type_facts_text(cpp::DataType const& type)
                                                    {"name", type.stored_name},
                                                    {"facts", facts_of(type)}});
     for (cpp::Case const& one : type.cases) {
-        if (one.reply_field.empty() || !type.template_head.empty())
+        if (one.reply_field.empty() || !type.template_head.empty()) {
             continue;
+        }
         text += render("reply_field.hpp.in", {{"template", "template <>"},
                                               {"case", fmt::format("{}::{}", spelled, one.name)},
                                               {"field", one.reply_field}});
@@ -336,8 +360,9 @@ std::string type_facts_text(cpp::DataType const& type)
 
 std::string wire_text(cpp::DataType const& type)
 {
-    if (!type.message || type.kind != cpp::DataKind::sum || !type.template_head.empty())
+    if (!type.message || type.kind != cpp::DataKind::sum || !type.template_head.empty()) {
         return {};
+    }
     return render("wire_message.cpp.in", {{"type", type.qualified}});
 }
 

@@ -10,8 +10,9 @@ std::string directive_end(std::string_view path)
 {
     std::string text = " \"";
     for (char const c : path) {
-        if (c == '"' || c == '\\')
+        if (c == '"' || c == '\\') {
             text += '\\';
+        }
         text += c;
     }
     return text + "\"\n";
@@ -24,8 +25,9 @@ enum class Part : std::uint8_t { work, end, none };
 Part part_of(std::string_view line)
 {
     line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
-    if (line.starts_with('}'))
+    if (line.starts_with('}')) {
         return line.starts_with("} else if") ? Part::work : Part::end;
+    }
     constexpr std::array<std::string_view, 4> others{"//", "{", "case ", "default:"};
     bool const around = std::any_of(others.begin(), others.end(), [line](std::string_view begin) {
         return line.starts_with(begin);
@@ -52,8 +54,9 @@ void Writer::count_lines(std::size_t begin)
     auto const ends = static_cast<std::uint32_t>(
         std::count(text_.begin() + static_cast<std::ptrdiff_t>(begin), text_.end(), '\n'));
     line_ += ends;
-    if (mapped_ != 0)
+    if (mapped_ != 0) {
         mapped_ += ends;
+    }
 }
 
 void Writer::line_directive(std::uint32_t line, std::string const& file)
@@ -71,10 +74,12 @@ void Writer::mark(std::uint32_t line)
 
 void Writer::map(std::uint32_t line)
 {
-    if (!enabled_ || mapped_ == line)
+    if (!enabled_ || mapped_ == line) {
         return;
-    if (header_)
+    }
+    if (header_) {
         return mark(line);
+    }
     line_directive(line, source_end_);
     ++line_;
     mapped_ = line;
@@ -82,8 +87,9 @@ void Writer::map(std::uint32_t line)
 
 void Writer::unmap()
 {
-    if (mapped_ == 0)
+    if (mapped_ == 0) {
         return;
+    }
     ++line_;
     mapped_ = 0;
     line_directive(line_, generated_end_);
@@ -91,15 +97,17 @@ void Writer::unmap()
 
 void Writer::map_begin(source::Span written)
 {
-    if (!written.empty())
+    if (!written.empty()) {
         map(sources_[written.file].position(written.begin).line);
+    }
 }
 
 // A header maps only the lines that can panic, and closing braces cannot.
 void Writer::map_end(source::Span written)
 {
-    if (!written.empty() && !header_)
+    if (!written.empty() && !header_) {
         map(sources_[written.file].position(written.end - 1).line);
+    }
 }
 
 void Writer::function(std::string const& head, std::vector<lowering::cpp::Stmt> const& statements,
@@ -108,8 +116,9 @@ void Writer::function(std::string const& head, std::vector<lowering::cpp::Stmt> 
     // Coverage tools count at the head and debuggers stop at the brace, so both map to the first
     // line.
     for (std::string const& part : {head, std::string("{\n")}) {
-        if (!header_)
+        if (!header_) {
             map_begin(written);
+        }
         text(part);
     }
     body(statements);
@@ -125,10 +134,11 @@ void Writer::body(std::vector<lowering::cpp::Stmt> const& statements)
     for (std::size_t line = 0; line < lines.count(); ++line) {
         source::Span const origin = lines.origin(line);
         Part const part = part_of(lines.text(line));
-        if (part == Part::work)
+        if (part == Part::work) {
             map_begin(origin);
-        else if (part == Part::end)
+        } else if (part == Part::end) {
             map_end(origin);
+        }
         std::size_t const begin = text_.size();
         if (lines.size(line) != 0) {
             text_ += "    ";
@@ -137,8 +147,9 @@ void Writer::body(std::vector<lowering::cpp::Stmt> const& statements)
         text_ += '\n';
         count_lines(begin);
     }
-    if (header_ && mapped_ != 0)
+    if (header_ && mapped_ != 0) {
         mark(0);
+    }
 }
 
 } // namespace janus::emit

@@ -58,8 +58,9 @@ inline Expr call(Expr callee, std::vector<Expr> arguments)
     Expr made{ExprKind::call, {}, {}, nullptr, Literal::none};
     made.parts.reserve(1 + arguments.size());
     made.parts.push_back(std::move(callee));
-    for (Expr& argument : arguments)
+    for (Expr& argument : arguments) {
         made.parts.push_back(std::move(argument));
+    }
     return made;
 }
 inline Expr call(std::string callee, std::vector<Expr> arguments)
@@ -85,14 +86,16 @@ inline Expr prefix(std::string operation, Expr operand)
 inline Expr method(Expr base, std::string function, std::vector<Expr> arguments)
 {
     // (*x).f() reads as x->f().
-    if (base.kind == ExprKind::prefix && base.text == "*")
+    if (base.kind == ExprKind::prefix && base.text == "*") {
         return call(arrow(std::move(base.parts[0]), std::move(function)), std::move(arguments));
+    }
     return call(member(std::move(base), std::move(function)), std::move(arguments));
 }
 inline Expr field(Expr base, std::string name)
 {
-    if (base.kind == ExprKind::prefix && base.text == "*")
+    if (base.kind == ExprKind::prefix && base.text == "*") {
         return arrow(std::move(base.parts[0]), std::move(name));
+    }
     return member(std::move(base), std::move(name));
 }
 inline Expr binary(std::string operation, Expr left, Expr right)
@@ -115,8 +118,9 @@ inline Expr move(Expr value)
 /// Returns `!value`, and removes a double negation.
 inline Expr negate(Expr value)
 {
-    if (value.kind == ExprKind::prefix && value.text == "!")
+    if (value.kind == ExprKind::prefix && value.text == "!") {
         return std::move(value.parts[0]);
+    }
     return prefix("!", std::move(value));
 }
 

@@ -45,23 +45,29 @@ public:
         unit_.is_reentered = needs.is_included_by_first;
         unit_.source_includes = std::move(needs.source_includes);
         unit_.foreign_declarations = std::move(needs.declarations);
-        for (std::string_view const include : module.cpp_includes)
+        for (std::string_view const include : module.cpp_includes) {
             unit_.foreign_headers.emplace_back(include);
+        }
         lower_data_types(module_, needs.together, sources_, unit_);
-        for (std::size_t at = 0; at < unit_.types.size(); ++at)
+        for (std::size_t at = 0; at < unit_.types.size(); ++at) {
             if (unit_.types[at].kind != cpp::DataKind::forward &&
-                unit_.types[at].name_space == unit_.name_space)
+                unit_.types[at].name_space == unit_.name_space) {
                 types_by_name_[unit_.types[at].janus_name].push_back(at);
-        for (Declaration const& declared : module.declarations)
+            }
+        }
+        for (Declaration const& declared : module.declarations) {
             declaration(declared);
-        if (module.main && !main_seen_)
+        }
+        if (module.main && !main_seen_) {
             function(*module.main, {});
+        }
         tests();
         unit_.closing_comments = module_.comments.take(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;
-        if (module.main && options_.main)
+        if (module.main && options_.main) {
             unit_.main = fmt::format("{}::{}", unit_.name_space, module_.names.simple(module.main));
+        }
         if (!unit_.main.empty() || unit_.runs_tests) {
             std::size_t const slash = module.path.find_last_of('/');
             unit_.program_name =
@@ -93,28 +99,37 @@ private:
             type(*declared.variants);
             defaults(*declared.variants);
         }
-        if (declared.structure)
+        if (declared.structure) {
             methods(declared.structure->methods);
-        if (declared.variants)
+        }
+        if (declared.variants) {
             methods(declared.variants->methods);
+        }
         if (declared.impl) {
             methods(declared.impl->methods);
-            if (declared.impl->trait)
+            if (declared.impl->trait) {
                 functions_of_trait(*declared.impl);
+            }
         }
         if (declared.trait) { // Each `impl` has its own copy of the default methods.
             from_ = std::max(from_, declared.trait->declaration.end);
-            if (cpp::Impl made = lower_impl_of_dyn(module_, *declared.trait); !made.methods.empty())
+            if (cpp::Impl made = lower_impl_of_dyn(module_, *declared.trait);
+                !made.methods.empty()) {
                 unit_.impls.push_back(std::move(made));
+            }
         }
-        if (declared.function)
+        if (declared.function) {
             function(*declared.function, leading(*declared.function));
-        if (declared.global)
+        }
+        if (declared.global) {
             global(*declared.global);
-        if (declared.actor)
+        }
+        if (declared.actor) {
             actor(*declared.actor);
-        if (declared.supervisor)
+        }
+        if (declared.supervisor) {
             supervisor(*declared.supervisor);
+        }
     }
 
     /// Takes the ordinary comments before a declaration.
@@ -144,18 +159,21 @@ private:
         cpp::Lines inside = module_.comments.take(entity.declaration.begin, entity.declaration.end);
         comments.insert(comments.end(), inside.begin(), inside.end());
         std::string const trailing = module_.comments.take_trailing(entity.declaration.end);
-        if (!trailing.empty())
+        if (!trailing.empty()) {
             comments.push_back(trailing);
+        }
         std::ranges::copy(doc(entity), std::back_inserter(comments));
-        for (std::size_t const at : types_by_name_[std::string(entity.name)])
+        for (std::size_t const at : types_by_name_[std::string(entity.name)]) {
             unit_.types[at].doc = comments;
+        }
     }
 
     /// Defines the functions that compute the field defaults of a struct or an enum.
     template <class Type> void defaults(Type const& declared)
     {
-        for (cpp::Function& made : default_functions(module_, declared))
+        for (cpp::Function& made : default_functions(module_, declared)) {
             define(std::move(made));
+        }
     }
 
     void methods(std::vector<Function*> const& all)
@@ -163,8 +181,9 @@ private:
         for (Function* method : all) {
             // Otherwise, an impl elsewhere adds it.
             bool const own = method->module == &module_.module;
-            if (own && method->body && done_.insert(method).second)
+            if (own && method->body && done_.insert(method).second) {
                 function(*method, is_written_here(*method) ? leading(*method) : cpp::Lines{});
+            }
         }
     }
 
@@ -179,23 +198,29 @@ private:
     /// for a built-in trait.
     void functions_of_trait(Impl const& impl)
     {
-        if (is_built_in(*impl.trait))
-            for (cpp::Function& operation : lower_operations(module_, impl))
+        if (is_built_in(*impl.trait)) {
+            for (cpp::Function& operation : lower_operations(module_, impl)) {
                 unit_.functions.push_back(std::move(operation));
-        else if (!impl.methods.empty())
+            }
+        } else if (!impl.methods.empty()) {
             unit_.impls.push_back(lower_impl(module_, impl));
+        }
     }
 
     void function(Function& declared, cpp::Lines comments)
     {
         bool const foreign = declared.kind == FunctionKind::extern_;
-        if (is_undeclared_c_function(declared))
-            for (cpp::Function& made : lower_c_function(module_, declared))
+        if (is_undeclared_c_function(declared)) {
+            for (cpp::Function& made : lower_c_function(module_, declared)) {
                 unit_.functions.push_back(std::move(made));
-        if (foreign && !declared.simulable)
+            }
+        }
+        if (foreign && !declared.simulable) {
             unit_.not_simulable.emplace_back(declared.cpp_name);
-        if (foreign || !declared.body)
+        }
+        if (foreign || !declared.body) {
             return;
+        }
         bool const is_main = &declared == module_.module.main;
         main_seen_ = main_seen_ || is_main;
         std::optional<Comments> own;
@@ -206,8 +231,9 @@ private:
             module_.file = nullptr;
         }
         cpp::Function made = lower_function(module_, declared);
-        if (own)
+        if (own) {
             module_.comments = std::move(*own);
+        }
         module_.file = file;
         bool const documented = written_here && !declared.declaration.empty();
         made.doc = documented ? doc(declared) : cpp::Lines{};
@@ -221,8 +247,9 @@ private:
         std::size_t const index = unit_.functions.size();
         bool const in_header = made.in_header;
         unit_.functions.push_back(std::move(made));
-        if (!in_header)
+        if (!in_header) {
             add(cpp::Definition::Kind::function, index);
+        }
     }
 
     void global(Global& declared)
@@ -243,8 +270,9 @@ private:
             module_.comments.take(declared.declaration.begin, declared.declaration.end);
         made.comments.insert(made.comments.end(), inside.begin(), inside.end());
         // A generic actor has no code in the source file, so its comments go to the header.
-        if (!made.template_head.empty())
+        if (!made.template_head.empty()) {
             made.doc.insert(made.doc.begin(), made.comments.begin(), made.comments.end());
+        }
         std::size_t const index = unit_.actors.size();
         unit_.actors.push_back(std::move(made));
         add(cpp::Definition::Kind::actor, index);

@@ -19,10 +19,12 @@ ModuleContext::ModuleContext(Program const& program_, Module const& module_,
 std::string ModuleContext::spell_in(Module const* owner, std::string const& name) const
 {
     std::string const space = names.name_space(owner);
-    if (global_)
+    if (global_) {
         return fmt::format("{}::{}", space, name);
-    if (owner == &module && !hidden.contains(name))
+    }
+    if (owner == &module && !hidden.contains(name)) {
         return name;
+    }
     std::string const first = space.substr(0, space.find("::"));
     std::string const& own = names.name_space(&module);
     bool const ambiguous = hidden.contains(first) || names.declared(&module).contains(first) ||
@@ -32,8 +34,9 @@ std::string ModuleContext::spell_in(Module const* owner, std::string const& name
 
 std::string ModuleContext::spell(Entity const& entity) const
 {
-    if (!entity.cpp_name.empty())
+    if (!entity.cpp_name.empty()) {
         return entity.cpp_name;
+    }
     return entity.module ? spell_in(entity.module, names.simple(&entity))
                          : "janus::" + std::string(entity.name);
 }
@@ -58,8 +61,9 @@ std::string ModuleContext::spell_impl(TypeRef trait, TypeRef type) const
 std::string ModuleContext::spell_class(Actor const& actor) const
 {
     std::vector<TypeRef> parameters;
-    for (TypeParameter const& parameter : actor.generics)
+    for (TypeParameter const& parameter : actor.generics) {
         parameters.push_back(parameter.type);
+    }
     return spell(actor, parameters);
 }
 
@@ -71,14 +75,16 @@ std::string ModuleContext::qualified(Entity const& entity) const
 std::string ModuleContext::text_of(source::Span span) const
 {
     std::string text;
-    if (!file || span.end > file->text().size() || span.begin > span.end)
+    if (!file || span.end > file->text().size() || span.begin > span.end) {
         return text;
+    }
     for (char const letter : file->text().substr(span.begin, span.size())) {
         bool const space = letter == ' ' || letter == '\n' || letter == '\r' || letter == '\t';
-        if (!space)
+        if (!space) {
             text += letter;
-        else if (!text.empty() && text.back() != ' ')
+        } else if (!text.empty() && text.back() != ' ') {
             text += ' ';
+        }
     }
     return text;
 }
@@ -100,16 +106,18 @@ std::string ModuleContext::spell_task(TypeRef result) const
 
 std::string ModuleContext::spell_parameter(TypeRef type) const
 {
-    if (type->kind == TypeKind::reference)
+    if (type->kind == TypeKind::reference) {
         return spell(type);
+    }
     return is_small(type) ? spell(type) : spell(type) + " const&";
 }
 
 std::string ModuleContext::spell_arguments(std::span<TypeRef const> arguments) const
 {
     std::string text;
-    for (TypeRef argument : arguments)
+    for (TypeRef argument : arguments) {
         text += (text.empty() ? "" : ", ") + spell(argument);
+    }
     return text;
 }
 
@@ -221,8 +229,9 @@ void ModuleContext::unsupported(source::Span span, std::string_view feature)
 std::string field_name(Field const& field)
 {
     bool const number = !field.name.empty() && field.name[0] >= '0' && field.name[0] <= '9';
-    if (number)
+    if (number) {
         return "item" + std::string(field.name);
+    }
     // `serialize` is a function of every type with fields.
     return field.name == "serialize" ? "serialize_" : spell_name(field.name);
 }
@@ -234,8 +243,9 @@ bool is_void(TypeRef type)
 
 bool is_small(TypeRef type)
 {
-    if (type->kind < TypeKind::void_)
+    if (type->kind < TypeKind::void_) {
         return true;
+    }
     return type->kind == TypeKind::variants && type->variants->payload_free;
 }
 

@@ -5,8 +5,9 @@ namespace janus::platform {
 std::vector<FastLinker> fast_linkers(ObjectFormat format)
 {
     // Apple's linker is fast, and mold and gold cannot write its format.
-    if (format == ObjectFormat::mach_o)
+    if (format == ObjectFormat::mach_o) {
         return {};
+    }
     // Without --no-fork, mold would still hold the program open when it reports that it is done.
     return {{"ld.mold", {"-fuse-ld=mold", "-Wl,--no-fork"}},
             {"ld.lld", {"-fuse-ld=lld"}},
@@ -16,9 +17,10 @@ std::vector<FastLinker> fast_linkers(ObjectFormat format)
 std::vector<std::string> flags_to_share(ObjectFormat format, std::filesystem::path const& archive,
                                         std::string const& name)
 {
-    if (format == ObjectFormat::mach_o)
+    if (format == ObjectFormat::mach_o) {
         return {"-dynamiclib",    "-o",          name,   "-install_name",
                 "@rpath/" + name, "-force_load", archive};
+    }
     return {"-shared", "-o", name, "-Wl,--whole-archive", archive, "-Wl,--no-whole-archive"};
 }
 
@@ -26,8 +28,9 @@ std::vector<std::string> flags_to_share(ObjectFormat format, std::filesystem::pa
 std::vector<std::string> flags_to_load_from(ObjectFormat format,
                                             std::filesystem::path const& folder)
 {
-    if (format == ObjectFormat::mach_o)
+    if (format == ObjectFormat::mach_o) {
         return {"-rpath", folder};
+    }
     return {};
 }
 

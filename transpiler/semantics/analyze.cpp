@@ -121,20 +121,24 @@ void Analysis::warn_of_unused_imports()
     for (std::size_t at = 0; at < inputs_.size(); ++at) {
         ModuleScope const& scope = environment_.scopes[at];
         for (ResolvedImport const& import : inputs_[at].imports) {
-            if (import.module < 0 && import.library.empty())
+            if (import.module < 0 && import.library.empty()) {
                 continue;
+            }
             ModuleScope const& target =
                 import.module < 0 ? library_scope(environment_, import.library)
                                   : environment_.scopes[static_cast<std::size_t>(import.module)];
-            if (import.syntax->names.empty() && !scope.used_imports.contains(&target))
+            if (import.syntax->names.empty() && !scope.used_imports.contains(&target)) {
                 environment_.report(
                     Code::W0002, import.syntax->span,
                     fmt::format("the import of `{}` is not used", module_name(target)));
-            for (ast::Name const& name : import.syntax->names)
+            }
+            for (ast::Name const& name : import.syntax->names) {
                 if (auto const found = scope.selected.find(name.text);
-                    found != scope.selected.end() && !scope.used_imports.contains(&found->second))
+                    found != scope.selected.end() && !scope.used_imports.contains(&found->second)) {
                     environment_.report(Code::W0002, name.span,
                                         fmt::format("`{}` is not used", name.text));
+                }
+            }
         }
     }
 }
@@ -142,13 +146,15 @@ void Analysis::warn_of_unused_imports()
 void Analysis::select_names(ModuleScope& scope, ModuleInput const& input)
 {
     for (ResolvedImport const& import : input.imports) {
-        if (import.syntax->names.empty())
+        if (import.syntax->names.empty()) {
             continue;
-        if (!import.library.empty())
+        }
+        if (!import.library.empty()) {
             select(scope, *import.syntax, library_scope(environment_, import.library));
-        else if (import.module >= 0)
+        } else if (import.module >= 0) {
             select(scope, *import.syntax,
                    environment_.scopes[static_cast<std::size_t>(import.module)]);
+        }
     }
 }
 
@@ -176,79 +182,98 @@ void Analysis::link(ModuleScope& scope, ModuleInput const& input)
         ModuleScope& target = import.module < 0
                                   ? library_scope(environment_, import.library)
                                   : environment_.scopes[static_cast<std::size_t>(import.module)];
-        if (target.module)
+        if (target.module) {
             scope.module->imports.push_back(target.module);
+        }
         Symbol symbol;
         symbol.kind = SymbolKind::module;
         symbol.module = &target;
         symbol.span = import.syntax->span;
-        if (!import.syntax->names.empty())
+        if (!import.syntax->names.empty()) {
             continue; // `select_names` imports these once all modules have declared their names.
+        }
         std::string_view name =
             import.syntax->path.empty() ? std::string_view{} : import.syntax->path.back().text;
-        if (import.syntax->alias)
+        if (import.syntax->alias) {
             name = import.syntax->alias.text;
+        }
         scope.names.emplace(name, symbol);
         scope.open_imports.push_back(&target);
     }
-    if (!input.sibling)
+    if (!input.sibling) {
         return;
-    for (std::size_t at = 0; at < inputs_.size(); ++at)
+    }
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
         if (inputs_[at].sibling && &environment_.scopes[at] != &scope) {
             scope.siblings.push_back(&environment_.scopes[at]);
             scope.module->imports.push_back(environment_.scopes[at].module);
         }
+    }
 }
 
 /// Reports names that two sibling modules both declare, because their uses would be ambiguous.
 void Analysis::report_sibling_clashes()
 {
-    for (std::size_t at = 0; at < inputs_.size(); ++at)
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
         for (std::size_t before = 0; before < at; ++before) {
-            if (!inputs_[at].sibling || !inputs_[before].sibling)
+            if (!inputs_[at].sibling || !inputs_[before].sibling) {
                 continue;
+            }
             ModuleScope const& scope = environment_.scopes[at];
             auto clash = [&](std::string_view name, Span span) {
                 Symbol const other = environment_.scopes[before].find_own(name);
-                if (other && other.kind != SymbolKind::module && name != "main")
+                if (other && other.kind != SymbolKind::module && name != "main") {
                     environment_.report(Diagnostic{
                         Code::S0008, span,
                         fmt::format("`{}` is declared in two files of one program", name)}
                                             .at(other.span, "also declared here"));
+                }
             };
-            for (auto const& [name, symbol] : scope.names)
-                if (symbol.kind != SymbolKind::module)
+            for (auto const& [name, symbol] : scope.names) {
+                if (symbol.kind != SymbolKind::module) {
                     clash(name, symbol.span);
-            for (auto const& [name, overloads] : scope.functions)
+                }
+            }
+            for (auto const& [name, overloads] : scope.functions) {
                 clash(name, overloads.front()->span);
+            }
         }
+    }
 }
 
 void Analysis::check_bodies()
 {
-    for (auto const& declared : declarations_.supervisors)
+    for (auto const& declared : declarations_.supervisors) {
         resolve_supervisor(environment_, *declared.entity, *declared.syntax, *declared.scope);
+    }
     check_supervisor_cycles(environment_);
     record_default_fields(environment_, declarations_);
-    for (auto const& declared : declarations_.globals)
+    for (auto const& declared : declarations_.globals) {
         check_global(environment_, *declared.entity);
+    }
     check_default_fields(environment_, declarations_);
-    for (auto const& declared : declarations_.functions)
+    for (auto const& declared : declarations_.functions) {
         check_default_arguments(environment_, *declared.entity);
-    for (auto const& declared : declarations_.functions)
+    }
+    for (auto const& declared : declarations_.functions) {
         check_function(environment_, *declared.entity);
-    for (auto const& declared : declarations_.actors)
+    }
+    for (auto const& declared : declarations_.actors) {
         check_actor(environment_, *declared.entity, *declared.syntax, *declared.scope);
-    for (auto const& declared : declarations_.supervisors)
+    }
+    for (auto const& declared : declarations_.supervisors) {
         check_supervisor(environment_, *declared.entity, *declared.syntax, *declared.scope);
+    }
     for (auto const& declared : declarations_.tests) {
         BodyChecker checker{environment_, {declared.scope, {}, nullptr}};
         checker.function_body(*declared.entity, *declared.syntax->body);
         checker.finish();
     }
-    for (Module const& module : program_->module_storage)
-        if (module.main)
+    for (Module const& module : program_->module_storage) {
+        if (module.main) {
             check_main(*module.main);
+        }
+    }
     if (declarations_.script_main) {
         finalize_script_globals(environment_, *declarations_.script_scope, declarations_.script);
         BodyChecker checker{environment_, {declarations_.script_scope, {}, nullptr}};
@@ -261,20 +286,23 @@ void Analysis::check_bodies()
 /// Checks that `main` has no parameters, and returns either an exit code or nothing.
 void Analysis::check_main(Function const& main)
 {
-    if (!main.parameters.empty())
+    if (!main.parameters.empty()) {
         environment_.report(
             Diagnostic{Code::S2001, main.span, "`main` takes no parameters"}.suggest(
                 "read the command line with `args()`"));
+    }
     TypeRef result = main.result ? main.result : environment_.error_type();
-    if (result->kind == TypeKind::result)
+    if (result->kind == TypeKind::result) {
         result = result->arguments[0];
+    }
     bool const code = is_integer(result) || result->kind == TypeKind::void_ ||
                       result->kind == TypeKind::error || result->kind == TypeKind::never;
-    if (!code)
+    if (!code) {
         environment_.report(Diagnostic{
             Code::S0009, main.span,
             fmt::format("`main` returns `{}`, which is not an exit code", to_string(result))}
                                 .suggest("return an integer, or nothing"));
+    }
 }
 
 /// Sorts the modules so that imports precede their importers. Siblings import each other, so their
@@ -286,16 +314,19 @@ void Analysis::order_modules()
         auto const in = [&](std::vector<Module*> const& list) {
             return std::find(list.begin(), list.end(), module) != list.end();
         };
-        if (in(program_->modules) || in(open))
+        if (in(program_->modules) || in(open)) {
             return;
+        }
         open.push_back(module);
-        for (Module* import : module->imports)
+        for (Module* import : module->imports) {
             self(import, self);
+        }
         open.pop_back();
         program_->modules.push_back(module);
     };
-    for (Module& module : program_->module_storage)
+    for (Module& module : program_->module_storage) {
         visit(&module, visit);
+    }
 }
 
 void Analysis::warn_of_equal_overloads()
@@ -305,10 +336,10 @@ void Analysis::warn_of_equal_overloads()
         return std::equal(a->parameters.begin(), a->parameters.end(), b->parameters.begin(),
                           b->parameters.end(), same);
     };
-    for (ModuleScope const& scope : environment_.scopes)
-        for (auto const& [name, overloads] : scope.functions)
-            for (std::size_t at = 1; at < overloads.size(); ++at)
-                for (std::size_t earlier = 0; earlier < at; ++earlier)
+    for (ModuleScope const& scope : environment_.scopes) {
+        for (auto const& [name, overloads] : scope.functions) {
+            for (std::size_t at = 1; at < overloads.size(); ++at) {
+                for (std::size_t earlier = 0; earlier < at; ++earlier) {
                     if (name == "main") {
                         environment_.report(
                             Diagnostic{Code::S0008, overloads[at]->span, "`main` is declared twice"}
@@ -323,14 +354,19 @@ void Analysis::warn_of_equal_overloads()
                                     "the other overload is declared here"));
                         break;
                     }
+                }
+            }
+        }
+    }
 }
 
 std::unique_ptr<Program> Analysis::run()
 {
     declare_prelude(environment_, prelude_declarations_);
     make_modules();
-    for (std::size_t at = 0; at < inputs_.size(); ++at)
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
         link(environment_.scopes[at], inputs_[at]);
+    }
     for (std::size_t at = 0; at < inputs_.size(); ++at) {
         check_profile(environment_, environment_.scopes[at], *inputs_[at].syntax);
         check_annotation_places(environment_, *inputs_[at].syntax);
@@ -338,8 +374,9 @@ std::unique_ptr<Program> Analysis::run()
         declare_module(environment_, declarations_, environment_.scopes[at], *inputs_[at].syntax,
                        inputs_[at].entry, named && environment_.options.tests);
     }
-    for (std::size_t at = 0; at < inputs_.size(); ++at)
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
         select_names(environment_.scopes[at], inputs_[at]);
+    }
     report_sibling_clashes();
     resolve_signatures(environment_, declarations_);
     warn_of_equal_overloads();
@@ -348,8 +385,9 @@ std::unique_ptr<Program> Analysis::run()
     warn_of_dropped_values(environment_);
     warn_of_unused_imports();
     check_definitions(environment_);
-    if (environment_.diagnostics.has_errors())
+    if (environment_.diagnostics.has_errors()) {
         return std::move(program_);
+    }
     warn_of_unread_results(environment_);
     reject_growing_types(*program_, environment_.diagnostics);
     order_globals(environment_);
@@ -358,8 +396,9 @@ std::unique_ptr<Program> Analysis::run()
     check_outside_actors(*program_, environment_.diagnostics);
     check_c_functions(*program_, environment_.diagnostics);
     check_imported_methods(*program_, environment_.diagnostics);
-    if (environment_.diagnostics.has_errors())
+    if (environment_.diagnostics.has_errors()) {
         return std::move(program_);
+    }
     WaitingVariants variants{environment_};
     infer_suspension(*program_, environment_.diagnostics, &variants);
     check_instances(environment_, ChangingCalls{environment_});

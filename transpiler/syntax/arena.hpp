@@ -32,8 +32,9 @@ public:
     template <class T> std::span<T> list(std::vector<T> const& elements)
     {
         static_assert(std::is_trivially_copyable_v<T>);
-        if (elements.empty())
+        if (elements.empty()) {
             return {};
+        }
         auto* copy = static_cast<T*>(memory_.allocate(sizeof(T) * elements.size(), alignof(T)));
         std::uninitialized_copy(elements.begin(), elements.end(), copy);
         return {copy, elements.size()};
@@ -41,8 +42,9 @@ public:
 
     std::string_view text(std::string_view text)
     {
-        if (text.empty())
+        if (text.empty()) {
             return {};
+        }
         auto* copy = static_cast<char*>(memory_.allocate(text.size(), 1));
         std::memcpy(copy, text.data(), text.size());
         return {copy, text.size()};

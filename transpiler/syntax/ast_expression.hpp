@@ -198,8 +198,9 @@ struct Wrapped : Expr {
 /// Returns the expression inside any number of parentheses.
 inline Expr const* without_parentheses(Expr const* expression)
 {
-    while (expression->kind == ExprKind::paren)
+    while (expression->kind == ExprKind::paren) {
         expression = static_cast<Wrapped const*>(expression)->operand;
+    }
     return expression;
 }
 enum class CatchForm : std::uint8_t { value, block, or_do };

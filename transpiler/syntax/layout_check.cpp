@@ -105,18 +105,22 @@ private:
     /// `head` is the line of the innermost statement, arm or member around the node.
     void visit(NodeView node, LineStart head)
     {
-        if (holds_entries(node.kind()))
+        if (holds_entries(node.kind())) {
             return visit_block(node, head);
-        for (NodeView const child : node)
-            if (child.has_children())
+        }
+        for (NodeView const child : node) {
+            if (child.has_children()) {
                 visit(child, is_entry(child.kind()) ? head_of(child, head) : head);
+            }
+        }
     }
 
     void visit_block(NodeView node, LineStart head)
     {
         bool const shares_end = node.kind() == K::actor && node.find(K::shared_end);
-        if (shares_end)
+        if (shares_end) {
             return visit_actor_with_shared_end(node, head);
+        }
         BlockLayout block{head, {}, {}, {}};
         std::uint32_t end_of_children = node.first();
         for (NodeView const child : node) {
@@ -130,10 +134,11 @@ private:
         }
         // The `else` or `end` after a branch is not a part of the branch's node.
         bool const has_closer = end_of_children < node.last() && is_closer(node.last() - 1);
-        if (has_closer)
+        if (has_closer) {
             close(block, node.last() - 1);
-        else if (node.kind() == K::block)
+        } else if (node.kind() == K::block) {
             close(block, node.last());
+        }
     }
 
     /// The actor ends with the `end` of its `receive`, and later members belong to the file. Such
@@ -144,8 +149,9 @@ private:
         NodeView lost_member;
         for (NodeView const child : actor) {
             bool const is_lost = !is_open && looks_like_member(child, head);
-            if (is_lost && !lost_member)
+            if (is_lost && !lost_member) {
                 lost_member = child;
+            }
             bool const closes_actor = is_open && child.kind() == K::receive;
             bool const outer = std::exchange(may_lack_end_, is_open || is_lost);
             visit(child, closes_actor ? head : head_of(child, head));
@@ -153,18 +159,20 @@ private:
             is_open = is_open && !closes_actor;
         }
         // This comes last, because a missing `end` inside a member is the more precise finding.
-        if (lost_member)
+        if (lost_member) {
             report(Diagnostic(Code::P0030, span(lost_member.first()),
                               "this is written as a member of the actor, but the actor has already "
                               "ended")
                        .at(span(head.token), "the actor starts here")
                        .suggest("close both the `receive` and the actor with an `end`"));
+        }
     }
 
     [[nodiscard]] bool looks_like_member(NodeView node, LineStart actor) const
     {
-        if (node.kind() == K::receive || node.find(K::hook) || node.find(K::migrate))
+        if (node.kind() == K::receive || node.find(K::hook) || node.find(K::migrate)) {
             return true;
+        }
         auto const line = is_entry(node.kind()) ? line_start(node.first()) : std::nullopt;
         return line && line->indent >= actor.indent + min_indent_step;
     }
@@ -172,10 +180,12 @@ private:
     void add_entry(BlockLayout& block, NodeView entry)
     {
         auto const line = line_start(entry.first());
-        if (!line)
+        if (!line) {
             return;
-        if (block.previous && line->indent >= block.previous->indent + min_indent_step)
+        }
+        if (block.previous && line->indent >= block.previous->indent + min_indent_step) {
             check_deeper_entry(entry, *line, *block.previous);
+        }
         block.previous = line;
         if (line->indent > block.head.indent) {
             block.body = block.body.value_or(line->indent);
@@ -192,16 +202,16 @@ private:
         // Arms of one line each may be aligned at their arrows.
         bool const looks_inside =
             closed_.body ? line.indent >= *closed_.body : entry.kind() != K::match_arm;
-        if (follows_closed_block(line.token) && looks_inside)
+        if (follows_closed_block(line.token) && looks_inside) {
             report_closed_early(line.token, previous);
-        else if (is_statement && resembles_continuation(list_.kinds[line.token]))
+        } else if (is_statement && resembles_continuation(list_.kinds[line.token])) {
             report(Diagnostic(Code::P0031, span(line.token),
                               "this line is indented like a continuation of the line above, but it "
                               "starts a new statement")
                        .suggest(fmt::format("move `{}` to the end of the line above, or align the "
                                             "two statements",
                                             file_.text(span(line.token)))));
-        else if (auto const opener = blockless_opener(previous.token, line.token))
+        } else if (auto const opener = blockless_opener(previous.token, line.token)) {
             report(
                 Diagnostic(Code::P0031, span(line.token),
                            fmt::format("this line is indented as a part of the `{}` above, "
@@ -210,6 +220,7 @@ private:
                     .suggest(list_.kinds[*opener] == T::keyword_return
                                  ? "start the value on the line of the `return`"
                                  : "put the lines into `do … end`, or align the two statements"));
+        }
     }
 
     /// Searches the tokens `[first, next)` for one that takes a body or a value without a block, as
@@ -226,11 +237,12 @@ private:
             bool const starts_closure = (kind == T::bar || kind == T::bar_bar) && token > first &&
                                         list_.kinds[token - 1] == T::equal;
             bool const lacks_value = kind == T::keyword_return && token + 2 == next;
-            if (is_closer(token) && depth == 0)
+            if (is_closer(token) && depth == 0) {
                 found.reset();
-            else if (depth == 0 && (kind == T::keyword_catch || kind == T::keyword_defer ||
-                                    starts_closure || lacks_value))
+            } else if (depth == 0 && (kind == T::keyword_catch || kind == T::keyword_defer ||
+                                      starts_closure || lacks_value)) {
                 found = token;
+            }
         }
         return found;
     }
@@ -243,15 +255,16 @@ private:
         // An entry further left than the closer is a stray line: no `end` could explain it.
         bool const has_outdented = block.outdented && (block.body || is_left) &&
                                    (!line || line->indent <= block.outdented->indent);
-        if (has_outdented)
+        if (has_outdented) {
             report_still_open(block.outdented->token, block.head,
                               "this line is indented as if it followed the block");
-        else if (is_left && (is_else || may_lack_end_))
+        } else if (is_left && (is_else || may_lack_end_)) {
             report_still_open(closer, block.head,
                               fmt::format("this `{}` is indented as if it were outside the block",
                                           file_.text(span(closer))));
-        else if (is_else && line && is_aligned_with_closed_if(*line, block))
+        } else if (is_else && line && is_aligned_with_closed_if(*line, block)) {
             report_closed_early(closer, *block.previous);
+        }
         closed_ = {closer, block.body};
     }
 
@@ -286,8 +299,9 @@ private:
     /// Keeps only the first problem, because one misplaced `end` shifts all blocks around it.
     void report(Diagnostic problem)
     {
-        if (!problem_)
+        if (!problem_) {
             problem_ = std::move(problem);
+        }
     }
 
     [[nodiscard]] bool is_closer(std::uint32_t token) const
@@ -309,15 +323,18 @@ private:
     /// Returns the token with its indentation if only white space precedes it on its line.
     [[nodiscard]] std::optional<LineStart> line_start(std::uint32_t token) const
     {
-        if (!list_.first_on_line(token))
+        if (!list_.first_on_line(token)) {
             return std::nullopt;
+        }
         std::string_view const before = file_.text().substr(0, list_.tokens[token].begin);
         std::size_t const last = before.find_last_not_of(" \t");
-        if (last != std::string_view::npos && before[last] != '\n')
+        if (last != std::string_view::npos && before[last] != '\n') {
             return std::nullopt;
+        }
         Indent indent = 0;
-        for (char const blank : before.substr(last == std::string_view::npos ? 0 : last + 1))
+        for (char const blank : before.substr(last == std::string_view::npos ? 0 : last + 1)) {
             indent += blank == '\t' ? tab_width_ - indent % tab_width_ : 1;
+        }
         return LineStart{token, indent};
     }
 
@@ -343,8 +360,9 @@ private:
 LayoutCheck::LayoutCheck(TokenList const& list, source::SourceFile const& file)
     : narrow_tabs_(std::make_unique<Walk>(list, file, 4))
 {
-    if (file.text().find('\t') != std::string_view::npos)
+    if (file.text().find('\t') != std::string_view::npos) {
         wide_tabs_ = std::make_unique<Walk>(list, file, 8);
+    }
 }
 
 LayoutCheck::~LayoutCheck() = default;
@@ -353,8 +371,9 @@ std::optional<Diagnostic> LayoutCheck::check(NodeView item)
 {
     auto const narrow = narrow_tabs_->check(item);
     auto const wide = wide_tabs_ ? wide_tabs_->check(item) : narrow;
-    if (!narrow || !wide)
+    if (!narrow || !wide) {
         return std::nullopt;
+    }
     // The author's tab width is the one that explains more of the item.
     return narrow->span.begin < wide->span.begin ? wide : narrow;
 }

@@ -34,8 +34,9 @@ struct Order {
     long sum(std::function<long(Line const&)> const& part) const
     {
         long all = 0;
-        for (Line const& line : lines)
+        for (Line const& line : lines) {
             all += part(line);
+        }
         return all;
     }
     long total() const
@@ -63,10 +64,12 @@ long to_pay(Order const& order, Payment const& payment)
     long const discount = total > 10000 ? total / 10 : order.pieces() > 5 ? total / 20 : 0;
     long const postage = (390 + (order.pieces() - 1) / 10 * 150) * (order.express ? 2 : 1);
     long const price = total - discount + postage;
-    if (auto const* card = std::get_if<Card>(&payment))
+    if (auto const* card = std::get_if<Card>(&payment)) {
         return price + card->fee;
-    if (auto const* voucher = std::get_if<Voucher>(&payment))
+    }
+    if (auto const* voucher = std::get_if<Voucher>(&payment)) {
         return std::max(price - voucher->cents, 0L);
+    }
     return price;
 }
 
@@ -98,27 +101,33 @@ public:
 private:
     std::optional<std::string> take_out(Order const& order)
     {
-        if (order.lines.empty())
+        if (order.lines.empty()) {
             return "Empty";
-        for (Line const& line : order.lines)
-            if (stock_[line.article] < line.count)
+        }
+        for (Line const& line : order.lines) {
+            if (stock_[line.article] < line.count) {
                 return "SoldOut";
-        for (Line const& line : order.lines)
+            }
+        }
+        for (Line const& line : order.lines) {
             stock_[line.article] -= line.count;
+        }
         return std::nullopt;
     }
     void handle(Deliver const& message) { stock_[message.article] += message.count; }
     void handle(Takings const& message) { message.reply(takings_); }
     void handle(Buy const& message)
     {
-        if (auto const error = take_out(message.order))
+        if (auto const error = take_out(message.order)) {
             return message.reply("refused: " + *error);
+        }
         long const paid = to_pay(message.order, message.payment);
         takings_ += paid;
         std::string text = message.order.customer + "\n";
-        for (Line const& line : message.order.lines)
+        for (Line const& line : message.order.lines) {
             text +=
                 std::to_string(line.count) + " " + line.article + ": " + money(line.cents) + "\n";
+        }
         message.reply(text + money(paid));
     }
 

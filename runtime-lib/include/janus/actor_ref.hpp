@@ -54,7 +54,8 @@ public:
     /// Narrows a reference to an actor with several protocols to some of those protocols.
     template <class Other>
         requires(!std::is_same_v<Other, M> && detail::speaks<M, Other>)
-    ActorRef(ActorRef<Other> const& other) : address_(other.address()) {}
+    ActorRef(ActorRef<Other> const& other) : address_(other.address())
+    {}
 
     /// Sends a message without waiting. If the mailbox is full, its `MailboxPolicy` applies. By
     /// default the message is accepted anyway, and the sender pauses before its own next message.
@@ -67,8 +68,11 @@ public:
     /// Sends a message and returns an awaitable, for use in loops. Awaiting it pauses the sender
     /// while the mailbox is full, and occasionally yields to other actors.
     template <class P>
-        requires accepts<P> Sending send_when_ready(P&& payload)
-    const { return Sending(address_, make(std::forward<P>(payload))); }
+        requires accepts<P>
+    Sending send_when_ready(P&& payload) const
+    {
+        return Sending(address_, make(std::forward<P>(payload)));
+    }
     /// Sends a message unless the mailbox is full or the actor is gone. Returns whether it was
     /// sent.
     template <class P>
@@ -81,7 +85,10 @@ public:
     /// Does what `try_send` does. Use this name on threads that do not belong to the actor system.
     template <class P>
         requires accepts<P>
-    bool tell(P&& payload) const { return try_send(std::forward<P>(payload)); }
+    bool tell(P&& payload) const
+    {
+        return try_send(std::forward<P>(payload));
+    }
 
     /// Sends a request and returns an awaitable that yields `Result<T, AskError>`, where `T` is the
     /// type of the message's `Reply` field. If the message has no such field, the request completes

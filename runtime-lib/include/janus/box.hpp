@@ -34,7 +34,8 @@ public:
     T const* operator->() const { return content_.get(); }
 
     friend bool operator==(Box const& a, Box const& b) { return *a == *b; }
-    friend auto operator<=>(Box const& a, Box const& b) requires requires(T const& x) { x <=> x; }
+    friend auto operator<=>(Box const& a, Box const& b)
+        requires requires(T const& x) { x <=> x; }
     {
         return *a <=> *b;
     }

@@ -200,7 +200,7 @@ template <class T> void write_json_map(std::string& out, T const& entries)
         std::string written;
         write_json(written, key);
         using K = std::remove_cvref_t<decltype(key)>;
-        if (is_json_text<K> || ((Sum<K> || Integer<K>)&&written.starts_with('"'))) {
+        if (is_json_text<K> || ((Sum<K> || Integer<K>) && written.starts_with('"'))) {
             parts.quoted_key(written);
         } else {
             parts.key(written);

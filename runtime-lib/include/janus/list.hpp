@@ -349,7 +349,8 @@ public:
         }
         return true;
     }
-    friend auto operator<=>(List const& a, List const& b) requires requires(T const& x) { x <=> x; }
+    friend auto operator<=>(List const& a, List const& b)
+        requires requires(T const& x) { x <=> x; }
     {
         using Order = decltype(*a.begin() <=> *b.begin());
         for (std::int64_t i = 0; i < a.len() && i < b.len(); ++i) {

@@ -49,8 +49,9 @@ public:
         requires(!std::is_same_v<std::remove_cvref_t<U>, T> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Option> &&
                  !std::is_same_v<std::remove_cvref_t<U>, None> &&
-                 !std::is_same_v<std::remove_cvref_t<U>, Never> && std::is_convertible_v<U&&, T>)
-    constexpr Option(U&& value) : value_(static_cast<T>(std::forward<U>(value))), is_some_(true) {}
+                 !std::is_same_v<std::remove_cvref_t<U>, Never> && std::is_convertible_v<U &&, T>)
+    constexpr Option(U&& value) : value_(static_cast<T>(std::forward<U>(value))), is_some_(true)
+    {}
     template <class U>
         requires(!std::is_same_v<U, T> && std::is_convertible_v<U, T>)
     constexpr Option(Option<U> other) : nothing_()
@@ -249,11 +250,8 @@ public:
         return a.is_some_ == b.is_some_ && (!a.is_some_ || a.value_ == b.value_);
     }
     friend constexpr bool operator==(Option const& a, None) { return a.is_none(); }
-    friend constexpr auto operator<=>(Option const& a, Option const& b) requires
-        requires(T const& x)
-    {
-        x <=> x;
-    }
+    friend constexpr auto operator<=>(Option const& a, Option const& b)
+        requires requires(T const& x) { x <=> x; }
     {
         using Order = decltype(a.value_ <=> b.value_);
         return a.is_some_ && b.is_some_ ? a.value_ <=> b.value_ : Order(a.is_some_ <=> b.is_some_);

@@ -93,13 +93,24 @@ public:
     Asking<T> wait(Duration timeout = default_ask_timeout) const;
 
     /// Completes a request that has no result.
-    void send() requires detail::Nothing<T> { complete(Unit{}); }
+    void send()
+        requires detail::Nothing<T>
+    {
+        complete(Unit{});
+    }
     /// Does the same as `send()`.
-    void ok() requires detail::Nothing<T> { complete(Unit{}); }
+    void ok()
+        requires detail::Nothing<T>
+    {
+        complete(Unit{});
+    }
     /// Completes the request with `value`.
     template <class U>
-        requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
-    void send(U&& value) { complete(static_cast<Value>(std::forward<U>(value))); }
+        requires(!std::is_void_v<T> && std::is_convertible_v<U &&, Value>)
+    void send(U&& value)
+    {
+        complete(static_cast<Value>(std::forward<U>(value)));
+    }
     /// Fails the request. The caller gets an `AskError` unchanged, and any other error as
     /// `AskError::Failed` with the name of that error.
     template <class E> void fail(E&& error)
@@ -109,13 +120,24 @@ public:
 
     /// Completes a request that has no result. The `const` overloads serve constant bindings such
     /// as `if let Some(reply) = kept`, and do not release the request.
-    void send() const requires detail::Nothing<T> { publish(Unit{}); }
+    void send() const
+        requires detail::Nothing<T>
+    {
+        publish(Unit{});
+    }
     /// Does the same as `send()`.
-    void ok() const requires detail::Nothing<T> { publish(Unit{}); }
+    void ok() const
+        requires detail::Nothing<T>
+    {
+        publish(Unit{});
+    }
     /// Completes the request with `value`.
     template <class U>
-        requires(!std::is_void_v<T> && std::is_convertible_v<U&&, Value>)
-    void send(U&& value) const { publish(static_cast<Value>(std::forward<U>(value))); }
+        requires(!std::is_void_v<T> && std::is_convertible_v<U &&, Value>)
+    void send(U&& value) const
+    {
+        publish(static_cast<Value>(std::forward<U>(value)));
+    }
     /// Fails the request with `error`.
     template <class E> void fail(E&& error) const
     {

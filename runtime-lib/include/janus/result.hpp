@@ -66,7 +66,8 @@ public:
     using error_type = E;
 
     /// Creates a successful result with a default value.
-    Result() requires std::is_default_constructible_v<value_type>
+    Result()
+        requires std::is_default_constructible_v<value_type>
     = default;
     /// Creates a successful result that holds `value`.
     Result(value_type const& value) : content_(std::in_place_index<0>, value) {}
@@ -75,7 +76,7 @@ public:
         requires(!std::is_same_v<std::remove_cvref_t<U>, value_type> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Result> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Never> && !detail::BecomesError<U, E> &&
-                 std::is_convertible_v<U&&, value_type>)
+                 std::is_convertible_v<U &&, value_type>)
     Result(U&& value)
         : content_(std::in_place_index<0>, static_cast<value_type>(std::forward<U>(value)))
     {}

@@ -89,16 +89,20 @@ public:
     using value_type = T;
 
     /// Creates a `Task<void>` that is already complete.
-    Task() noexcept requires std::is_void_v<T> {}
+    Task() noexcept
+        requires std::is_void_v<T>
+    {}
     /// Converts between `Task<void>` and `Task<Unit>`. Generic code uses `Unit` for an absent
     /// result.
     template <class Other>
         requires(detail::OtherNothing<T, Other>)
-    Task(Task<Other> task) : Task(detail::without_value<T>(std::move(task))) {}
+    Task(Task<Other> task) : Task(detail::without_value<T>(std::move(task)))
+    {}
     /// Wraps a task whose result converts to `T`.
     template <class Other>
         requires(detail::WidensResult<T, Other>)
-    Task(Task<Other> task) : Task(detail::converted<T>(std::move(task))) {}
+    Task(Task<Other> task) : Task(detail::converted<T>(std::move(task)))
+    {}
     /// Takes over the other task's coroutine.
     Task(Task&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
     /// Swaps coroutines with the other task.

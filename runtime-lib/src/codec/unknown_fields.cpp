@@ -63,7 +63,7 @@ private:
 
     // Pairs elements whose hash `part` is equal. With `exactly`, a hash is used only if it occurs
     // as often as before.
-    void pair_equal(std::uint64_t ElementFingerprint::*part, bool exactly)
+    void pair_equal(std::uint64_t ElementFingerprint::* part, bool exactly)
     {
         std::unordered_map<std::uint64_t, std::vector<std::size_t>> free;
         std::unordered_map<std::uint64_t, std::size_t> wanted;

@@ -337,12 +337,13 @@ String key_in_namespace(String const& space, String const& name)
 {
     std::string key;
     for (char const letter : space.view()) {
-        if (letter == '/')
+        if (letter == '/') {
             key += "%2F";
-        else if (letter == '%')
+        } else if (letter == '%') {
             key += "%25";
-        else
+        } else {
             key += letter;
+        }
     }
     key += '/';
     key += name.view();

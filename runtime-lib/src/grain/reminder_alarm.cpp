@@ -151,9 +151,9 @@ void ReminderAlarm::note_overdue_row()
 bool ReminderAlarm::is_backing_off() const
 {
     std::int64_t const now = wall_milliseconds(cell_);
-    return now < activation_.until || std::ranges::any_of(failures_, [now](auto const& entry) {
-               return now < entry.second.backoff.until;
-           });
+    return now < activation_.until ||
+           std::ranges::any_of(
+               failures_, [now](auto const& entry) { return now < entry.second.backoff.until; });
 }
 
 } // namespace janus::detail

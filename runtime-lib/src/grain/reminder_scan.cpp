@@ -99,9 +99,8 @@ private:
         if (std::ranges::count(type.former_names, row.type) == 0) {
             co_return row.type == type.name;
         }
-        auto locating = call_store<LoadResult>([&](auto done) {
-            store.locate({std::string(type.name), row.key}, done);
-        });
+        auto locating = call_store<LoadResult>(
+            [&](auto done) { store.locate({std::string(type.name), row.key}, done); });
         LoadResult const present = co_await locating;
         co_return present.status == StoreStatus::done&& present.row.etag == 0;
     }

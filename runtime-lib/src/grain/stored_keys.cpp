@@ -70,9 +70,8 @@ struct Query {
 Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
 {
     for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
-        auto reading = call_store<LoadResult>([&](auto done) {
-            query.store.read({query.names[later], key}, done);
-        });
+        auto reading = call_store<LoadResult>(
+            [&](auto done) { query.store.read({query.names[later], key}, done); });
         LoadResult const found = co_await reading;
         if (found.status != StoreStatus::done) {
             query.failure = found.failure;

@@ -43,10 +43,7 @@ private:
     // Older versions pass trailers to `on_field_impl`, which ignores them too.
     void on_trailer_field_impl(boost::beast::http::field, Text, Text, Code&) override {}
 #endif
-    void on_header_impl(Code&) override
-    {
-        has_head_ = true;
-    }
+    void on_header_impl(Code&) override { has_head_ = true; }
     void on_body_init_impl(boost::optional<std::uint64_t> const&, Code&) override {}
     std::size_t on_body_impl(Text part, Code&) override;
     void on_chunk_header_impl(std::uint64_t, Text, Code&) override {}

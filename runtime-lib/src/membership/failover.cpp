@@ -32,11 +32,13 @@ void Membership::follow_timeline(std::uint64_t timeline)
         }
         return;
     }
-    bool const waits =
-        now() < unlisted_until_ || std::ranges::any_of(stored_.members, [&](Member const& member) {
-            std::uint64_t const its = heartbeats_.timeline_of(member.id);
-            return member.is_live() && its != 0 && its != timeline;
-        });
+    bool const waits = now() < unlisted_until_ ||
+                       std::ranges::any_of(
+                           stored_.members,
+                           [&](Member const& member) {
+                               std::uint64_t const its = heartbeats_.timeline_of(member.id);
+                               return member.is_live() && its != 0 && its != timeline;
+                           });
     store_.allow(waits ? RecoveringStore::Access::own_rows : RecoveringStore::Access::all);
     if (now() - aged_ > 60'000) {
         aged_ = now();

@@ -11,7 +11,7 @@ namespace janus::detail::platform {
 /// Describes a lock of `type`, which is F_WRLCK or F_UNLCK, on the byte at `offset`.
 inline struct flock byte_range(short type, std::int64_t offset)
 {
-    struct flock range {};
+    struct flock range{};
     range.l_type = type;
     range.l_whence = SEEK_SET;
     range.l_start = offset;

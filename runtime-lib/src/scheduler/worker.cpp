@@ -52,13 +52,11 @@ Runnable* Worker::take_lifo() noexcept
 {
     // An attempt to take the worker over may fail after it has made `enter` fail, and then leaves
     // the slot as it was.
-    while (!enter())
-        [[unlikely]]
-        {
-            if (!come_back()) {
-                return nullptr;
-            }
+    while (!enter()) [[unlikely]] {
+        if (!come_back()) {
+            return nullptr;
         }
+    }
     Runnable* const runnable = std::exchange(lifo, nullptr);
     leave();
     return runnable;

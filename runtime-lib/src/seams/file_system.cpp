@@ -54,7 +54,7 @@ class RealFileSystem final : public FileSystem {
 public:
     FileKind kind(std::string const& path) override
     {
-        struct stat status {};
+        struct stat status{};
         if (::stat(path.c_str(), &status) != 0) {
             return FileKind::none;
         }
@@ -63,7 +63,7 @@ public:
 
     Result<std::int64_t, IoError> size(std::string const& path) override
     {
-        struct stat status {};
+        struct stat status{};
         if (::stat(path.c_str(), &status) != 0) {
             return last_error();
         }
@@ -107,7 +107,7 @@ public:
 
     std::uint64_t version(std::string const& path) override
     {
-        struct stat status {};
+        struct stat status{};
         if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
             return 0;
         }

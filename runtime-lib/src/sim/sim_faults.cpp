@@ -10,7 +10,7 @@ namespace {
 
 struct Word {
     std::string_view text;
-    bool FaultKinds::*kind;
+    bool FaultKinds::* kind;
     bool is_in_all = true;
 };
 

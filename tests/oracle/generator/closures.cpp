@@ -9,9 +9,11 @@ namespace {
 Roots reachable_roots(Context const& context)
 {
     Roots roots;
-    for (Variable const& variable : context.scope)
-        if (variable.access != Access::constant)
+    for (Variable const& variable : context.scope) {
+        if (variable.access != Access::constant) {
             roots.insert(variable.roots.begin(), variable.roots.end());
+        }
+    }
     return roots;
 }
 
@@ -62,21 +64,25 @@ std::string closure(Writer& writer, TypePointer const& type, int depth, std::str
     context.in_loop = false;
     context.may_wait = false;
     std::erase_if(context.scope, std::not_fn(is_capturable));
-    if (context.target && !is_capturable(context.target->variable))
+    if (context.target && !is_capturable(context.target->variable)) {
         context.target.reset();
+    }
     Texts parameters;
-    for (std::size_t at = 0; at + 1 < type->parts.size(); ++at)
+    for (std::size_t at = 0; at + 1 < type->parts.size(); ++at) {
         parameters.push_back(writer.declare("a", type->parts[at]) + ": " +
                              enclosed_name(type->parts[at]));
+    }
     Texts body;
     std::optional<Path> const changed = context.target && is_mutable(*context.target)
                                             ? pick_container(writer, *context.target)
                                             : pick_path(writer, is_mutable);
-    if (changed && writer.dice.chance(75))
+    if (changed && writer.dice.chance(75)) {
         body = {mutation(writer, *changed, depth - 1),
                 observation(writer, changed->variable.name, changed->variable.type)};
-    if (!opening.empty())
+    }
+    if (!opening.empty()) {
         body.insert(body.begin(), opening);
+    }
     if (result->shape != Shape::result && writer.dice.chance(70)) {
         body.push_back(expression(writer, result, depth - 1));
         return fill("|@| @", {join(parameters), body.size() == 1 ? body[0] : block(body)});
@@ -101,8 +107,9 @@ TypePointer callback_type(Writer& writer, TypePointer const& result)
 std::string call_of(Writer& writer, std::string const& callee, TypePointer const& type, int depth)
 {
     Texts arguments;
-    for (std::size_t at = 0; at + 1 < type->parts.size(); ++at)
+    for (std::size_t at = 0; at + 1 < type->parts.size(); ++at) {
         arguments.push_back(expression(writer, type->parts[at], depth));
+    }
     return fill("@(@)", {callee, join(arguments)});
 }
 

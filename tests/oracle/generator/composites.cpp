@@ -57,28 +57,36 @@ std::string list_call(Writer& writer, Path const& list, TypePointer const& type,
     // A closure takes a `&dyn` by reference, which the interpreter does not model.
     bool const visits = writer.features.closures && element->shape != Shape::dyn &&
                         type->shape != Shape::dyn && writer.dice.chance(60);
-    if (visits && same(type, list.type()) && writer.dice.chance(30))
+    if (visits && same(type, list.type()) && writer.dice.chance(30)) {
         return fill("@.filter(@)", {receiver(), visitor({element}, boolean_type())});
-    if (visits && type->shape == Shape::list)
+    }
+    if (visits && type->shape == Shape::list) {
         return fill("@.map(@)", {receiver(), visitor({element}, type->parts[0])});
-    if (visits && type->shape == Shape::boolean)
+    }
+    if (visits && type->shape == Shape::boolean) {
         return fill("@.@(@)",
                     {receiver(), writer.dice.one_of({"any", "all"}), visitor({element}, type)});
-    if (visits && type->shape == Shape::unit)
+    }
+    if (visits && type->shape == Shape::unit) {
         return fill("@.each(@)", {receiver(), visitor({element}, type)});
-    if (visits)
+    }
+    if (visits) {
         return fill("@.fold(@, @)",
                     {receiver(), expression(writer, type, depth), visitor({type, element}, type)});
-    if (same(type, element))
+    }
+    if (same(type, element)) {
         return fill("(@.get(@) ?? @)",
                     {receiver(), writer.dice.digits(3), expression(writer, type, depth)});
-    if (same(type, list.type()))
+    }
+    if (same(type, list.type())) {
         return writer.dice.chance(50)
                    ? fill("(@ + @)", {receiver(), expression(writer, type, depth)})
                    : fill("@.@", {receiver(), writer.dice.one_of({"reversed()", "take(2)",
                                                                   "reversed()", "skip(1)"})});
-    if (type->shape == Shape::boolean && is_plain(element))
+    }
+    if (type->shape == Shape::boolean && is_plain(element)) {
         return fill("@.contains(@)", {receiver(), expression(writer, element, depth)});
+    }
     return same(type, integer_type()) ? receiver() + ".len" : "";
 }
 
@@ -88,24 +96,33 @@ std::string method_call(Writer& writer, Path const& path, TypePointer const& typ
     Type const& owner = *path.type();
     auto const receiver = [&] { return spell(writer, path, depth); };
     auto const operand = [&] { return expression(writer, type, depth); };
-    if (owner.shape == Shape::list)
+    if (owner.shape == Shape::list) {
         return list_call(writer, path, type, depth);
-    if ((writer.is_counter(path.type()) || owner.shape == Shape::dyn) && same(type, integer_type()))
+    }
+    if ((writer.is_counter(path.type()) || owner.shape == Shape::dyn) &&
+        same(type, integer_type())) {
         return receiver() + ".total()";
-    if (owner.shape == Shape::string && type->shape == Shape::string)
+    }
+    if (owner.shape == Shape::string && type->shape == Shape::string) {
         return fill("@.concat(@)", {receiver(), operand()});
-    if (owner.shape == Shape::option && type->shape == Shape::boolean)
+    }
+    if (owner.shape == Shape::option && type->shape == Shape::boolean) {
         return fill("@.@()", {receiver(), writer.dice.one_of({"is_some", "is_none"})});
-    if (owner.shape == Shape::option && same(type, owner.parts[0]))
+    }
+    if (owner.shape == Shape::option && same(type, owner.parts[0])) {
         return fill(writer.dice.one_of({"(@ ?? @)", "@.unwrap_or(@)"}), {receiver(), operand()});
-    if (owner.shape == Shape::result && same(type, owner.parts[0]))
+    }
+    if (owner.shape == Shape::result && same(type, owner.parts[0])) {
         return handled(writer, receiver(), type);
-    if (owner.shape == Shape::map && same(type, owner.parts[1]))
+    }
+    if (owner.shape == Shape::map && same(type, owner.parts[1])) {
         return fill("(@.get(@) ?? @)",
                     {receiver(), map_key(owner.parts[0], writer.dice.roll(3)), operand()});
-    if (owner.declared_name == "Cell" && same(type, owner.argument))
+    }
+    if (owner.declared_name == "Cell" && same(type, owner.argument)) {
         return is_mutable(path) ? fill("@.exchange(@)", {receiver(), operand()})
                                 : receiver() + ".peek()";
+    }
     return "";
 }
 
@@ -166,16 +183,19 @@ std::string construction(Writer& writer, TypePointer const& type, int depth)
 
 std::string library_call(Writer& writer, TypePointer const& type, int depth)
 {
-    if (writer.type_argument && (same(type, writer.type_argument) || writer.dice.chance(10)))
+    if (writer.type_argument && (same(type, writer.type_argument) || writer.dice.chance(10))) {
         return shared_generic_call(writer, type, depth);
+    }
     Nested const nested(writer);
     for (int tries = 0; tries < 6; ++tries) {
         std::optional<Path> const path = pick_path(writer, [](Path const&) { return true; });
-        if (!path)
+        if (!path) {
             break;
+        }
         writer.context.target = path;
-        if (std::string text = method_call(writer, *path, type, depth); !text.empty())
+        if (std::string text = method_call(writer, *path, type, depth); !text.empty()) {
             return text;
+        }
     }
     return "";
 }

@@ -33,12 +33,15 @@ std::string match_expression(Writer& writer, TypePointer const& type, int depth)
 std::string callback_call(Writer& writer, TypePointer const& type, int depth)
 {
     std::vector<Variable> fitting;
-    for (Variable const& variable : writer.context.scope)
+    for (Variable const& variable : writer.context.scope) {
         if (variable.type->shape == Shape::function && !is_assignable({variable}) &&
-            same(variable.type->parts.back(), type))
+            same(variable.type->parts.back(), type)) {
             fitting.push_back(variable);
-    if (fitting.empty())
+        }
+    }
+    if (fitting.empty()) {
         return "";
+    }
     Variable const callee = writer.dice.pick(fitting);
     return call_of(writer, callee.name, callee.type, depth);
 }
@@ -46,8 +49,9 @@ std::string callback_call(Writer& writer, TypePointer const& type, int depth)
 /// May write one of the forms that exist for every type.
 std::string general_expression(Writer& writer, TypePointer const& type, int depth)
 {
-    if (writer.dice.chance(writer.context.target ? 50 : 12))
+    if (writer.dice.chance(writer.context.target ? 50 : 12)) {
         return effect(writer, type, depth);
+    }
     switch (writer.dice.roll(12)) {
     case 0:
         return conditional(writer, type, depth);
@@ -78,8 +82,9 @@ std::string case_pattern(Writer& writer, SumCase const& each)
         std::string const label = each.positional ? "" : field_name(bindings.size()) + ": ";
         bindings.push_back(label + writer.declare("m", part));
     }
-    if (bindings.empty())
+    if (bindings.empty()) {
         return each.name;
+    }
     return fill(each.positional ? "@(@)" : "@ { @ }", {each.name, join(bindings)});
 }
 
@@ -103,8 +108,9 @@ std::vector<std::function<std::string()>> patterns_for(Writer& writer, TypePoint
                 fixed("_")};
     case Shape::sum: {
         std::vector<std::function<std::string()>> patterns;
-        for (SumCase const& each : type->cases)
+        for (SumCase const& each : type->cases) {
             patterns.emplace_back([&writer, each] { return "." + case_pattern(writer, each); });
+        }
         return patterns;
     }
     default:
@@ -126,11 +132,13 @@ std::string expression(Writer& writer, TypePointer const& type, int depth)
 
 std::string initializer(Writer& writer, TypePointer const& type, int depth)
 {
-    if (type->shape == Shape::option && writer.dice.chance(15))
+    if (type->shape == Shape::option && writer.dice.chance(15)) {
         return "null";
-    if (type->shape == Shape::result && writer.dice.chance(50))
+    }
+    if (type->shape == Shape::result && writer.dice.chance(50)) {
         return writer.dice.chance(50) ? fill("Ok(@)", {expression(writer, type->parts[0], depth)})
                                       : fill("Err(@)", {error_value(writer)});
+    }
     if (type->shape == Shape::dyn && writer.dice.chance(70)) {
         auto const path =
             pick_path(writer, [&](Path const& each) { return writer.is_counter(each.type()); });

@@ -54,8 +54,9 @@ bool lend(Writer& writer, Signature& signature, Path const& path)
         type->shape == Shape::dyn || (writer.features.dyn && writer.is_counter(type));
     if (has_methods && writer.dice.chance(80)) {
         signature.parameters.push_back({Passing::self, type, path});
-        if (type->argument)
+        if (type->argument) {
             signature.type_argument = type->argument;
+        }
     } else if (converts && writer.dice.chance(80)) {
         signature.parameters.push_back({Passing::dyn, dyn_type(), path});
     } else if (is_borrowable(path)) {
@@ -80,8 +81,9 @@ void add_parameter(Writer& writer, Signature& signature)
     }
     auto const path = pick_path(writer, [](Path const&) { return true; });
     bool const free = path && !overlap(path->variable.roots, signature.lent_roots);
-    if (free && writer.dice.chance(40) && lend(writer, signature, *path))
+    if (free && writer.dice.chance(40) && lend(writer, signature, *path)) {
         return;
+    }
     // A value that is also reachable through a reference shows whether it was really copied.
     TypePointer const type = path && writer.dice.chance(70) ? path->type() : writer.any_type();
     bool const temporary = type->shape == Shape::dyn;
@@ -93,12 +95,15 @@ Signature random_signature(Writer& writer, TypePointer const& result,
 {
     Signature signature{.name = writer.fresh("call") + writer.suffix, .result = result};
     signature.type_argument = writer.context.type_parameter;
-    if (lent)
+    if (lent) {
         lend(writer, signature, *lent);
-    if (!signature.type_argument && writer.dice.chance(70))
+    }
+    if (!signature.type_argument && writer.dice.chance(70)) {
         signature.type_argument = writer.type_argument;
-    for (std::size_t left = writer.dice.roll(3); left > 0; --left)
+    }
+    for (std::size_t left = writer.dice.roll(3); left > 0; --left) {
         add_parameter(writer, signature);
+    }
     if (signature.type_argument) {
         signature.type_parameter =
             parameter_type(writer.is_counter(signature.type_argument) && writer.dice.chance(80));
@@ -115,17 +120,21 @@ std::string argument_for(Writer& writer, Signature const& signature, Parameter c
         writer.context.target = parameter.lent;
         return prefix + spell(writer, *parameter.lent, depth);
     }
-    if (parameter.passing == Passing::dyn)
+    if (parameter.passing == Passing::dyn) {
         return construction(writer, writer.dice.pick(writer.family.records), depth);
-    if (parameter.passing == Passing::value)
+    }
+    if (parameter.passing == Passing::value) {
         return signature.type_argument ? expression(writer, parameter.type, depth)
                                        : initializer(writer, parameter.type, depth);
+    }
     Nested const nested(writer);
     std::optional<Path> const& lent = signature.parameters[0].lent;
     hide(writer.context, signature.lent_roots);
-    for (Variable const& variable : writer.context.scope)
-        if (variable.access == Access::callback && same(variable.type, parameter.type))
+    for (Variable const& variable : writer.context.scope) {
+        if (variable.access == Access::callback && same(variable.type, parameter.type)) {
             return variable.name;
+        }
+    }
     return closure(writer, parameter.type, depth + 1, lent ? growth_around(writer, *lent) : "");
 }
 
@@ -141,8 +150,9 @@ std::string declare_parameter(Writer& writer, Signature const& signature,
     TypePointer type =
         parameter.passing == Passing::dyn ? dyn_type() : signature.inside(parameter.type);
     // A callback must stay callable, even if its type is the type argument.
-    if (parameter.passing == Passing::callback && type->shape == Shape::parameter)
+    if (parameter.passing == Passing::callback && type->shape == Shape::parameter) {
         type = parameter.type;
+    }
     Variable variable{parameter.passing == Passing::self ? "self" : writer.fresh("p"), type};
     variable.roots = {variable.name};
     if (parameter.lent) {
@@ -154,15 +164,19 @@ std::string declare_parameter(Writer& writer, Signature const& signature,
         variable.access = Access::reading;
     } else if (parameter.passing == Passing::callback) {
         variable.access = Access::callback;
-        for (Variable const& other : writer.context.scope)
-            if (other.is_global)
+        for (Variable const& other : writer.context.scope) {
+            if (other.is_global) {
                 variable.roots.insert(other.name);
+            }
+        }
     }
     writer.context.scope.push_back(variable);
-    if (parameter.passing == Passing::self)
+    if (parameter.passing == Passing::self) {
         return "self";
-    if (parameter.passing == Passing::mutable_reference)
+    }
+    if (parameter.passing == Passing::mutable_reference) {
         return fill("@: &mut @", {variable.name, enclosed_name(type)});
+    }
     return fill("@: @", {variable.name, type->name});
 }
 
@@ -191,10 +205,12 @@ Texts use_parameters(Writer& writer, int depth)
 std::string recursive_call(Writer& writer, Signature const& signature, std::size_t globals)
 {
     Texts arguments;
-    for (Variable const& variable : std::span(writer.context.scope).subspan(globals))
-        if (variable.name != "self")
+    for (Variable const& variable : std::span(writer.context.scope).subspan(globals)) {
+        if (variable.name != "self") {
             arguments.push_back((variable.access == Access::borrowed ? "&mut " : "") +
                                 variable.name);
+        }
+    }
     arguments.push_back("depth - 1");
     return fill("@@@(@) when depth > 0",
                 {writer.context.returns->shape == Shape::unit ? "" : "_ = ",
@@ -204,8 +220,9 @@ std::string recursive_call(Writer& writer, Signature const& signature, std::size
 std::string result_annotation(Signature const& signature)
 {
     TypePointer const result = signature.inside(signature.result);
-    if (signature.any_error && result->shape == Shape::result)
+    if (signature.any_error && result->shape == Shape::result) {
         return " -> !" + enclosed_name(result->parts[0]);
+    }
     return result->shape == Shape::unit ? "" : " -> " + result->name;
 }
 
@@ -221,16 +238,18 @@ void write_function(Writer& writer, Signature const& signature, int depth)
     context.in_loop = false;
     std::size_t const globals = context.scope.size();
     Texts parameters;
-    for (Parameter const& parameter : signature.parameters)
+    for (Parameter const& parameter : signature.parameters) {
         parameters.push_back(declare_parameter(writer, signature, parameter));
+    }
     Texts body{fill("println(\"in @\")", {signature.name}), context.may_wait ? "pause()" : ""};
     body.push_back(join(use_parameters(writer, depth), "\n"));
     if (signature.recursive) {
         parameters.push_back("depth: i64");
         body.push_back(recursive_call(writer, signature, globals));
     }
-    if (writer.dice.chance(60))
+    if (writer.dice.chance(60)) {
         body.push_back(observe_scope(writer, globals));
+    }
     std::string const generics = !signature.type_parameter              ? ""
                                  : signature.type_parameter->is_counter ? "[T: Counter]"
                                                                         : "[T]";
@@ -258,12 +277,14 @@ std::string fallible_tail(Writer& writer, TypePointer const& result, int depth)
         return fill(writer.dice.one_of({"@", "Err(@)"}), {error_value(writer)});
     case 1:
     case 2:
-        if (std::string call = new_call(writer, result, depth); !call.empty())
+        if (std::string call = new_call(writer, result, depth); !call.empty()) {
             return call;
+        }
         return expression(writer, result, depth);
     case 6:
-        if (content->shape == Shape::unit)
+        if (content->shape == Shape::unit) {
             return fill("if @ @", {condition(writer, 1), block({tail()})});
+        }
         [[fallthrough]];
     case 7:
         return fill("if @ do@else@end",
@@ -281,8 +302,9 @@ std::string fallible_tail(Writer& writer, TypePointer const& result, int depth)
 std::string new_call(Writer& writer, TypePointer const& type, int depth,
                      std::optional<Path> const& lent)
 {
-    if (writer.functions_left <= 0)
+    if (writer.functions_left <= 0) {
         return "";
+    }
     --writer.functions_left;
     bool const fails = writer.features.errors && writer.dice.chance(60) &&
                        (type->shape != Shape::result || writer.dice.chance(15));
@@ -295,21 +317,25 @@ std::string new_call(Writer& writer, TypePointer const& type, int depth,
     Texts arguments;
     {
         Nested const nested(writer);
-        for (Parameter const& parameter : signature.parameters)
+        for (Parameter const& parameter : signature.parameters) {
             arguments.push_back(argument_for(writer, signature, parameter, depth));
+        }
     }
-    if (signature.recursive)
+    if (signature.recursive) {
         arguments.push_back(writer.dice.digits(3));
+    }
     write_function(writer, signature, depth);
     std::string callee = signature.name;
-    if (signature.is_method())
+    if (signature.is_method()) {
         callee = std::exchange(arguments[0], "") + "." + callee;
-    else if (signature.type_argument && writer.dice.chance(25))
+    } else if (signature.type_argument && writer.dice.chance(25)) {
         callee += "[" + signature.type_argument->name + "]";
+    }
     std::string const call = fill("@(@)", {callee, join(arguments)});
     Nested const nested(writer);
-    if (signature.any_error)
+    if (signature.any_error) {
         writer.context.returns = nullptr; // `?` cannot turn any error into an `Oops`.
+    }
     return fails ? handled(writer, call, type) : call;
 }
 
@@ -317,10 +343,12 @@ Texts function_body(Writer& writer, Texts first_statements, int depth)
 {
     Texts body = std::move(first_statements);
     TypePointer const result = writer.context.returns;
-    if (writer.expressions_left > 0)
+    if (writer.expressions_left > 0) {
         body.push_back(join(statements(writer, writer.dice.roll(2), depth), "\n"));
-    if (result->shape == Shape::unit)
+    }
+    if (result->shape == Shape::unit) {
         return body;
+    }
     if (result->shape != Shape::result) {
         body.push_back(
             fill(writer.dice.one_of({"@", "return @"}), {expression(writer, result, depth)}));
@@ -334,10 +362,12 @@ Texts function_body(Writer& writer, Texts first_statements, int depth)
 std::string handled(Writer& writer, std::string const& result, TypePointer const& content)
 {
     TypePointer const& returns = writer.context.returns;
-    if (returns && returns->shape == Shape::result && writer.dice.chance(60))
+    if (returns && returns->shape == Shape::result && writer.dice.chance(60)) {
         return fill(writer.dice.one_of({"(@?)", "(try @)"}), {result});
-    if (content->shape != Shape::unit && writer.dice.chance(30))
+    }
+    if (content->shape != Shape::unit && writer.dice.chance(30)) {
         return fill("(@ ?? @)", {result, expression(writer, content, 0)});
+    }
     std::string const error = writer.fresh("e");
     return fill("(@ catch |@| @)",
                 {result, error,

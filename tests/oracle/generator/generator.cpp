@@ -62,15 +62,17 @@ void choose_types(Writer& writer)
         writer.type_argument = writer.dice.pick(writer.family.type_arguments);
         types.push_back(container_of(writer, writer.type_argument));
     }
-    if (writer.dice.chance(35))
+    if (writer.dice.chance(35)) {
         types.push_back(declare_own_struct(writer));
+    }
     if (writer.features.dyn) {
         types.push_back(writer.dice.pick(Types{dyn_type(), list_of(dyn_type())}));
         types.push_back(writer.dice.pick(
             Types{list_of(writer.family.records[0]), writer.dice.pick(writer.family.records)}));
     }
-    while (types.size() < 2)
+    while (types.size() < 2) {
         types.push_back(writer.dice.pick(writer.family.composites));
+    }
 }
 
 void declare_global(Writer& writer)
@@ -85,8 +87,9 @@ void declare_global(Writer& writer)
 Texts entry_point_body(Writer& writer)
 {
     Texts body;
-    for (TypePointer const& type : writer.favourite_types)
+    for (TypePointer const& type : writer.favourite_types) {
         body.push_back(variable_declaration(writer, type, Access::writing, 0));
+    }
     // Most programs are small, because a fault rarely needs more than a few statements.
     bool const large = writer.dice.chance(10);
     writer.functions_left = large ? 4 : 2;
@@ -110,17 +113,22 @@ std::string Writer::declare(std::string const& prefix, TypePointer type, Access 
 
 TypePointer Writer::any_type()
 {
-    if (context.type_parameter && dice.chance(50))
+    if (context.type_parameter && dice.chance(50)) {
         return dice.chance(70) ? context.type_parameter : list_of(context.type_parameter);
-    if (dice.chance(35))
+    }
+    if (dice.chance(35)) {
         return random_scalar_type(dice);
-    if (dice.chance(12))
+    }
+    if (dice.chance(12)) {
         return dice.pick(dice.chance(60) ? family.sums : family.composites);
-    if (features.errors && dice.chance(15))
+    }
+    if (features.errors && dice.chance(15)) {
         return result_of(dice.chance(60) ? unit_type() : integer_type());
+    }
     TypePointer type = dice.pick(favourite_types);
-    while (!type->parts.empty() && type->shape != Shape::function && dice.chance(35))
+    while (!type->parts.empty() && type->shape != Shape::function && dice.chance(35)) {
         type = dice.pick(type->parts);
+    }
     return type;
 }
 
@@ -136,15 +144,17 @@ std::vector<GeneratedModule> random_program(std::uint64_t seed, TypeFamily const
     Writer writer{Dice(seed), family, "_" + number};
     writer.features = random_features(writer.dice);
     choose_types(writer);
-    if (writer.features.globals)
+    if (writer.features.globals) {
         declare_global(writer);
+    }
     std::string const entry_point = fill("pub func run_@() @\n\nfunc main() do run_@() end",
                                          {number, block(entry_point_body(writer)), number});
     std::string const imports = "import shared\nimport types";
     std::string const declarations = join(writer.declarations, "\n\n");
     std::string const name = "p" + number;
-    if (declarations.empty() || writer.dice.chance(70))
+    if (declarations.empty() || writer.dice.chance(70)) {
         return {{name, join({imports, declarations, entry_point}, "\n\n") + "\n"}};
+    }
     return {{name, fill("@\nimport @_lib\n\n@\n", {imports, name, entry_point})},
             {name + "_lib", fill("@\n\n@\n", {imports, declarations})}};
 }

@@ -39,8 +39,9 @@ std::string map_mutation(Writer& writer, Path const& map, int depth)
     Types const& parts = map.type()->parts;
     std::string const receiver = spell(writer, map, depth);
     std::string const key = map_key(parts[0], writer.dice.roll(8));
-    if (writer.dice.chance(20))
+    if (writer.dice.chance(20)) {
         return fill("_ = @.remove(@)", {receiver, key});
+    }
     return fill(writer.dice.one_of({"@[@] = @", "@.set(@, @)"}),
                 {receiver, key, initializer(writer, parts[1], depth)});
 }
@@ -65,8 +66,9 @@ std::string counter_mutation(Writer& writer, Path const& counter, int depth)
 std::string specific_mutation(Writer& writer, Path const& path, int depth)
 {
     TypePointer const& type = path.type();
-    if ((type->shape == Shape::dyn || writer.is_counter(type)) && writer.dice.chance(60))
+    if ((type->shape == Shape::dyn || writer.is_counter(type)) && writer.dice.chance(60)) {
         return counter_mutation(writer, path, depth);
+    }
     switch (type->shape) {
     case Shape::list:
         return list_mutation(writer, path, depth);
@@ -77,8 +79,9 @@ std::string specific_mutation(Writer& writer, Path const& path, int depth)
                                    writer.dice.one_of({"+", "+", "+", "^", "^", "*", "-"}),
                                    expression(writer, type, depth)});
     case Shape::option:
-        if (type->parts[0]->shape != Shape::list)
+        if (type->parts[0]->shape != Shape::list) {
             return "";
+        }
         return fill("@?.push(@)", {spell(writer, path, depth),
                                    expression(writer, type->parts[0]->parts[0], depth)});
     case Shape::string:
@@ -105,10 +108,11 @@ std::string copy_of_container(Writer& writer)
 std::string assignment(Writer& writer, Path const& path, int depth)
 {
     std::string const place = spell(writer, path, depth);
-    if (auto const other = pick_path(writer, is_assignable); other && writer.dice.chance(10))
+    if (auto const other = pick_path(writer, is_assignable); other && writer.dice.chance(10)) {
         return fill("(@, @) = (@, @)",
                     {place, spell(writer, *other, depth), expression(writer, path.type(), depth),
                      expression(writer, other->type(), depth)});
+    }
     // An arbitrary expression would too often be the place itself.
     return fill("@ = @", {place, writer.dice.chance(50) ? construction(writer, path.type(), depth)
                                                         : initializer(writer, path.type(), depth)});
@@ -119,14 +123,18 @@ std::string mutation(Writer& writer, Path const& path, int depth)
     Nested const nested(writer);
     writer.context.target = path;
     std::string text;
-    if (depth > 0 && writer.dice.chance(30))
+    if (depth > 0 && writer.dice.chance(30)) {
         text = new_call(writer, unit_type(), depth - 1, path);
-    if (text.empty() && writer.dice.chance(80))
+    }
+    if (text.empty() && writer.dice.chance(80)) {
         text = specific_mutation(writer, path, depth);
-    if (!text.empty())
+    }
+    if (!text.empty()) {
         return text;
-    if (!is_assignable(path))
+    }
+    if (!is_assignable(path)) {
         return counter_mutation(writer, path, depth);
+    }
     return assignment(writer, path, depth);
 }
 
@@ -134,8 +142,9 @@ std::string growth_around(Writer& writer, Path const& lent)
 {
     Path const list = pick_container(writer, lent);
     if (list.steps.size() == lent.steps.size() || list.type()->shape != Shape::list ||
-        !is_assignable(list) || !is_capturable(list.variable))
+        !is_assignable(list) || !is_capturable(list.variable)) {
         return "";
+    }
     Nested const nested(writer);
     hide(writer.context, list.variable.roots);
     std::erase_if(writer.context.scope, std::not_fn(is_capturable));
@@ -149,18 +158,23 @@ std::string effect(Writer& writer, TypePointer const& type, int depth)
     bool const aimed = target && is_mutable(*target) && writer.dice.chance(85);
     std::optional<Path> const path =
         aimed ? pick_container(writer, *target) : pick_path(writer, is_mutable);
-    if (!path)
+    if (!path) {
         return "";
+    }
     if (aimed && path->steps.size() < target->steps.size() && path->type()->shape == Shape::list &&
-        is_borrowable(*path) && writer.dice.chance(50))
+        is_borrowable(*path) && writer.dice.chance(50)) {
         return fill("@(&mut @, @)", {writer.dice.one_of({"grow", "grow", "renew"}),
                                      spell(writer, *path, 0), expression(writer, type, depth - 1)});
-    if (writer.dice.chance(40))
-        if (std::string call = new_call(writer, type, depth, path); !call.empty())
+    }
+    if (writer.dice.chance(40)) {
+        if (std::string call = new_call(writer, type, depth, path); !call.empty()) {
             return call;
+        }
+    }
     std::string change = aimed && writer.dice.chance(30) ? copy_of_container(writer) : "";
-    if (change.empty())
+    if (change.empty()) {
         change = mutation(writer, *path, depth > 0 && writer.dice.chance(30) ? depth : 0);
+    }
     std::string const pause = writer.context.may_wait && writer.dice.chance(50) ? "pause()" : "";
     return fill("(@)", {block({change, pause, expression(writer, type, depth - 1)})});
 }

@@ -20,8 +20,9 @@ std::string observe_function(Writer& writer, std::string const& place, TypePoint
     TypePointer const& result = type->parts.back();
     std::string const callee = writer.fresh("o");
     std::string const call = callee + (type->parts.size() == 1 ? "()" : "(1)");
-    if (result->shape == Shape::unit)
+    if (result->shape == Shape::unit) {
         return fill("let @ = @\n@", {callee, place, call});
+    }
     std::string const name = writer.fresh("o");
     return fill("let @ = @\nlet @: @ = @\n@",
                 {callee, place, name, result->name, call, observation(writer, name, result)});
@@ -31,8 +32,9 @@ std::string observe_function(Writer& writer, std::string const& place, TypePoint
 
 std::string observation(Writer& writer, std::string const& place, TypePointer const& type)
 {
-    if (is_plain(type))
+    if (is_plain(type)) {
         return fill("println(\"@=\", @)", {place, place});
+    }
     std::string const name = writer.fresh("o");
     auto const content = [&](TypePointer const& part) {
         return block({observation(writer, name, part)});
@@ -55,8 +57,9 @@ std::string observation(Writer& writer, std::string const& place, TypePointer co
     case Shape::function:
         return observe_function(writer, place, type);
     default:
-        if (type->shape == Shape::dyn || type->is_counter)
+        if (type->shape == Shape::dyn || type->is_counter) {
             return fill("println(\"@=\", @.total())", {place, place});
+        }
         return fill("println(\"@\")", {place});
     }
 }
@@ -65,9 +68,11 @@ std::string observe_scope(Writer& writer, std::size_t skipped)
 {
     Texts texts;
     std::vector<Variable> const& scope = writer.context.scope;
-    for (std::size_t at = skipped; at < scope.size(); ++at)
-        if (scope[at].access != Access::callback)
+    for (std::size_t at = skipped; at < scope.size(); ++at) {
+        if (scope[at].access != Access::callback) {
             texts.push_back(observation(writer, scope[at].name, scope[at].type));
+        }
+    }
     return join(texts, "\n");
 }
 

@@ -11,13 +11,15 @@ constexpr std::size_t max_steps = 3;
 
 void collect_paths(Path const& path, std::vector<Path>& paths)
 {
-    if (path.variable.access != Access::view || !path.steps.empty())
+    if (path.variable.access != Access::view || !path.steps.empty()) {
         paths.push_back(path);
+    }
     Type const& type = *path.type();
     bool const has_parts = type.shape == Shape::record || type.shape == Shape::tuple ||
                            type.shape == Shape::list || type.shape == Shape::map;
-    if (!has_parts || path.steps.size() == max_steps)
+    if (!has_parts || path.steps.size() == max_steps) {
         return;
+    }
     for (std::size_t at = type.shape == Shape::map ? 1 : 0; at < type.parts.size(); ++at) {
         Path longer = path;
         longer.steps.emplace_back(at, type.parts[at]);
@@ -30,11 +32,13 @@ std::string index_into(Writer& writer, Path const& container, int depth)
 {
     Type const& type = *container.type();
     std::string index = type.shape == Shape::map ? map_key(type.parts[0], 0) : "0";
-    if (type.shape == Shape::list && writer.dice.chance(30))
+    if (type.shape == Shape::list && writer.dice.chance(30)) {
         index = spell(writer, container, 0) + ".len - 1";
+    }
     if (depth <= 0 || writer.expressions_left <= 0 || !is_mutable(container) ||
-        !writer.dice.chance(15))
+        !writer.dice.chance(15)) {
         return index;
+    }
     Nested const nested(writer);
     return fill("(@)",
                 {block({mutation(writer, pick_container(writer, container), depth - 1), index})});
@@ -45,18 +49,22 @@ std::string index_into(Writer& writer, Path const& container, int depth)
 std::optional<Path> pick_path(Writer& writer, PathFilter const& accept)
 {
     std::vector<Path> paths;
-    for (Variable const& variable : writer.context.scope)
-        if (variable.access != Access::callback)
+    for (Variable const& variable : writer.context.scope) {
+        if (variable.access != Access::callback) {
             collect_paths({variable}, paths);
+        }
+    }
     std::vector<Path const*> weighted;
     std::optional<Path> const& target = writer.context.target;
     for (Path const& path : paths) {
         bool const near = target && overlap(target->variable.roots, path.variable.roots);
-        if (accept(path))
+        if (accept(path)) {
             weighted.insert(weighted.end(), (1 + path.steps.size()) * (near ? 4 : 1), &path);
+        }
     }
-    if (weighted.empty())
+    if (weighted.empty()) {
         return std::nullopt;
+    }
     return *writer.dice.pick(weighted);
 }
 
@@ -68,8 +76,9 @@ std::optional<Path> pick_path(Writer& writer, Shape shape)
 Path pick_container(Writer& writer, Path path)
 {
     std::size_t const min_steps = path.variable.access == Access::view ? 1 : 0;
-    if (path.steps.size() > min_steps && writer.dice.chance(80))
+    if (path.steps.size() > min_steps && writer.dice.chance(80)) {
         path.steps.resize(min_steps + writer.dice.roll(path.steps.size() - min_steps));
+    }
     return path;
 }
 
@@ -78,12 +87,13 @@ std::string spell(Writer& writer, Path const& path, int depth)
     Path prefix{path.variable};
     std::string text = path.variable.name;
     for (auto const& step : path.steps) {
-        if (prefix.type()->shape == Shape::record)
+        if (prefix.type()->shape == Shape::record) {
             text += "." + field_name(step.first);
-        else if (prefix.type()->shape == Shape::tuple)
+        } else if (prefix.type()->shape == Shape::tuple) {
             text += "." + std::to_string(step.first);
-        else
+        } else {
             text += "[" + index_into(writer, prefix, depth) + "]";
+        }
         prefix.steps.push_back(step);
     }
     return text;
@@ -96,8 +106,9 @@ std::string spell_subject(Writer& writer, Path const& path, int depth)
     // A `&dyn` that a loop or a pattern binds is not a copy, so its object must stay as it is.
     Type const& type = *path.type();
     TypePointer const content = type.parts.empty() ? type.argument : type.parts.back();
-    if (content && content->shape == Shape::dyn)
+    if (content && content->shape == Shape::dyn) {
         hide(writer.context, path.variable.roots);
+    }
     return text;
 }
 
@@ -118,8 +129,9 @@ bool is_borrowable(Path const& path)
 {
     TypePointer container = path.variable.type;
     for (auto const& step : path.steps) {
-        if (container->shape == Shape::map)
+        if (container->shape == Shape::map) {
             return false;
+        }
         container = step.second;
     }
     return is_assignable(path) && is_mutable(path);
@@ -140,8 +152,9 @@ void hide(Context& context, Roots const& roots)
     std::erase_if(context.scope, [&](Variable const& variable) {
         return variable.access != Access::constant && overlap(variable.roots, roots);
     });
-    if (context.target && overlap(context.target->variable.roots, roots))
+    if (context.target && overlap(context.target->variable.roots, roots)) {
         context.target.reset();
+    }
 }
 
 } // namespace janus::oracle

@@ -81,12 +81,14 @@ std::string string_operation(Writer& writer, int depth)
 std::string comparison(Writer& writer, int depth)
 {
     Dice& dice = writer.dice;
-    if (dice.chance(15))
+    if (dice.chance(15)) {
         return fill(dice.one_of({"(@ and @)", "(@ or @)", "(@ and not @)"}),
                     {condition(writer, depth), condition(writer, depth)});
+    }
     TypePointer type = writer.any_type();
-    if (!is_plain(type))
+    if (!is_plain(type)) {
         type = integer_type();
+    }
     bool const ordered = type->shape == Shape::integer || type->shape == Shape::string;
     return fill("(@ @ @)", {expression(writer, type, depth),
                             ordered ? dice.one_of({"==", "!=", "<", "<=", ">", ">="})
@@ -99,12 +101,14 @@ std::string comparison(Writer& writer, int depth)
 std::string scalar_literal(Writer& writer, TypePointer const& type)
 {
     Dice& dice = writer.dice;
-    if (type->shape == Shape::boolean)
+    if (type->shape == Shape::boolean) {
         return dice.one_of({"true", "false"});
+    }
     // The long text does not fit into a string object, so AddressSanitizer watches over it.
-    if (type->shape == Shape::string)
+    if (type->shape == Shape::string) {
         return fill("\"@\"", {dice.one_of({"", "a", "bc", "Def", "x y", "oak",
                                            "a text that is stored on the heap"})});
+    }
     std::string const digits = dice.digits(dice.chance(90) ? 20 : 127);
     std::string const literal = digits + (type->name == "i64" ? "" : type->name);
     return is_signed(type) && dice.chance(20) ? "(-" + literal + ")" : literal;
@@ -112,8 +116,9 @@ std::string scalar_literal(Writer& writer, TypePointer const& type)
 
 std::string scalar_operation(Writer& writer, TypePointer const& type, int depth)
 {
-    if (type->shape == Shape::integer)
+    if (type->shape == Shape::integer) {
         return integer_operation(writer, type, depth);
+    }
     return type->shape == Shape::string ? string_operation(writer, depth)
                                         : comparison(writer, depth);
 }

@@ -11,10 +11,12 @@ Texts body_statements(Writer& writer, std::size_t outer, int depth)
 {
     Nested const nested(writer);
     Texts body;
-    if (writer.context.target && is_mutable(*writer.context.target) && writer.dice.chance(70))
+    if (writer.context.target && is_mutable(*writer.context.target) && writer.dice.chance(70)) {
         body.push_back(mutation(writer, pick_container(writer, *writer.context.target), 0));
-    if (body.empty() || (writer.expressions_left > 0 && writer.dice.chance(50)))
+    }
+    if (body.empty() || (writer.expressions_left > 0 && writer.dice.chance(50))) {
         body.push_back(statements(writer, 1, depth)[0]);
+    }
     body.push_back(observe_scope(writer, outer));
     return body;
 }
@@ -30,8 +32,9 @@ std::string loop(Writer& writer, int depth)
         std::string const collection = spell_subject(writer, *path, depth);
         outer = writer.context.scope.size();
         Texts names;
-        for (TypePointer const& part : path->type()->parts)
+        for (TypePointer const& part : path->type()->parts) {
             names.push_back(writer.declare("i", part));
+        }
         head = fill("for @ in @", {join(names), collection});
     } else if (writer.dice.chance(50)) {
         std::string const counter = writer.fresh("i");
@@ -56,12 +59,14 @@ std::string branch(Writer& writer, int depth)
         std::string test =
             unwraps ? spell_subject(writer, *path, depth) : condition(writer, depth + 1);
         std::size_t const outer = writer.context.scope.size();
-        if (unwraps)
+        if (unwraps) {
             test = fill("let Some(@) = @", {writer.declare("m", path->type()->parts[0]), test});
+        }
         text = fill("if @ do@", {test, indented(body_statements(writer, outer, depth))});
     }
-    if (writer.dice.chance(30))
+    if (writer.dice.chance(30)) {
         text += "else" + indented(body_statements(writer, writer.context.scope.size(), depth));
+    }
     return text + "end";
 }
 
@@ -73,8 +78,9 @@ std::string match_statement(Writer& writer, int depth)
         return shape == Shape::sum || shape == Shape::option || shape == Shape::result ||
                shape == Shape::list;
     });
-    if (!path)
+    if (!path) {
         return "";
+    }
     Nested const nested(writer);
     std::string const subject = spell_subject(writer, *path, depth);
     std::size_t const outer = writer.context.scope.size();
@@ -86,8 +92,9 @@ std::string match_statement(Writer& writer, int depth)
 std::string local_reference(Writer& writer, int depth)
 {
     auto const path = pick_path(writer, is_borrowable);
-    if (!path)
+    if (!path) {
         return "";
+    }
     Nested const nested(writer);
     Variable const reference{writer.fresh("r"), path->type(), Access::borrowed,
                              path->variable.roots};
@@ -104,13 +111,15 @@ std::string local_reference(Writer& writer, int depth)
 std::string change(Writer& writer, int depth)
 {
     auto const path = pick_path(writer, is_mutable);
-    if (!path)
+    if (!path) {
         return "";
+    }
     std::string copy;
     if (Path const container = pick_container(writer, *path);
-        container.type()->shape != Shape::unit && writer.dice.chance(25))
+        container.type()->shape != Shape::unit && writer.dice.chance(25)) {
         copy = fill("var @: @ = @", {writer.declare("v", container.type(), Access::writing),
                                      container.type()->name, spell(writer, container, 0)});
+    }
     return join({copy, mutation(writer, *path, depth)}, "\n");
 }
 
@@ -119,15 +128,16 @@ std::string jump(Writer& writer)
 {
     TypePointer const returns = writer.context.returns;
     std::string text;
-    if (writer.context.in_loop)
+    if (writer.context.in_loop) {
         text = writer.dice.one_of({"break", "continue"});
-    else if (!returns)
+    } else if (!returns) {
         return "";
-    else if (returns->shape == Shape::result)
+    } else if (returns->shape == Shape::result) {
         text = "fail " + error_value(writer);
-    else
+    } else {
         text =
             returns->shape == Shape::unit ? "return" : "return " + expression(writer, returns, 1);
+    }
     return fill("@ @ @", {text, writer.dice.one_of({"when", "unless"}), condition(writer, 2)});
 }
 
@@ -137,9 +147,10 @@ std::string deferred(Writer& writer)
     writer.context.returns = nullptr;
     writer.context.in_loop = false;
     auto const path = pick_path(writer, is_mutable);
-    if (path && writer.dice.chance(60))
+    if (path && writer.dice.chance(60)) {
         return "defer " + block({mutation(writer, *path, 0),
                                  observation(writer, path->variable.name, path->variable.type)});
+    }
     return fill("defer println(\"deferred \", @)",
                 {expression(writer, random_scalar_type(writer.dice), 1)});
 }
@@ -185,17 +196,20 @@ std::string statement(Writer& writer, int depth)
 Texts statements(Writer& writer, std::size_t count, int depth)
 {
     Texts texts;
-    while (texts.size() < count)
-        if (std::string text = statement(writer, depth); !text.empty())
+    while (texts.size() < count) {
+        if (std::string text = statement(writer, depth); !text.empty()) {
             texts.push_back(std::move(text));
+        }
+    }
     return texts;
 }
 
 std::string variable_declaration(Writer& writer, TypePointer const& type, Access access, int depth)
 {
     // Janus takes a `let` of `void`, and a variable for a call without a result, for mistakes.
-    if (type->shape == Shape::unit)
+    if (type->shape == Shape::unit) {
         return fill("var @: void = ()", {writer.declare("v", type, Access::writing)});
+    }
     std::string const initial = initializer(writer, type, depth);
     return fill("@ @: @ = @", {access == Access::writing ? "var" : "let",
                                writer.declare("v", type, access), type->name, initial});

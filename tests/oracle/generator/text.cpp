@@ -19,9 +19,11 @@ std::string fill(std::string_view pattern, std::initializer_list<std::string> pi
 std::string join(Texts const& texts, std::string_view separator)
 {
     std::string joined;
-    for (std::string const& text : texts)
-        if (!text.empty())
+    for (std::string const& text : texts) {
+        if (!text.empty()) {
             joined.append(joined.empty() ? "" : separator).append(text);
+        }
+    }
     return joined;
 }
 
@@ -29,8 +31,9 @@ std::string indented(Texts const& statements)
 {
     std::string const lines = join(statements, "\n");
     std::string text = lines.empty() ? "" : "\n    ";
-    for (char const letter : lines)
+    for (char const letter : lines) {
         text += letter == '\n' ? "\n    " : std::string(1, letter);
+    }
     return text + "\n";
 }
 

@@ -24,17 +24,20 @@ end)";
 TypePointer random_plain_type(TypeFamily const& family, Dice& dice, int depth)
 {
     std::size_t const side = dice.roll(depth > 0 ? 18 : 9);
-    if (side < 6)
+    if (side < 6) {
         return random_scalar_type(dice);
+    }
     if (side < 9) {
         Types const& declared = side < 8 ? family.records : family.sums;
         return declared.empty() ? integer_type() : dice.pick(declared);
     }
     TypePointer const part = random_plain_type(family, dice, depth - 1);
-    if (side < 11)
+    if (side < 11) {
         return option_of(part);
-    if (side < 13)
+    }
+    if (side < 13) {
         return map_of(dice.chance(50) ? string_type() : random_integer_type(dice), part);
+    }
     return side == 13 ? tuple_of(part, random_scalar_type(dice)) : list_of(part);
 }
 
@@ -42,8 +45,9 @@ TypePointer random_record(TypeFamily const& family, Dice& dice)
 {
     std::string const name = "R" + std::to_string(family.records.size());
     Types fields{random_integer_type(dice)};
-    for (std::size_t left = 1 + dice.roll(2); left > 0; --left)
+    for (std::size_t left = 1 + dice.roll(2); left > 0; --left) {
         fields.push_back(random_plain_type(family, dice, 1));
+    }
     return make_type({.shape = Shape::record,
                       .name = name,
                       .parts = fields,
@@ -57,8 +61,9 @@ TypePointer random_sum(TypeFamily const& family, Dice& dice)
     std::vector<SumCase> cases;
     for (std::size_t left = 2 + dice.roll(2); left > 0; --left) {
         SumCase made{.name = "C" + std::to_string(cases.size()), .positional = dice.chance(50)};
-        for (std::size_t fields = dice.roll(3); fields > 0; --fields)
+        for (std::size_t fields = dice.roll(3); fields > 0; --fields) {
             made.payload.push_back(random_plain_type(family, dice, 1));
+        }
         cases.push_back(std::move(made));
     }
     return make_type({.shape = Shape::sum, .name = name, .cases = cases, .declared_name = name});
@@ -100,16 +105,19 @@ TypeFamily::TypeFamily(std::uint64_t number)
     composites = {row, list_of(row), list_of(records[0]), option_of(row),
                   map_of(dice.chance(50) ? string_type() : integer_type(),
                          dice.chance(50) ? row : records[0])};
-    while (composites.size() < 8)
-        if (TypePointer const type = random_plain_type(*this, dice, 2); !type->parts.empty())
+    while (composites.size() < 8) {
+        if (TypePointer const type = random_plain_type(*this, dice, 2); !type->parts.empty()) {
             composites.push_back(type);
+        }
+    }
     type_arguments = random_type_arguments(*this, dice);
 }
 
 TypePointer random_integer_type(Dice& dice)
 {
-    if (dice.chance(50))
+    if (dice.chance(50)) {
         return integer_type();
+    }
     return integer_type(dice.one_of({"i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64"}));
 }
 

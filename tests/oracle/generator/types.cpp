@@ -10,16 +10,18 @@ namespace {
 
 Types replace_all(Types types, TypePointer const& from, TypePointer const& to)
 {
-    for (TypePointer& type : types)
+    for (TypePointer& type : types) {
         type = replace(type, from, to);
+    }
     return types;
 }
 
 std::string fields_text(Types const& fields, bool positional)
 {
     Texts texts;
-    for (TypePointer const& field : fields)
+    for (TypePointer const& field : fields) {
         texts.push_back(positional ? field->name : field_name(texts.size()) + ": " + field->name);
+    }
     return texts.empty() ? "" : fill(positional ? "(@)" : " { @ }", {join(texts)});
 }
 
@@ -89,8 +91,9 @@ TypePointer tuple_of(TypePointer const& first, TypePointer const& second)
 TypePointer function_of(Types parameters, TypePointer const& result)
 {
     Texts names;
-    for (TypePointer const& parameter : parameters)
+    for (TypePointer const& parameter : parameters) {
         names.push_back(parameter->name);
+    }
     parameters.push_back(result);
     return make_type(
         {Shape::function, fill("fn(@) -> @", {join(names), enclosed_name(result)}), parameters});
@@ -122,19 +125,23 @@ TypePointer instantiate(TypePointer const& generic, TypePointer const& argument)
     instance.generic = generic;
     instance.argument = argument;
     instance.parts = replace_all(instance.parts, parameter_type(false), argument);
-    for (SumCase& each : instance.cases)
+    for (SumCase& each : instance.cases) {
         each.payload = replace_all(each.payload, parameter_type(false), argument);
-    if (generic->declared_name == "Cell")
+    }
+    if (generic->declared_name == "Cell") {
         instance.is_counter = argument->is_counter;
+    }
     return make_type(std::move(instance));
 }
 
 TypePointer replace(TypePointer const& type, TypePointer const& from, TypePointer const& to)
 {
-    if (same(type, from))
+    if (same(type, from)) {
         return to;
-    if (type->generic)
+    }
+    if (type->generic) {
         return instantiate(type->generic, replace(type->argument, from, to));
+    }
     Types const parts = replace_all(type->parts, from, to);
     switch (type->shape) {
     case Shape::option:
@@ -183,11 +190,13 @@ std::string field_name(std::size_t at)
 
 std::string declaration_of(TypePointer const& type)
 {
-    if (type->shape == Shape::record)
+    if (type->shape == Shape::record) {
         return "struct " + type->name + fields_text(type->parts, false);
+    }
     Texts cases;
-    for (SumCase const& each : type->cases)
+    for (SumCase const& each : type->cases) {
         cases.push_back(each.name + fields_text(each.payload, each.positional));
+    }
     return fill("enum @ { @ }", {type->name, join(cases)});
 }
 

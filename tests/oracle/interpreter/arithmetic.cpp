@@ -15,33 +15,38 @@ Value truncated(Bits bits, IntegerType type)
 {
     Bits const modulus = Bits{1} << type.bits;
     auto number = static_cast<Number>(bits % modulus);
-    if (type.is_signed && number >= static_cast<Number>(modulus / 2))
+    if (type.is_signed && number >= static_cast<Number>(modulus / 2)) {
         number -= static_cast<Number>(modulus);
+    }
     return make_integer(number, type);
 }
 
 Value product(Number left, Number right, IntegerType type)
 {
     Number result = 0;
-    if (__builtin_mul_overflow(left, right, &result))
+    if (__builtin_mul_overflow(left, right, &result)) {
         throw Panic{"P002"};
+    }
     return checked_integer(result, type);
 }
 
 Value power(Value const& base, Number exponent)
 {
     Value result = make_integer(1, base.integer_type);
-    for (; exponent > 0; --exponent)
+    for (; exponent > 0; --exponent) {
         result = product(result.number, base.number, base.integer_type);
+    }
     return result;
 }
 
 Value shift(BinaryOp op, Value const& left, Number amount)
 {
-    if (amount < 0 || amount >= left.integer_type.bits)
+    if (amount < 0 || amount >= left.integer_type.bits) {
         throw Panic{"P002"};
-    if (op == BinaryOp::shift_right)
+    }
+    if (op == BinaryOp::shift_right) {
         return make_integer(left.number >> static_cast<int>(amount), left.integer_type);
+    }
     return truncated(static_cast<Bits>(left.number) << static_cast<int>(amount), left.integer_type);
 }
 
@@ -51,8 +56,9 @@ Value arithmetic(BinaryOp op, Value const& left, Value const& right)
     // suffix. Such a literal was read as an i64, and adopts the type of the other operand.
     IntegerType const type =
         left.integer_type == IntegerType{} ? right.integer_type : left.integer_type;
-    if ((op == BinaryOp::divide || op == BinaryOp::remainder) && right.number == 0)
+    if ((op == BinaryOp::divide || op == BinaryOp::remainder) && right.number == 0) {
         throw Panic{"P003"};
+    }
     switch (op) {
     case BinaryOp::add:
         return checked_integer(left.number + right.number, type);
@@ -90,16 +96,18 @@ std::strong_ordering order(Value const& left, Value const& right)
 
 IntegerType integer_type_named(std::string_view name)
 {
-    if (name.empty())
+    if (name.empty()) {
         return {};
+    }
     return {.bits = std::stoi(std::string(name.substr(1))), .is_signed = name[0] == 'i'};
 }
 
 Value checked_integer(Number number, IntegerType type)
 {
     Value value = truncated(static_cast<Bits>(number), type);
-    if (value.number != number)
+    if (value.number != number) {
         throw Panic{"P002"};
+    }
     return value;
 }
 
@@ -135,8 +143,9 @@ Value compute(BinaryOp op, Value left, Value const& right)
     default:
         break;
     }
-    if (left.kind == Value::Kind::integer)
+    if (left.kind == Value::Kind::integer) {
         return arithmetic(op, left, right);
+    }
     // The only other operators are `+` and `++` on strings and lists.
     left.text += right.text;
     left.parts.insert(left.parts.end(), right.parts.begin(), right.parts.end());

@@ -16,8 +16,9 @@ namespace {
 std::vector<Value> evaluate_arguments(Machine& machine, ast::Call const& node, Scope scope)
 {
     std::vector<Value> values;
-    for (ast::Argument const& argument : node.arguments)
+    for (ast::Argument const& argument : node.arguments) {
         values.push_back(evaluate(machine, *argument.value, scope));
+    }
     return values;
 }
 
@@ -36,20 +37,24 @@ std::vector<Place> pass_arguments(Machine& machine, ast::Call const& node, Scope
     for (ast::Argument const& argument : node.arguments) {
         ast::Type const& declared = *callee.parameters[places.size()].type;
         ast::TypeKind const type = declared.kind;
-        if (is_list_of_objects(declared) && ast::get_if<ast::NameExpr>(argument.value))
+        if (is_list_of_objects(declared) && ast::get_if<ast::NameExpr>(argument.value)) {
             shared_lists.insert(locate(machine, *argument.value, scope).variable);
+        }
         auto const* const borrow = ast::get_if<ast::Unary>(argument.value);
-        if (borrow && borrow->op == ast::UnaryOp::reference_mut)
+        if (borrow && borrow->op == ast::UnaryOp::reference_mut) {
             places.push_back(locate(machine, *borrow->operand, scope));
-        else if (type == ast::TypeKind::dyn || type == ast::TypeKind::slice)
+        } else if (type == ast::TypeKind::dyn || type == ast::TypeKind::slice) {
             places.push_back(locate(machine, *argument.value, scope));
-        else
+        } else {
             places.push_back(machine.new_variable(evaluate(machine, *argument.value, scope)));
+        }
     }
     // The language passes such a list without copying its objects, which a `Value` cannot express.
-    for (Place const& place : places)
-        if (shared_lists.contains(place.variable))
+    for (Place const& place : places) {
+        if (shared_lists.contains(place.variable)) {
             throw Incomparable{"a list of trait objects shares them with another argument"};
+        }
+    }
     return places;
 }
 
@@ -67,19 +72,22 @@ Value run_body(Machine& machine, ast::Block const& body, Scope scope)
 Value convert_result(Value value, ast::Type const* declared)
 {
     if (!declared || declared->kind != ast::TypeKind::result || value.kind == Kind::ok ||
-        value.kind == Kind::err)
+        value.kind == Kind::err) {
         return value;
+    }
     Kind const kind = is_error(value) ? Kind::err : Kind::ok;
     return make_composite(kind, {std::move(value)});
 }
 
 std::string type_name(Value const& value)
 {
-    if (value.kind == Kind::integer)
+    if (value.kind == Kind::integer) {
         return fmt::format("{}{}", value.integer_type.is_signed ? 'i' : 'u',
                            value.integer_type.bits);
-    if (value.kind == Kind::string)
+    }
+    if (value.kind == Kind::string) {
         return "String";
+    }
     return value.declaration ? std::string(value.declaration->name.text) : "";
 }
 
@@ -87,20 +95,24 @@ std::string type_name(Value const& value)
 /// reuses a name only for the implementations of a trait's method.
 ast::Function const* signature_of(Machine const& machine, std::string_view name)
 {
-    for (auto const& [key, method] : machine.methods)
-        if (key.second == name)
+    for (auto const& [key, method] : machine.methods) {
+        if (key.second == name) {
             return method;
+        }
+    }
     return nullptr;
 }
 
 /// Runs `option?.method(…)` as a statement. The arguments are evaluated only if there is a value.
 Value call_through_option(Machine& machine, ast::Call const& node, Place const& option, Scope scope)
 {
-    if (resolve(option).kind == Kind::null)
+    if (resolve(option).kind == Kind::null) {
         return {};
+    }
     std::vector<Value> const arguments = evaluate_arguments(machine, node, scope);
-    if (resolve(option).kind == Kind::null)
+    if (resolve(option).kind == Kind::null) {
         throw Incomparable{"an argument empties the option that is the receiver"};
+    }
     call_library_method(machine, as<ast::Member>(*node.callee).name.text, resolve(option).parts[0],
                         arguments);
     return {};
@@ -110,8 +122,9 @@ Value call_method(Machine& machine, ast::Call const& node, ast::Member const& ca
 {
     std::string_view const name = callee.name.text;
     Place const receiver = locate(machine, *callee.base, scope);
-    if (callee.optional)
+    if (callee.optional) {
         return call_through_option(machine, node, receiver, scope);
+    }
     if (ast::Function const* const signature = signature_of(machine, name)) {
         std::vector<Place> places = pass_arguments(machine, node, scope, *signature, {receiver});
         std::string const type = type_name(resolve(receiver));
@@ -138,28 +151,32 @@ Value call_closure(Machine& machine, Value const& closure, std::vector<Value> ar
 {
     ast::Closure const& code = *closure.closure;
     Scope scope = closure.captured;
-    for (std::size_t at = 0; at < arguments.size(); ++at)
+    for (std::size_t at = 0; at < arguments.size(); ++at) {
         matches(machine, *code.parameters[at].pattern, arguments[at], scope);
+    }
     return convert_result(run_body(machine, *code.body, scope), code.result);
 }
 
 Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope)
 {
     if (auto const* const function =
-            ast::get_if<ast::Function>(declaration_named(machine, *node.callee)))
+            ast::get_if<ast::Function>(declaration_named(machine, *node.callee))) {
         return call_function(machine, *function, pass_arguments(machine, node, scope, *function));
+    }
     if (auto const* const member = ast::get_if<ast::Member>(node.callee)) {
         ast::Decl const* const type = declaration_named(machine, *member->base);
-        if (!type)
+        if (!type) {
             return call_method(machine, node, *member, scope);
+        }
         Value made = make_variant(*type, member->name.text);
         made.parts = evaluate_arguments(machine, node, scope);
         return made;
     }
     auto const* const name = ast::get_if<ast::NameExpr>(node.callee);
-    if (name && !find_binding(scope, name->name.text))
+    if (name && !find_binding(scope, name->name.text)) {
         return call_library_function(machine, name->name.text,
                                      evaluate_arguments(machine, node, scope));
+    }
     Value const closure = evaluate(machine, *node.callee, scope);
     return call_closure(machine, closure, evaluate_arguments(machine, node, scope));
 }

@@ -20,8 +20,9 @@ bool has_content(Value const& option_or_result)
 Value evaluate_elements(Machine& machine, Kind kind, ast::Many const& node, Scope scope)
 {
     Value made = make_composite(kind == Kind::tuple && node.elements.empty() ? Kind::unit : kind);
-    for (ast::Expr const* element : node.elements)
+    for (ast::Expr const* element : node.elements) {
         made.parts.push_back(evaluate(machine, *element, scope));
+    }
     return made;
 }
 
@@ -48,19 +49,24 @@ Value evaluate_record(Machine& machine, ast::Literal const& node, Scope scope)
         fields = as<ast::Variants>(type).variants[static_cast<std::size_t>(made.number)].fields;
     }
     made.parts.resize(fields.size());
-    for (ast::FieldInit const& given : node.fields)
-        for (std::size_t at = 0; at < fields.size(); ++at)
-            if (fields[at].name.text == given.name.text)
+    for (ast::FieldInit const& given : node.fields) {
+        for (std::size_t at = 0; at < fields.size(); ++at) {
+            if (fields[at].name.text == given.name.text) {
                 made.parts[at] = evaluate(machine, *given.value, scope);
+            }
+        }
+    }
     return made;
 }
 
 Value evaluate_member(Machine& machine, ast::Member const& node, Scope scope)
 {
-    if (ast::Decl const* const type = declaration_named(machine, *node.base))
+    if (ast::Decl const* const type = declaration_named(machine, *node.base)) {
         return make_variant(*type, node.name.text);
-    if (node.name.text != "len")
+    }
+    if (node.name.text != "len") {
         return resolve(locate(machine, node, scope));
+    }
     Value base = evaluate(machine, *node.base, scope);
     return call_library_method(machine, "len", base, {});
 }
@@ -85,8 +91,9 @@ Value evaluate_interpolation(Machine& machine, ast::Interpolation const& node, S
     std::string text;
     for (ast::InterpolationPart const& part : node.parts) {
         text += part.text;
-        if (part.value)
+        if (part.value) {
             text += text_of(evaluate(machine, *part.value, scope));
+        }
     }
     return make_string(text);
 }
@@ -99,8 +106,9 @@ Value evaluate_cast(Machine& machine, ast::Cast const& node, Scope scope)
 
 Value evaluate_if(Machine& machine, ast::If const& node, Scope scope)
 {
-    if (Scope inner = scope; holds(machine, node.condition, inner))
+    if (Scope inner = scope; holds(machine, node.condition, inner)) {
         return run_block(machine, *node.then, inner);
+    }
     return node.otherwise ? evaluate(machine, *node.otherwise, scope) : Value{};
 }
 
@@ -110,8 +118,9 @@ Value evaluate_match(Machine& machine, ast::Match const& node, Scope scope)
     for (ast::MatchArm const& arm : node.arms) {
         Scope inner = scope;
         if (matches(machine, *arm.pattern, subject, inner) &&
-            (!arm.guard || evaluate(machine, *arm.guard, inner).number != 0))
+            (!arm.guard || evaluate(machine, *arm.guard, inner).number != 0)) {
             return run_block(machine, *arm.body, inner);
+        }
     }
     throw Unsupported{"a `match` that is not exhaustive"};
 }
@@ -119,8 +128,9 @@ Value evaluate_match(Machine& machine, ast::Match const& node, Scope scope)
 Value evaluate_catch(Machine& machine, ast::Catch const& node, Scope scope)
 {
     Value const result = evaluate(machine, *node.operand, scope);
-    if (has_content(result))
+    if (has_content(result)) {
         return result.parts[0];
+    }
     scope = machine.bind(scope, node.binding.text, machine.new_variable(result.parts[0]));
     return node.value ? evaluate(machine, *node.value, scope)
                       : run_block(machine, *node.body, scope);
@@ -140,8 +150,9 @@ Value evaluate_control(Machine& machine, ast::Expr const& node, Scope scope)
     case ExprKind::try_:
     case ExprKind::propagate: {
         Value const result = evaluate(machine, *as<ast::Wrapped>(node).operand, scope);
-        if (!has_content(result))
+        if (!has_content(result)) {
             throw Return{result};
+        }
         return result.parts[0];
     }
     case ExprKind::return_:
@@ -217,8 +228,9 @@ ast::Decl const* declaration_named(Machine const& machine, ast::Expr const& node
     // Values know their types, so type arguments are not needed.
     auto const* const instance = ast::get_if<ast::Index>(&node);
     auto const* const name = ast::get_if<ast::NameExpr>(instance ? instance->base : &node);
-    if (!name)
+    if (!name) {
         return nullptr;
+    }
     auto const found = machine.declarations.find(name->name.text);
     return found == machine.declarations.end() ? nullptr : found->second;
 }
@@ -227,8 +239,9 @@ Value make_variant(ast::Decl const& type, std::string_view name)
 {
     Value made{.kind = Kind::variant, .declaration = &type};
     for (ast::Variant const& variant : as<ast::Variants>(type).variants) {
-        if (variant.name.text == name)
+        if (variant.name.text == name) {
             return made;
+        }
         ++made.number;
     }
     throw Unsupported{fmt::format("the case `{}`", name)};

@@ -19,11 +19,13 @@ void declare_methods(Machine& machine, ast::Impl const& impl)
     std::string_view const type = name_of(*impl.type);
     if (impl.trait) {
         auto const& trait = ast::as<ast::Trait>(*machine.declarations.at(name_of(*impl.trait)));
-        for (ast::Function const* method : trait.methods)
+        for (ast::Function const* method : trait.methods) {
             machine.methods[{type, method->name.text}] = method;
+        }
     }
-    for (ast::Function const* method : impl.methods)
+    for (ast::Function const* method : impl.methods) {
         machine.methods[{type, method->name.text}] = method;
+    }
 }
 
 void load(Machine& machine, std::vector<ast::Module const*> const& modules)
@@ -34,8 +36,9 @@ void load(Machine& machine, std::vector<ast::Module const*> const& modules)
         for (ast::Item const& item : module->items) {
             auto const* const declared = ast::get_if<ast::DeclStmt>(item.statement);
             if (!declared) {
-                if (item.statement)
+                if (item.statement) {
                     globals.push_back(item.statement);
+                }
             } else if (auto const* const impl = ast::get_if<ast::Impl>(declared->declaration)) {
                 impls.push_back(impl);
             } else {
@@ -43,10 +46,12 @@ void load(Machine& machine, std::vector<ast::Module const*> const& modules)
             }
         }
     }
-    for (ast::Impl const* impl : impls)
+    for (ast::Impl const* impl : impls) {
         declare_methods(machine, *impl);
-    for (ast::Stmt const* global : globals)
+    }
+    for (ast::Stmt const* global : globals) {
         execute(machine, *global, machine.globals);
+    }
 }
 
 } // namespace
@@ -54,8 +59,9 @@ void load(Machine& machine, std::vector<ast::Module const*> const& modules)
 void Machine::spend(std::size_t amount)
 {
     work += amount;
-    if (work > max_work)
+    if (work > max_work) {
         throw Incomparable{"it does too much work"};
+    }
 }
 
 Outcome interpret(std::vector<ast::Module const*> const& modules)
@@ -63,8 +69,9 @@ Outcome interpret(std::vector<ast::Module const*> const& modules)
     Machine machine;
     try {
         load(machine, modules);
-        if (!machine.declarations.contains("main"))
+        if (!machine.declarations.contains("main")) {
             throw Unsupported{"a program without `main`"};
+        }
         call_function(machine, ast::as<ast::Function>(*machine.declarations["main"]), {});
         return {Outcome::Ending::returned, "", machine.output};
     } catch (Panic const& panic) {

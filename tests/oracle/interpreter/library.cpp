@@ -31,24 +31,29 @@ Value iterating_list_method(Machine& machine, std::string_view name, std::vector
     auto const test = [&](Value const& element) {
         return call_closure(machine, arguments[0], {element}).number != 0;
     };
-    if (name == "any")
+    if (name == "any") {
         return make_boolean(std::ranges::any_of(elements, test));
-    if (name == "all")
+    }
+    if (name == "all") {
         return make_boolean(std::ranges::all_of(elements, test));
+    }
     if (name == "fold") {
         Value folded = arguments[0];
-        for (Value const& element : elements)
+        for (Value const& element : elements) {
             folded = call_closure(machine, arguments[1], {folded, element});
+        }
         return folded;
     }
-    if (name != "map" && name != "filter" && name != "each")
+    if (name != "map" && name != "filter" && name != "each") {
         lacks_method(name);
+    }
     Value made = make_composite(Kind::list);
     for (Value const& element : elements) {
-        if (name != "filter")
+        if (name != "filter") {
             made.parts.push_back(call_closure(machine, arguments[0], {element}));
-        else if (test(element))
+        } else if (test(element)) {
             made.parts.push_back(element);
+        }
     }
     return name == "each" ? Value{} : made;
 }
@@ -63,9 +68,10 @@ Value reading_list_method(Machine& machine, std::string_view name, Value list,
         return at >= 0 && at < length ? make_some(elements[static_cast<std::size_t>(at)])
                                       : make_composite(Kind::null);
     }
-    if (name == "contains")
+    if (name == "contains") {
         return make_boolean(std::ranges::any_of(
             elements, [&](Value const& element) { return equal(element, arguments[0]); }));
+    }
     if (name == "reversed") {
         std::ranges::reverse(elements);
         return list;
@@ -84,8 +90,9 @@ Value list_method(Machine& machine, std::string_view name, Value& list, Argument
 {
     std::vector<Value>& elements = list.parts;
     auto const position = [&](Number limit) {
-        if (arguments[0].number < 0 || arguments[0].number >= limit)
+        if (arguments[0].number < 0 || arguments[0].number >= limit) {
             throw Panic{"P001"};
+        }
         return elements.begin() + static_cast<std::ptrdiff_t>(arguments[0].number);
     };
     Value result;
@@ -100,8 +107,9 @@ Value list_method(Machine& machine, std::string_view name, Value& list, Argument
         result = std::move(*at);
         elements.erase(at);
     } else if (name == "pop") {
-        if (elements.empty())
+        if (elements.empty()) {
             return make_composite(Kind::null);
+        }
         result = make_some(std::move(elements.back()));
         elements.pop_back();
     } else if (name == "reverse") {
@@ -120,33 +128,40 @@ Value map_method(std::string_view name, Value& map, Arguments const& arguments)
         store({&map, {arguments[0]}}, arguments[1]);
         return {};
     }
-    if (name != "get" && name != "remove")
+    if (name != "get" && name != "remove") {
         lacks_method(name);
+    }
     auto const entry =
         map.parts.begin() + static_cast<std::ptrdiff_t>(position_of(map, arguments[0]));
-    if (entry == map.parts.end())
+    if (entry == map.parts.end()) {
         return make_composite(Kind::null);
+    }
     Value found = make_some(entry->parts[1]);
-    if (name == "remove")
+    if (name == "remove") {
         map.parts.erase(entry);
+    }
     return found;
 }
 
 Value string_method(std::string_view name, std::string text, Arguments const& arguments)
 {
-    if (name == "concat")
+    if (name == "concat") {
         return make_string(text + arguments[0].text);
+    }
     if (name == "repeat") {
         std::string repeated;
-        for (Number left = arguments[0].number; left > 0; --left)
+        for (Number left = arguments[0].number; left > 0; --left) {
             repeated += text;
+        }
         return make_string(repeated);
     }
-    if (name != "to_upper" && name != "to_lower")
+    if (name != "to_upper" && name != "to_lower") {
         lacks_method(name);
-    for (char& letter : text)
+    }
+    for (char& letter : text) {
         letter =
             static_cast<char>(name == "to_upper" ? std::toupper(letter) : std::tolower(letter));
+    }
     return make_string(text);
 }
 
@@ -155,46 +170,59 @@ Value string_method(std::string_view name, std::string text, Arguments const& ar
 Value call_library_function(Machine& machine, std::string_view name, Arguments arguments)
 {
     if (name == "println") {
-        for (Value const& argument : arguments)
+        for (Value const& argument : arguments) {
             machine.output += text_of(argument);
+        }
         machine.output += '\n';
         return {};
     }
-    if (name == "Some" || name == "Ok" || name == "Err")
+    if (name == "Some" || name == "Ok" || name == "Err") {
         return make_composite(name == "Some" ? Kind::some
                               : name == "Ok" ? Kind::ok
                                              : Kind::err,
                               std::move(arguments));
-    if (name == "min" || name == "max")
+    }
+    if (name == "min" || name == "max") {
         return arguments[(arguments[0].number < arguments[1].number) == (name == "min") ? 0 : 1];
-    if (name == "abs")
+    }
+    if (name == "abs") {
         return arguments[0].number < 0 ? compute(ast::UnaryOp::minus, arguments[0]) : arguments[0];
-    if (name == "sleep")
+    }
+    if (name == "sleep") {
         return {};
+    }
     throw Unsupported{fmt::format("the function `{}`", name)};
 }
 
 Value call_library_method(Machine& machine, std::string_view name, Value& self,
                           Arguments const& arguments)
 {
-    if (name == "len")
+    if (name == "len") {
         return make_integer(self.kind == Kind::string ? std::ssize(self.text)
                                                       : std::ssize(self.parts));
-    if (name == "to_string")
+    }
+    if (name == "to_string") {
         return make_string(text_of(self));
-    if (self.kind == Kind::list)
+    }
+    if (self.kind == Kind::list) {
         return list_method(machine, name, self, arguments);
-    if (self.kind == Kind::map)
+    }
+    if (self.kind == Kind::map) {
         return map_method(name, self, arguments);
-    if (self.kind == Kind::string)
+    }
+    if (self.kind == Kind::string) {
         return string_method(name, self.text, arguments);
+    }
     bool const has_content = self.kind == Kind::some || self.kind == Kind::ok;
-    if (name == "is_some" || name == "is_ok")
+    if (name == "is_some" || name == "is_ok") {
         return make_boolean(has_content);
-    if (name == "is_none" || name == "is_err")
+    }
+    if (name == "is_none" || name == "is_err") {
         return make_boolean(!has_content);
-    if (name == "unwrap_or")
+    }
+    if (name == "unwrap_or") {
         return has_content ? self.parts[0] : arguments[0];
+    }
     lacks_method(name);
 }
 

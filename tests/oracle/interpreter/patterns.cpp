@@ -22,8 +22,9 @@ bool all_match(Machine& machine, ast::List<ast::Pattern*> patterns, std::vector<
                                  machine.new_variable(make_composite(Kind::list, std::move(tail))));
             return true;
         }
-        if (at == parts.size() || !matches(machine, *patterns[at], parts[at], scope))
+        if (at == parts.size() || !matches(machine, *patterns[at], parts[at], scope)) {
             return false;
+        }
     }
     return patterns.size() == parts.size();
 }
@@ -56,14 +57,18 @@ bool path_matches(Machine& machine, ast::PathPattern const& pattern, Value const
         scope = machine.bind(scope, name.text, machine.new_variable(value));
         return true;
     }
-    if (pattern.path.back().text != case_name(value))
+    if (pattern.path.back().text != case_name(value)) {
         return false;
-    if (pattern.positional)
+    }
+    if (pattern.positional) {
         return all_match(machine, pattern.elements, value.parts, scope);
+    }
     // The generator names all fields, in the order of their declaration.
-    for (std::size_t at = 0; at < pattern.fields.size(); ++at)
-        if (!matches(machine, *pattern.fields[at].pattern, value.parts[at], scope))
+    for (std::size_t at = 0; at < pattern.fields.size(); ++at) {
+        if (!matches(machine, *pattern.fields[at].pattern, value.parts[at], scope)) {
             return false;
+        }
+    }
     return true;
 }
 

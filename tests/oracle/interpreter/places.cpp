@@ -15,21 +15,25 @@ namespace {
 Value& field(Value& structure, std::string_view name)
 {
     ast::List<ast::Field> const fields = as<ast::Struct>(*structure.declaration).fields;
-    for (std::size_t at = 0; at < fields.size(); ++at)
-        if (fields[at].name.text == name)
+    for (std::size_t at = 0; at < fields.size(); ++at) {
+        if (fields[at].name.text == name) {
             return structure.parts[at];
+        }
+    }
     throw Unsupported{fmt::format("the field `{}`", name)};
 }
 
 /// Returns null if the collection lacks the element.
 Value* find_part(Value& whole, Value const& step)
 {
-    if (whole.kind == Value::Kind::structure)
+    if (whole.kind == Value::Kind::structure) {
         return &field(whole, step.text);
+    }
     bool const is_map = whole.kind == Value::Kind::map;
     Number const at = is_map ? static_cast<Number>(position_of(whole, step)) : step.number;
-    if (at < 0 || at >= static_cast<Number>(whole.parts.size()))
+    if (at < 0 || at >= static_cast<Number>(whole.parts.size())) {
         return nullptr;
+    }
     Value& found = whole.parts[static_cast<std::size_t>(at)];
     return is_map ? &found.parts[1] : &found;
 }
@@ -38,8 +42,9 @@ Value* find_part(Value& whole, Value const& step)
 
 Binding const* find_binding(Scope scope, std::string_view name)
 {
-    while (scope && scope->name != name)
+    while (scope && scope->name != name) {
         scope = scope->outer;
+    }
     return scope;
 }
 
@@ -47,8 +52,9 @@ Place locate(Machine& machine, ast::Expr const& node, Scope scope)
 {
     if (auto const* const name = ast::get_if<ast::NameExpr>(&node)) {
         Binding const* const binding = find_binding(scope, name->name.text);
-        if (!binding)
+        if (!binding) {
             throw Unsupported{fmt::format("the name `{}`", name->name.text)};
+        }
         return binding->place;
     }
     if (auto const* const index = ast::get_if<ast::Index>(&node)) {
@@ -76,10 +82,12 @@ Value& resolve(Place const& place)
     for (std::size_t at = 0; at < place.steps.size(); ++at) {
         value = find_part(*value, place.steps[at]);
         // The language promises only that the use of such an element is safe.
-        if (!value && at < place.borrowed_steps)
+        if (!value && at < place.borrowed_steps) {
             throw Incomparable{"it uses a borrowed element that its list has lost"};
-        if (!value)
+        }
+        if (!value) {
             throw Panic{"P001"};
+        }
     }
     return *value;
 }
@@ -90,8 +98,9 @@ void store(Place const& place, Value value)
         Place container = place;
         container.steps.pop_back();
         Value& whole = resolve(container);
-        if (whole.kind == Value::Kind::map && !find_part(whole, place.steps.back()))
+        if (whole.kind == Value::Kind::map && !find_part(whole, place.steps.back())) {
             whole.parts.push_back(make_composite(Value::Kind::tuple, {place.steps.back(), {}}));
+        }
     }
     resolve(place) = std::move(value);
 }

@@ -18,12 +18,14 @@ using Deferred = std::vector<std::function<void()>>;
 /// `defer f(x)` evaluates `x` at once. A deferred block reads its variables when it runs.
 std::function<void()> defer(Machine& machine, ast::Defer const& node, Scope scope)
 {
-    if (node.block_form)
+    if (node.block_form) {
         return [&machine, &node, scope] { run_block(machine, *node.body, scope); };
+    }
     auto const& call = as<ast::Call>(*as<ast::ExprStmt>(*node.body->statements[0]).value);
     std::vector<Value> arguments;
-    for (ast::Argument const& argument : call.arguments)
+    for (ast::Argument const& argument : call.arguments) {
         arguments.push_back(evaluate(machine, *argument.value, scope));
+    }
     return [&machine, &call, arguments] {
         call_library_function(machine, as<ast::NameExpr>(*call.callee).name.text, arguments);
     };
@@ -32,8 +34,9 @@ std::function<void()> defer(Machine& machine, ast::Defer const& node, Scope scop
 void run_deferred(Deferred const& deferred)
 {
     try {
-        for (auto action = deferred.rbegin(); action != deferred.rend(); ++action)
+        for (auto action = deferred.rbegin(); action != deferred.rend(); ++action) {
             (*action)();
+        }
     } catch (Panic const&) {
         throw Incomparable{"a deferred block panics"};
     }
@@ -61,11 +64,13 @@ void assign(Machine& machine, ast::Assign const& node, Scope scope)
     }
     if (node.target->kind == ast::ExprKind::tuple) {
         std::vector<Place> places;
-        for (ast::Expr const* target : as<ast::Many>(*node.target).elements)
+        for (ast::Expr const* target : as<ast::Many>(*node.target).elements) {
             places.push_back(locate(machine, *target, scope));
+        }
         Value const values = evaluate(machine, *node.value, scope);
-        for (std::size_t at = 0; at < places.size(); ++at)
+        for (std::size_t at = 0; at < places.size(); ++at) {
             store(places[at], values.parts[at]);
+        }
         return;
     }
     Place const place = locate(machine, *node.target, scope);
@@ -92,17 +97,20 @@ bool run_iteration(Machine& machine, ast::Block const& body, Scope scope)
 
 void run_while(Machine& machine, ast::While const& node, Scope scope)
 {
-    for (Scope inner = scope; holds(machine, node.condition, inner); inner = scope)
-        if (!run_iteration(machine, *node.body, inner))
+    for (Scope inner = scope; holds(machine, node.condition, inner); inner = scope) {
+        if (!run_iteration(machine, *node.body, inner)) {
             return;
+        }
+    }
 }
 
 /// Returns what a `for` visits. It is a copy, so the body of the loop cannot change it.
 std::vector<Value> items_of(Machine& machine, ast::Expr const& iterable, Scope scope)
 {
     auto const* const range = ast::get_if<ast::Range>(&iterable);
-    if (!range)
+    if (!range) {
         return evaluate(machine, iterable, scope).parts;
+    }
     std::vector<Value> items;
     Number const low = evaluate(machine, *range->low, scope).number;
     Number const high = evaluate(machine, *range->high, scope).number;
@@ -117,11 +125,13 @@ void run_for(Machine& machine, ast::For const& node, Scope scope)
 {
     for (Value const& item : items_of(machine, *node.iterable, scope)) {
         Scope inner = scope;
-        for (std::size_t at = 0; at < node.patterns.size(); ++at)
+        for (std::size_t at = 0; at < node.patterns.size(); ++at) {
             matches(machine, *node.patterns[at], node.patterns.size() == 1 ? item : item.parts[at],
                     inner);
-        if (!run_iteration(machine, *node.body, inner))
+        }
+        if (!run_iteration(machine, *node.body, inner)) {
             return;
+        }
     }
 }
 
@@ -134,10 +144,11 @@ Value run_block(Machine& machine, ast::Block const& block, Scope scope)
     try {
         for (ast::Stmt const* statement : block.statements) {
             last = {};
-            if (auto const* const node = ast::get_if<ast::Defer>(statement))
+            if (auto const* const node = ast::get_if<ast::Defer>(statement)) {
                 deferred.push_back(defer(machine, *node, scope));
-            else
+            } else {
                 last = execute(machine, *statement, scope);
+            }
         }
     } catch (...) {
         run_deferred(deferred);
@@ -150,8 +161,9 @@ Value run_block(Machine& machine, ast::Block const& block, Scope scope)
 Value execute(Machine& machine, ast::Stmt const& node, Scope& scope)
 {
     if (node.guard.condition &&
-        (evaluate(machine, *node.guard.condition, scope).number != 0) == node.guard.unless)
+        (evaluate(machine, *node.guard.condition, scope).number != 0) == node.guard.unless) {
         return {};
+    }
     switch (node.kind) {
     case StmtKind::expression:
         return evaluate(machine, *as<ast::ExprStmt>(node).value, scope);

@@ -15,8 +15,9 @@ std::string quoted(std::string const& text)
 {
     std::string shown = "\"";
     for (char const letter : text) {
-        if (letter == '"' || letter == '\\')
+        if (letter == '"' || letter == '\\') {
             shown += '\\';
+        }
         shown += letter;
     }
     return shown + "\"";
@@ -27,13 +28,14 @@ std::string parts_text(Value const& value, ast::List<ast::Field> fields = {})
 {
     std::vector<std::string> texts;
     for (Value const& part : value.parts) {
-        if (value.kind == Kind::map)
+        if (value.kind == Kind::map) {
             texts.push_back(text_of(part.parts[0], true) + ": " + text_of(part.parts[1], true));
-        else if (fields.empty())
+        } else if (fields.empty()) {
             texts.push_back(text_of(part, true));
-        else
+        } else {
             texts.push_back(
                 fmt::format("{}: {}", fields[texts.size()].name.text, text_of(part, true)));
+        }
     }
     return fmt::format("{}", fmt::join(texts, ", "));
 }
@@ -42,10 +44,12 @@ std::string variant_text(Value const& value)
 {
     ast::Variant const& variant =
         ast::as<ast::Variants>(*value.declaration).variants[static_cast<std::size_t>(value.number)];
-    if (value.parts.empty() || is_error(value))
+    if (value.parts.empty() || is_error(value)) {
         return std::string(variant.name.text);
-    if (variant.tuple)
+    }
+    if (variant.tuple) {
         return fmt::format("{}({})", variant.name.text, parts_text(value));
+    }
     return fmt::format("{} {{ {} }}", variant.name.text, parts_text(value, variant.fields));
 }
 
@@ -75,10 +79,12 @@ bool equal(Value const& left, Value const& right)
 {
     if (left.kind != right.kind || left.number != right.number || left.text != right.text ||
         left.declaration != right.declaration || left.closure != right.closure ||
-        left.captured != right.captured || left.parts.size() != right.parts.size())
+        left.captured != right.captured || left.parts.size() != right.parts.size()) {
         return false;
-    if (left.kind != Kind::map)
+    }
+    if (left.kind != Kind::map) {
         return std::ranges::equal(left.parts, right.parts, equal);
+    }
     return std::ranges::all_of(left.parts, [&](Value const& entry) {
         std::size_t const at = position_of(right, entry.parts[0]);
         return at < right.parts.size() && equal(entry, right.parts[at]);
@@ -124,16 +130,18 @@ std::string text_of(Value const& value, bool nested)
 std::size_t size_of(Value const& value)
 {
     std::size_t size = 1 + value.text.size();
-    for (Value const& part : value.parts)
+    for (Value const& part : value.parts) {
         size += size_of(part);
+    }
     return size;
 }
 
 std::size_t position_of(Value const& map, Value const& key)
 {
     std::size_t at = 0;
-    while (at < map.parts.size() && !equal(map.parts[at].parts[0], key))
+    while (at < map.parts.size() && !equal(map.parts[at].parts[0], key)) {
         ++at;
+    }
     return at;
 }
 

@@ -169,12 +169,10 @@ TEST_CASE("an unknown field stays with its element when the element moves", "[co
     NewLine const jug{"jug", 3, "green"};
     NewLine const pan{"pan", 0, ""};
     using Lines = List<OldLine>;
-    CHECK(after([](Lines& lines, auto) {
-              lines.push({"pan", 0});
-          }) == List<NewLine>{cup, pot, jug, pan});
-    CHECK(after([](Lines& lines, auto) {
-              lines.insert(0, {"pan", 0});
-          }) == List<NewLine>{pan, cup, pot, jug});
+    CHECK(after([](Lines& lines, auto) { lines.push({"pan", 0}); }) ==
+          List<NewLine>{cup, pot, jug, pan});
+    CHECK(after([](Lines& lines, auto) { lines.insert(0, {"pan", 0}); }) ==
+          List<NewLine>{pan, cup, pot, jug});
     CHECK(after([](Lines& lines, auto) { lines.remove(0); }) == List<NewLine>{pot, jug});
     CHECK(after([](Lines& lines, auto) { lines.reverse(); }) == List<NewLine>{jug, pot, cup});
     CHECK(after([](Lines& lines, auto) { lines[1].count = 9; }) ==

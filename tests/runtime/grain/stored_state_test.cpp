@@ -110,9 +110,7 @@ void change(Values& v, Values& copy, SeededRandom& random)
     auto const in = [n](auto const& all) { return n < all.len(); };
     bool const rarely = random.next() >> 61 == 0;
     std::function<void()> const ways[] = {
-        [&] {
-            v.map.set(n, {{n}, "new"});
-        },
+        [&] { v.map.set(n, {{n}, "new"}); },
         [&] { v.map.contains(n) ? v.map[n].list.push(n) : void(); },
         [&] { v.map.remove(n); },
         [&] { v.set.insert(n); },
@@ -122,9 +120,7 @@ void change(Values& v, Values& copy, SeededRandom& random)
         [&] { n % 2 == 0 ? v.deque.pop_back() : v.deque.pop_front(); },
         [&] { in(v.deque) ? void(v.deque[n] = -n) : void(v.deque.pop_front()); },
         [&] { v.list.push(n); },
-        [&] {
-            v.list.extend({n, n + 1});
-        },
+        [&] { v.list.extend({n, n + 1}); },
         [&] { v.list.pop(); },
         [&] { in(v.list) ? ++v.list[n] : 0; },
         [&] { in(v.list) ? v.list.remove(rarely ? n : 0) : 0; },
@@ -141,9 +137,7 @@ void change(Values& v, Values& copy, SeededRandom& random)
         [&] { v.deque.retain([n](auto const& x) { return x != janus::some(n); }); },
         [&] { v.set.retain([n](std::int64_t x) { return x != n; }); },
         [&] { v.map.retain([n](auto const& entry) { return std::get<0>(entry) != n; }); },
-        [&] { v.map.update(n, [](Inner const& old) {
-                  return Inner{old.list, "updated"};
-              }); },
+        [&] { v.map.update(n, [](Inner const& old) { return Inner{old.list, "updated"}; }); },
         [&] { v.map.get_or_insert(n, {}); },
     };
     ways[(random.next() >> 32) % std::size(ways)]();
@@ -274,9 +268,7 @@ void change(Ordered<Inner>& v, Ordered<Inner>& copy, SeededRandom& random)
 {
     auto const n = static_cast<std::int64_t>(random.next() >> 58);
     std::function<void()> const ways[] = {
-        [&] {
-            v.map.set(n, Inner{{n}, "new"});
-        },
+        [&] { v.map.set(n, Inner{{n}, "new"}); },
         [&] { v.map.get_or_insert(-n, {}); },
         [&] { v.map.contains(n) ? v.map[n].list.push(n) : void(v.map.remove(-n)); },
         [&] { n % 2 == 0 ? v.map.pop_first() : v.map.pop_last(); },

@@ -20,15 +20,17 @@ struct Loading {
     [[nodiscard]] std::vector<std::string> paths() const
     {
         std::vector<std::string> paths;
-        for (semantics::ModuleInput const& module : loaded.modules)
+        for (semantics::ModuleInput const& module : loaded.modules) {
             paths.push_back(module.path);
+        }
         return paths;
     }
     [[nodiscard]] std::vector<diagnostics::Code> codes() const
     {
         std::vector<diagnostics::Code> codes;
-        for (diagnostics::Diagnostic const& diagnostic : diagnostics.sorted())
+        for (diagnostics::Diagnostic const& diagnostic : diagnostics.sorted()) {
             codes.push_back(diagnostic.code);
+        }
         return codes;
     }
 };

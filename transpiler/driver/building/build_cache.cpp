@@ -40,9 +40,11 @@ std::uintmax_t size_of(fs::path const& path)
     }
     std::uintmax_t total = 0;
     for (fs::recursive_directory_iterator entry{path, error}, end; !error && entry != end;
-         entry.increment(error))
-        if (std::uintmax_t const size = entry->file_size(error); !error)
+         entry.increment(error)) {
+        if (std::uintmax_t const size = entry->file_size(error); !error) {
             total += size;
+        }
+    }
     return total;
 }
 
@@ -62,8 +64,9 @@ std::vector<Entry> entries_of(fs::path const& folder)
     std::error_code error;
     for (fs::directory_iterator entry{folder, error}, end; !error && entry != end;
          entry.increment(error)) {
-        if (!is_ours(entry->path().filename()))
+        if (!is_ours(entry->path().filename())) {
             continue;
+        }
         std::error_code ignored;
         entries.push_back(
             {entry->path(), size_of(entry->path()), fs::last_write_time(entry->path(), ignored)});
@@ -79,14 +82,16 @@ std::string checksum_of(fs::path const& folder)
     std::error_code error;
     for (fs::directory_iterator file{folder, error}, end; !error && file != end;
          file.increment(error)) {
-        if (file->path().filename() == "checksum")
+        if (file->path().filename() == "checksum") {
             continue;
+        }
         auto hash =
             static_cast<std::size_t>(file->status(error).permissions() & fs::perms::owner_exec);
         std::ifstream content{file->path(), std::ios::binary};
-        while (content.read(block.data(), std::ssize(block)).gcount() > 0)
+        while (content.read(block.data(), std::ssize(block)).gcount() > 0) {
             hash = hash * 31 + std::hash<std::string_view>{}(
                                    {block.data(), static_cast<std::size_t>(content.gcount())});
+        }
         sum += hash;
     }
     return std::to_string(sum);
@@ -109,18 +114,22 @@ CacheLock::CacheLock(fs::path const& file)
 
 CacheLock::~CacheLock()
 {
-    if (fd_ >= 0)
+    if (fd_ >= 0) {
         ::close(fd_);
+    }
 }
 
 fs::path BuildCache::default_folder()
 {
-    if (char const* const folder = non_empty("JANUS_CACHE_DIR"))
+    if (char const* const folder = non_empty("JANUS_CACHE_DIR")) {
         return folder;
-    if (char const* const folder = non_empty("XDG_CACHE_HOME"))
+    }
+    if (char const* const folder = non_empty("XDG_CACHE_HOME")) {
         return fs::path{folder} / "janus";
-    if (char const* const home = non_empty("HOME"))
+    }
+    if (char const* const home = non_empty("HOME")) {
         return fs::path{home} / ".cache" / "janus";
+    }
     return fs::temp_directory_path() / ("janus-cache-" + std::to_string(::getuid()));
 }
 
@@ -130,8 +139,9 @@ std::uintmax_t BuildCache::default_limit()
     if (char const* const text = non_empty("JANUS_CACHE_MB")) {
         char* end = nullptr;
         unsigned long long const megabytes = std::strtoull(text, &end, 10);
-        if (*end == '\0')
+        if (*end == '\0') {
             return megabytes * megabyte;
+        }
     }
     return 1024 * megabyte;
 }
@@ -141,8 +151,9 @@ std::optional<std::string> BuildCache::prepare() const
     std::error_code error;
     for (char const* part : {"entry", "work", "lock"}) {
         fs::create_directories(folder_ / part, error);
-        if (error || ::access((folder_ / part).c_str(), W_OK) != 0)
+        if (error || ::access((folder_ / part).c_str(), W_OK) != 0) {
             return error ? error.message() : std::strerror(errno);
+        }
     }
     return std::nullopt;
 }
@@ -150,8 +161,9 @@ std::optional<std::string> BuildCache::prepare() const
 std::optional<fs::path> BuildCache::find(std::string const& name) const
 {
     fs::path entry = folder_ / "entry" / name;
-    if (::access(entry.c_str(), F_OK) != 0)
+    if (::access(entry.c_str(), F_OK) != 0) {
         return std::nullopt;
+    }
     if (read_whole(entry / "checksum") != checksum_of(entry)) {
         remove(name);
         return std::nullopt;
@@ -162,8 +174,9 @@ std::optional<fs::path> BuildCache::find(std::string const& name) const
 
 fs::path BuildCache::store(std::string const& name, fs::path const& finished) const
 {
-    if (replace_file(finished / "checksum", checksum_of(finished)))
+    if (replace_file(finished / "checksum", checksum_of(finished))) {
         return finished;
+    }
     fs::path const entry = folder_ / "entry" / name;
     std::error_code error;
     fs::rename(finished, entry, error);
@@ -187,8 +200,9 @@ void BuildCache::store_text(std::string const& name, std::string const& text) co
     remove(name);
     try {
         TemporaryFolder const work = work_folder();
-        if (!replace_file(work.path() / "entry" / "note", text))
+        if (!replace_file(work.path() / "entry" / "note", text)) {
             store(name, work.path() / "entry");
+        }
     } catch (fs::filesystem_error const&) { // the next run recomputes the value
     }
 }
@@ -205,22 +219,27 @@ void BuildCache::trim() const
 {
     fs::file_time_type const now = Clock::now();
     std::error_code error;
-    for (Entry const& entry : entries_of(folder_ / "work"))
-        if (now - entry.used > abandoned_age)
+    for (Entry const& entry : entries_of(folder_ / "work")) {
+        if (now - entry.used > abandoned_age) {
             fs::remove_all(entry.path, error);
+        }
+    }
 
     std::vector<Entry> entries = entries_of(folder_ / "entry");
     std::uintmax_t total = 0;
-    for (Entry const& entry : entries)
+    for (Entry const& entry : entries) {
         total += entry.size;
-    if (total <= limit_)
+    }
+    if (total <= limit_) {
         return;
+    }
     std::sort(entries.begin(), entries.end(),
               [](Entry const& left, Entry const& right) { return left.used < right.used; });
     for (Entry const& entry : entries) {
         // Trim to four fifths of the limit, so that the next builds need not evict again.
-        if (total <= limit_ / 5 * 4)
+        if (total <= limit_ / 5 * 4) {
             return;
+        }
         fs::remove_all(entry.path, error);
         total -= entry.size;
     }

@@ -50,8 +50,9 @@ std::string ContentHash::text() const
 {
     constexpr std::string_view digits = "0123456789abcdef";
     std::string text;
-    for (int shift = 124; shift >= 0; shift -= 4)
+    for (int shift = 124; shift >= 0; shift -= 4) {
         text += digits[static_cast<std::size_t>(state_ >> shift) & 15];
+    }
     return text;
 }
 

@@ -8,8 +8,9 @@ static void append_escaped(std::string& text, std::string_view path)
         char const character = path[index];
         if (character == ' ' || character == '#') {
             // A backslash before an escaped character would be read as part of the escape.
-            for (std::size_t back = index; back > 0 && path[back - 1] == '\\'; --back)
+            for (std::size_t back = index; back > 0 && path[back - 1] == '\\'; --back) {
                 text += '\\';
+            }
             text += '\\';
         } else if (character == '$') {
             text += '$';
@@ -37,8 +38,9 @@ std::vector<std::string> prerequisites(std::string_view rule)
     std::string file;
     std::size_t const colon = rule.find(": ");
     auto const end_file = [&] {
-        if (!file.empty())
+        if (!file.empty()) {
             files.push_back(std::move(file));
+        }
         file.clear();
     };
     for (std::size_t at = colon == std::string_view::npos ? rule.size() : colon + 2;

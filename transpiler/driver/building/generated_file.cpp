@@ -19,8 +19,9 @@ std::vector<GeneratedFile const*> included_files(GeneratedFile const& source,
             auto const header =
                 std::find_if(files.begin(), files.end(),
                              [&](GeneratedFile const& file) { return file.name == name; });
-            if (header != files.end() && std::count(found.begin(), found.end(), &*header) == 0)
+            if (header != files.end() && std::count(found.begin(), found.end(), &*header) == 0) {
                 found.push_back(&*header);
+            }
         }
     }
     return found;

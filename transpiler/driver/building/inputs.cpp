@@ -40,8 +40,9 @@ std::string Inputs::text() const
 {
     std::ostringstream text;
     text << hashes_.size() << '\n';
-    for (auto const& [file, hash] : hashes_)
+    for (auto const& [file, hash] : hashes_) {
         text << hash << ' ' << std::quoted(file) << '\n';
+    }
     return text.str();
 }
 
@@ -50,8 +51,9 @@ Inputs Inputs::read(std::istream& text)
     Inputs inputs;
     std::size_t count = 0;
     text >> count;
-    for (std::string hash, file; count > 0 && text >> hash >> std::quoted(file); --count)
+    for (std::string hash, file; count > 0 && text >> hash >> std::quoted(file); --count) {
         inputs.hashes_.emplace(file, hash);
+    }
     return inputs;
 }
 

@@ -31,8 +31,9 @@ private:
     void write(std::string const& text) const
     {
         char const* const terminal = std::getenv("TERM");
-        if (::isatty(STDERR_FILENO) && (!terminal || std::string_view{terminal} != "dumb"))
+        if (::isatty(STDERR_FILENO) && (!terminal || std::string_view{terminal} != "dumb")) {
             std::cerr << "\r\x1b[K" + text << std::flush;
+        }
     }
 };
 
@@ -48,15 +49,18 @@ struct RunningJob {
 std::list<RunningJob>::iterator wait_for_first_exit(std::list<RunningJob>& running)
 {
     std::vector<pollfd> outputs;
-    for (RunningJob const& one : running)
+    for (RunningJob const& one : running) {
         outputs.push_back({one.process.output_descriptor(), POLLIN, 0});
+    }
     for (;;) {
-        if (::poll(outputs.data(), static_cast<nfds_t>(outputs.size()), -1) < 0)
+        if (::poll(outputs.data(), static_cast<nfds_t>(outputs.size()), -1) < 0) {
             continue;
+        }
         auto one = running.begin();
         for (pollfd const& output : outputs) {
-            if (output.revents != 0 && !one->process.read_output())
+            if (output.revents != 0 && !one->process.read_output()) {
                 return one;
+            }
             ++one;
         }
     }
@@ -76,19 +80,23 @@ std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
     std::list<RunningJob> running;
     std::string failure_output;
     while (!jobs.empty() || !running.empty()) {
-        for (; !jobs.empty() && running.size() < platform::cpu_count(); jobs = jobs.subspan(1))
+        for (; !jobs.empty() && running.size() < platform::cpu_count(); jobs = jobs.subspan(1)) {
             running.emplace_back(jobs.front(), folder);
+        }
         progress.show(running.front().job.title, running.size() - 1 + jobs.size());
         auto const ended = wait_for_first_exit(running);
         int const code = ended->process.wait();
-        if (code == 128 + SIGINT)
+        if (code == 128 + SIGINT) {
             throw Interrupted{};
+        }
         ended->job.succeeded = code == 0;
         std::string tool_output = ended->process.output();
-        if (tool_output.empty())
+        if (tool_output.empty()) {
             tool_output = fmt::format("cannot run '{}'\n", ended->job.command.front());
-        if (!ended->job.succeeded && failure_output.find(tool_output) == std::string::npos)
+        }
+        if (!ended->job.succeeded && failure_output.find(tool_output) == std::string::npos) {
             failure_output += tool_output;
+        }
         running.erase(ended);
     }
     return failure_output;

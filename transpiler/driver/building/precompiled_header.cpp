@@ -11,8 +11,9 @@ namespace fs = std::filesystem;
 /// Precompiles the headers into `folder`, which may be moved afterwards. Returns the error output.
 std::string precompile(Toolchain const& toolchain, fs::path const& folder)
 {
-    if (toolchain.include_folders.empty())
+    if (toolchain.include_folders.empty()) {
         return "the toolchain names no headers\n";
+    }
     fs::create_directory(folder);
     std::string const title = "compiling the runtime's headers, once";
     std::string const source = toolchain.include_folders.front() / "janus/precompiled.hpp";
@@ -32,8 +33,9 @@ std::string precompile(Toolchain const& toolchain, fs::path const& folder)
 
 Words flags_for(Toolchain const& toolchain, fs::path const& folder)
 {
-    if (toolchain.is_clang)
+    if (toolchain.is_clang) {
         return {"-include-pch", folder / "runtime.pch"};
+    }
     return {"-include", folder / "runtime"};
 }
 
@@ -59,8 +61,9 @@ Words shared_link_flags(Toolchain const& toolchain)
 /// an installation has this library, because a program must not depend on an evictable cache entry.
 std::string prelink(Toolchain const& toolchain, fs::path const& folder)
 {
-    if (toolchain.libraries.empty())
+    if (toolchain.libraries.empty()) {
         return "the toolchain names no library\n";
+    }
     // The archive comes first, so that its optimised copy of a duplicated function is used.
     Job job{"linking the runtime, once",
             joined({toolchain.linker},
@@ -79,16 +82,20 @@ PrecompiledHeader find_precompiled_header(Toolchain const& toolchain, BuildCache
                                           fs::path const& work)
 {
     PrecompiledHeader const without{{}, toolchain.link_flags};
-    if (toolchain.mode != BuildMode::quick)
+    if (toolchain.mode != BuildMode::quick) {
         return without;
-    if (fs::exists(toolchain.precompiled()) && !cache.find("stale-" + toolchain.identity))
+    }
+    if (fs::exists(toolchain.precompiled()) && !cache.find("stale-" + toolchain.identity)) {
         return {flags_for(toolchain, toolchain.precompiled()), shared_link_flags(toolchain)};
+    }
     std::string const name = "precompiled-" + toolchain.compile_identity;
     CacheLock const lock{cache.lock_file(name)};
-    if (auto const folder = cache.find(name))
+    if (auto const folder = cache.find(name)) {
         return header_in(toolchain, *folder);
-    if (!precompile(toolchain, work / name).empty())
+    }
+    if (!precompile(toolchain, work / name).empty()) {
         return without;
+    }
     return header_in(toolchain, cache.store(name, work / name));
 }
 
@@ -102,8 +109,9 @@ std::string install_precompiled_header(Toolchain const& toolchain)
 {
     TemporaryFolder const work{toolchain.folder};
     std::string tool_output = precompile(toolchain, work.path() / "made");
-    if (tool_output.empty())
+    if (tool_output.empty()) {
         tool_output = prelink(toolchain, work.path() / "made");
+    }
     if (tool_output.empty()) {
         fs::path const installed = toolchain.precompiled();
         fs::remove_all(installed.parent_path());

@@ -20,8 +20,9 @@ namespace {
 std::vector<char*> argument_pointers(std::vector<std::string> const& words)
 {
     std::vector<char*> pointers;
-    for (std::string const& word : words)
+    for (std::string const& word : words) {
         pointers.push_back(const_cast<char*>(word.c_str())); // exec promises not to write to them
+    }
     pointers.push_back(nullptr);
     return pointers;
 }
@@ -32,10 +33,12 @@ ChildProcess::ChildProcess(std::vector<std::string> const& command,
                            std::filesystem::path const& folder)
 {
     std::array<int, 2> ends{};
-    if (::pipe(ends.data()) != 0)
+    if (::pipe(ends.data()) != 0) {
         throw std::system_error(errno, std::generic_category(), "cannot start a compiler");
-    for (int const end : ends)
+    }
+    for (int const end : ends) {
         ::fcntl(end, F_SETFD, FD_CLOEXEC);
+    }
     pipe_ = ends[0];
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
@@ -46,8 +49,9 @@ ChildProcess::ChildProcess(std::vector<std::string> const& command,
     std::vector<char*> arguments = argument_pointers(command);
     pid_t pid = -1;
     if (::posix_spawnp(&pid, command.front().c_str(), &actions, nullptr, arguments.data(),
-                       environ) == 0)
+                       environ) == 0) {
         pid_ = pid;
+    }
     posix_spawn_file_actions_destroy(&actions);
     ::close(ends[1]);
 }
@@ -62,15 +66,17 @@ bool ChildProcess::read_output()
 {
     std::array<char, 4096> piece{};
     ssize_t const count = ::read(pipe_, piece.data(), piece.size());
-    if (count > 0)
+    if (count > 0) {
         output_.append(piece.data(), static_cast<std::size_t>(count));
+    }
     return count > 0 || (count < 0 && errno == EINTR);
 }
 
 int ChildProcess::wait()
 {
-    if (pid_ < 0)
+    if (pid_ < 0) {
         return exit_code_;
+    }
     int status = 0;
     while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
     }
@@ -89,8 +95,9 @@ int ChildProcess::finish()
 std::optional<Executable> Executable::open(std::filesystem::path const& path)
 {
     std::FILE* const file = std::fopen(path.c_str(), "r");
-    if (!file)
+    if (!file) {
         return std::nullopt;
+    }
     ::fcntl(::fileno(file), F_SETFD, FD_CLOEXEC);
     Executable opened;
     opened.path_ = path;
@@ -100,8 +107,9 @@ std::optional<Executable> Executable::open(std::filesystem::path const& path)
 
 std::filesystem::path Executable::path() const
 {
-    if (::access(path_.c_str(), F_OK) == 0)
+    if (::access(path_.c_str(), F_OK) == 0) {
         return path_;
+    }
     int const descriptor = ::fileno(file_.get());
     ::fcntl(descriptor, F_SETFD, 0); // the descriptor must survive the exec of gdb
     return platform::path_of_descriptor(descriptor);

@@ -34,14 +34,16 @@ std::string missing_header(std::string const& tool_output)
 std::string failure_message(std::string const& tool, std::string const& what,
                             std::string const& tool_output)
 {
-    if (std::string const header = missing_header(tool_output); !header.empty())
+    if (std::string const header = missing_header(tool_output); !header.empty()) {
         return fmt::format("janusc: error[C0003]: the C++ header {} of a `use cpp` was not found; "
                            "add its folder to CPLUS_INCLUDE_PATH\n",
                            header);
-    if (tool_output.starts_with("cannot run '"))
+    }
+    if (tool_output.starts_with("cannot run '")) {
         return fmt::format(
             "janusc: error[C0003]: {}`janusc doctor` reports what this machine lacks\n",
             tool_output);
+    }
     return fmt::format("janusc: error[C0003]: '{}' failed while {}; either an `extern` does not "
                        "match its header, or this is a bug in janusc\n{}",
                        tool, what, tool_output);
@@ -56,28 +58,33 @@ public:
         : toolchain_(toolchain), cache_(cache), files_(files), use_fast_path_(use_fast_path),
           work_(cache.work_folder())
     {
-        for (std::string const& folder : include_folders)
+        for (std::string const& folder : include_folders) {
             foreign_flags_.push_back("-I" + fs::absolute(folder).lexically_normal().string());
+        }
         // These folders are passed with -I, because the compiler would otherwise treat them as
         // system folders and omit their headers from the dependency file.
         char const* const variable = std::getenv("CPLUS_INCLUDE_PATH");
         std::istringstream more{variable && has_foreign_headers() ? variable : ""};
-        for (std::string folder; std::getline(more, folder, ':');)
+        for (std::string folder; std::getline(more, folder, ':');) {
             foreign_flags_.push_back("-I" + (fs::current_path() / folder).string());
-        if (use_fast_path)
+        }
+        if (use_fast_path) {
             header_ = find_precompiled_header(toolchain, cache, work_.path());
+        }
     }
 
     BuiltProgram run()
     {
         ContentHash all;
         for (GeneratedFile const& file : files_) {
-            if (file.name.ends_with(".cpp"))
+            if (file.name.ends_with(".cpp")) {
                 all.add(modules_.emplace_back(Module{&file, key_of(file)}).key);
+            }
         }
         CacheLock const lock{cache_.lock_file("program-" + all.text())};
-        if (compile())
+        if (compile()) {
             link();
+        }
         return std::move(built_);
     }
 
@@ -109,14 +116,18 @@ private:
         hash.add(toolchain_.compile_identity)
             .add(source_folder())
             .add(header_.compile_flags.size());
-        for (std::string const& flag : joined(toolchain_.warning_flags, foreign_flags_))
+        for (std::string const& flag : joined(toolchain_.warning_flags, foreign_flags_)) {
             hash.add(flag);
-        for (GeneratedFile const* file : included_files(source, files_))
+        }
+        for (GeneratedFile const* file : included_files(source, files_)) {
             hash.add(file->name).add(file->text);
+        }
         // Hand-written headers may include any generated one.
-        for (GeneratedFile const& file : files_)
-            if (has_foreign_headers() && file.name.ends_with(".hpp"))
+        for (GeneratedFile const& file : files_) {
+            if (has_foreign_headers() && file.name.ends_with(".hpp")) {
                 hash.add(file.text);
+            }
+        }
         return hash.text();
     }
 
@@ -127,8 +138,9 @@ private:
         if (has_foreign_headers()) {
             std::istringstream cached{cache_.find_text("headers-" + module.key).value_or("")};
             module.headers = Inputs::read(cached);
-            if (!cached || !module.headers.are_unchanged())
+            if (!cached || !module.headers.are_unchanged()) {
                 return false;
+            }
         }
         module.folder = cache_.find(module.entry()).value_or("");
         return !module.folder.empty();
@@ -139,8 +151,9 @@ private:
         module.headers = {};
         for (fs::path const header :
              prerequisites(read_whole(module.folder / "rule").value_or(""))) {
-            if (header.is_relative() || header.extension() == ".pch")
+            if (header.is_relative() || header.extension() == ".pch") {
                 continue; // a generated or precompiled header
+            }
             module.headers.add(header, read_whole(header));
             // If the header was saved while the compiler ran, it is unknown which version was read.
             std::error_code error;
@@ -155,8 +168,9 @@ private:
 
     void store(Module& module) const
     {
-        if (has_foreign_headers())
+        if (has_foreign_headers()) {
             cache_.store_text("headers-" + module.key, module.headers.text());
+        }
         module.folder = cache_.store(module.entry(), module.folder);
     }
 
@@ -166,11 +180,13 @@ private:
                       fmt::format("-fdebug-prefix-map={}={}", fs::canonical(sources()).string(),
                                   source_folder())};
         for (Words const* flags : {&toolchain_.compile_flags, &toolchain_.warning_flags,
-                                   &header_.compile_flags, &foreign_flags_})
+                                   &header_.compile_flags, &foreign_flags_}) {
             command = joined(command, *flags);
-        if (has_foreign_headers())
+        }
+        if (has_foreign_headers()) {
             command = joined(joined({"env", "-u", "CPLUS_INCLUDE_PATH"}, command),
                              {"-MMD", "-MF", module.folder / "rule"});
+        }
         fs::path const source = module.source->name;
         return {"compiling " + fs::path{source}.replace_extension().string(),
                 joined(command, {"-c", source, "-o", module.folder / "module.o"})};
@@ -187,8 +203,9 @@ private:
         std::vector<Module*> missing;
         std::vector<Job> jobs;
         for (Module& module : modules_) {
-            if (find_cached_object(module))
+            if (find_cached_object(module)) {
                 continue;
+            }
             fs::create_directory(module.folder = work_.path() / module.key);
             missing.push_back(&module);
             jobs.push_back(compile_job(module));
@@ -196,14 +213,17 @@ private:
         std::string const tool_output = run_jobs(jobs, sources());
         for (std::size_t i = 0; i < missing.size(); ++i) {
             read_headers(*missing[i]);
-            if (jobs[i].succeeded && is_reusable_)
+            if (jobs[i].succeeded && is_reusable_) {
                 store(*missing[i]);
+            }
         }
-        for (Module const& module : modules_)
+        for (Module const& module : modules_) {
             built_.headers.add(module.headers);
-        if (!tool_output.empty())
+        }
+        if (!tool_output.empty()) {
             built_.messages =
                 failure_message(toolchain_.compiler, "compiling the generated code", tool_output);
+        }
         return tool_output.empty();
     }
 
@@ -217,19 +237,23 @@ private:
         }
         std::string const entry = "program-" + hash.add(toolchain_.identity).text();
         built_.entry = is_reusable_ ? entry : "";
-        if ((built_.executable = cached_program(cache_, entry)))
+        if ((built_.executable = cached_program(cache_, entry))) {
             return;
+        }
         job.command = joined(job.command, header_.link_flags);
-        if (use_fast_path_)
+        if (use_fast_path_) {
             job.command = joined(job.command, toolchain_.fast_link_flags);
+        }
         fs::path const folder = work_.path() / entry;
         fs::create_directory(folder);
         std::string const tool_output = run_jobs({&job, 1}, folder);
-        if (tool_output.empty())
+        if (tool_output.empty()) {
             built_.executable =
                 Executable::open((is_reusable_ ? cache_.store(entry, folder) : folder) / "program");
-        if (!built_.executable)
+        }
+        if (!built_.executable) {
             built_.messages = failure_message(toolchain_.linker, "linking", tool_output);
+        }
     }
 
     Toolchain const& toolchain_;
@@ -250,8 +274,9 @@ BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache,
                      bool use_fast_path)
 {
     try {
-        if (cache)
+        if (cache) {
             return Build{toolchain, *cache, files, include_folders, use_fast_path}.run();
+        }
         TemporaryFolder const folder{fs::temp_directory_path()};
         BuildCache const own{folder.path(), 0};
         static_cast<void>(own.prepare()); // the build notices if it failed
@@ -285,15 +310,17 @@ BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
         attempt(toolchain, problem ? nullptr : &cache, files, include_folders, true);
     if (!built.executable) {
         built = attempt(toolchain, nullptr, files, include_folders, false);
-        if (!built.executable)
+        if (!built.executable) {
             return built;
+        }
         discard_precompiled_header(toolchain, cache);
         problem = problem.value_or("it is full or out of date, or it was removed");
     }
-    if (problem)
+    if (problem) {
         built.messages = fmt::format("janusc: warning: built without the cache '{}' ({}); "
                                      "set JANUS_CACHE_DIR to another folder\n",
                                      cache.folder().string(), *problem);
+    }
     return built;
 }
 

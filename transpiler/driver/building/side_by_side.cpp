@@ -27,8 +27,9 @@ class Page {
 public:
     explicit Page(std::string_view source) : source_(lines_of(source))
     {
-        for (std::string_view line : source_)
+        for (std::string_view line : source_) {
             width_ = std::max(width_, diagnostics::display_width(line));
+        }
     }
 
     /// Adds a line of C++ that came from source line `number`, or from no source line if that is 0.
@@ -38,8 +39,9 @@ public:
             write("", generated);
             return;
         }
-        for (; next_ < number; ++next_)
+        for (; next_ < number; ++next_) {
             write(source_[next_ - 1], "");
+        }
         write(number == last_ ? "" : source_[number - 1], generated);
         last_ = number;
         next_ = std::max(next_, number + 1);
@@ -47,8 +49,9 @@ public:
 
     std::string finish()
     {
-        for (; next_ <= source_.size(); ++next_)
+        for (; next_ <= source_.size(); ++next_) {
             write(source_[next_ - 1], "");
+        }
         return std::move(text_);
     }
 
@@ -58,8 +61,9 @@ private:
         text_ += left;
         text_.append(width_ - diagnostics::display_width(left), ' ');
         text_ += " |";
-        if (!right.empty())
+        if (!right.empty()) {
             text_ += " ";
+        }
         text_ += right;
         text_ += "\n";
     }

@@ -14,9 +14,10 @@ public:
     explicit TemporaryFolder(std::filesystem::path const& parent)
     {
         std::string pattern = std::filesystem::absolute(parent / "janusc-XXXXXX").string();
-        if (!::mkdtemp(pattern.data()))
+        if (!::mkdtemp(pattern.data())) {
             throw std::filesystem::filesystem_error("cannot make a folder", parent,
                                                     {errno, std::generic_category()});
+        }
         path_ = pattern;
     }
     TemporaryFolder(TemporaryFolder const&) = delete;

@@ -22,12 +22,15 @@ void add_folder(ContentHash& hash, fs::path const& folder)
     std::error_code error;
     std::vector<fs::path> files;
     for (fs::recursive_directory_iterator entry{folder, error}, end; entry != end && !error;
-         entry.increment(error))
-        if (entry->path().extension() == ".hpp")
+         entry.increment(error)) {
+        if (entry->path().extension() == ".hpp") {
             files.push_back(entry->path());
+        }
+    }
     std::sort(files.begin(), files.end());
-    for (fs::path const& file : files)
+    for (fs::path const& file : files) {
         hash.add_status(file);
+    }
 }
 
 bool is_optimised(BuildMode mode)
@@ -63,16 +66,20 @@ std::string link_problem(Toolchain const& toolchain, fs::path const& file)
         return flag.starts_with("-fsanitize=");
     };
     if (toolchain.mode == BuildMode::release_static &&
-        std::ranges::any_of(toolchain.link_flags, is_sanitizer))
+        std::ranges::any_of(toolchain.link_flags, is_sanitizer)) {
         return "this runtime was built with sanitizers, which cannot be linked statically; use a "
                "release build of Janus";
+    }
     if (toolchain.mode == BuildMode::release_static &&
-        toolchain.format == platform::ObjectFormat::mach_o)
+        toolchain.format == platform::ObjectFormat::mach_o) {
         return "macOS has no static executables; build without --static";
+    }
     std::string missing;
-    for (fs::path const& library : toolchain.libraries)
-        if (std::error_code error; !fs::exists(library, error))
+    for (fs::path const& library : toolchain.libraries) {
+        if (std::error_code error; !fs::exists(library, error)) {
             missing += fmt::format("\n  there is no '{}'; {}", library.string(), hint_for(library));
+        }
+    }
     return missing.empty()
                ? ""
                : fmt::format("libraries that '{}' names are missing:{}", file.string(), missing);
@@ -95,9 +102,11 @@ std::vector<std::string> flags_of(BuildMode mode)
 
 std::vector<std::string> fast_link_flags(platform::ObjectFormat format)
 {
-    for (platform::FastLinker const& linker : platform::fast_linkers(format))
-        if (!find_programs(linker.program).empty())
+    for (platform::FastLinker const& linker : platform::fast_linkers(format)) {
+        if (!find_programs(linker.program).empty()) {
             return linker.flags;
+        }
+    }
     return {};
 }
 
@@ -114,18 +123,21 @@ public:
         toolchain.mode = mode;
         toolchain.folder = file.parent_path();
         toolchain.compile_flags = flags_of(mode);
-        if (mode == BuildMode::release_static)
+        if (mode == BuildMode::release_static) {
             toolchain.link_flags = {"-static"};
+        }
     }
 
     /// Applies one line of toolchain.txt. Returns false if the line is invalid.
     bool parse(std::string const& line)
     {
-        if (line.empty())
+        if (line.empty()) {
             return true;
+        }
         std::size_t const space = line.find(' ');
-        if (space == std::string::npos)
+        if (space == std::string::npos) {
             return false;
+        }
         std::string const key = line.substr(0, space);
         return parse(key, line.substr(space + 1));
     }
@@ -139,8 +151,9 @@ private:
             toolchain.compiler = toolchain.linker = value;
         } else if (key == "quick") {
             std::error_code error;
-            if (toolchain.mode == BuildMode::quick && fs::exists(value, error))
+            if (toolchain.mode == BuildMode::quick && fs::exists(value, error)) {
                 toolchain.compiler = value;
+            }
         } else if (key == "format" && value == "mach-o") {
             toolchain.format = platform::ObjectFormat::mach_o;
         } else if (key == "flag") {
@@ -150,15 +163,18 @@ private:
             std::string const folder = absolute(value).string();
             // -isystem suppresses warnings about the runtime's headers. /usr/include is skipped,
             // because compilers search it anyway and naming it breaks their #include_next.
-            if (std::error_code error; !fs::equivalent(folder, "/usr/include", error))
+            if (std::error_code error; !fs::equivalent(folder, "/usr/include", error)) {
                 toolchain.compile_flags.insert(toolchain.compile_flags.end(), {"-isystem", folder});
-            if (key == "include")
+            }
+            if (key == "include") {
                 toolchain.include_folders.emplace_back(folder);
+            }
         } else if (key == "link") {
             add_link_item(value);
         } else if (key == "static") {
-            if (toolchain.mode == BuildMode::release_static)
+            if (toolchain.mode == BuildMode::release_static) {
                 add_link_item(value);
+            }
         } else {
             return false;
         }
@@ -172,8 +188,9 @@ private:
             return;
         }
         fs::path library = absolute(value);
-        if (toolchain.mode == BuildMode::release_static)
+        if (toolchain.mode == BuildMode::release_static) {
             library.replace_filename(fmt::format("lib{}.a", library_name(library)));
+        }
         toolchain.libraries.push_back(library);
         toolchain.link_flags.push_back(library.string());
     }
@@ -186,13 +203,15 @@ private:
 
 void apply_environment(Toolchain& toolchain)
 {
-    if (char const* const compiler = std::getenv("JANUS_CXX"); compiler && *compiler)
+    if (char const* const compiler = std::getenv("JANUS_CXX"); compiler && *compiler) {
         toolchain.compiler = toolchain.linker = compiler;
+    }
     if (char const* const flags = std::getenv("JANUS_CXXFLAGS")) {
         std::istringstream words{flags};
-        for (std::string flag; words >> flag;)
+        for (std::string flag; words >> flag;) {
             (is_warning_flag(flag) ? toolchain.warning_flags : toolchain.compile_flags)
                 .push_back(flag);
+        }
     }
 }
 
@@ -206,26 +225,34 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
     ContentHash hash;
     hash.add(toolchain.compiler).add(version.text());
     std::error_code error;
-    if (auto const files = find_programs(toolchain.compiler); !files.empty())
+    if (auto const files = find_programs(toolchain.compiler); !files.empty()) {
         hash.add_status(fs::canonical(files.front(), error));
-    if (toolchain.mode == BuildMode::quick && !toolchain.is_clang)
+    }
+    if (toolchain.mode == BuildMode::quick && !toolchain.is_clang) {
         // Inlines std::move even at -O0.
         toolchain.compile_flags.emplace_back("-ffold-simple-inlines");
-    if (is_optimised(toolchain.mode) && !toolchain.is_clang) // as janus_add_sources does
+    }
+    if (is_optimised(toolchain.mode) && !toolchain.is_clang) { // as janus_add_sources does
         toolchain.compile_flags.insert(toolchain.compile_flags.begin(),
                                        "--param=max-inline-insns-auto=70");
-    for (std::string const& flag : toolchain.compile_flags)
+    }
+    for (std::string const& flag : toolchain.compile_flags) {
         hash.add(flag);
-    for (fs::path const& folder : toolchain.include_folders)
+    }
+    for (fs::path const& folder : toolchain.include_folders) {
         add_folder(hash, folder / "janus"); // the folder may hold all headers of the system
+    }
     toolchain.compile_identity = hash.text();
-    for (std::string const& flag : toolchain.link_flags)
+    for (std::string const& flag : toolchain.link_flags) {
         hash.add(flag);
-    for (fs::path const& library : toolchain.libraries)
+    }
+    for (fs::path const& library : toolchain.libraries) {
         hash.add_status(library);
+    }
     toolchain.link_identity = hash.text();
-    for (std::string const& flag : toolchain.warning_flags)
+    for (std::string const& flag : toolchain.warning_flags) {
         hash.add(flag);
+    }
     hash.add_status(platform::own_executable());
     // Programs link against the shared library in the precompiled folder.
     hash.add_status(toolchain.precompiled());
@@ -246,22 +273,27 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
                               ? fs::path{named}
                               : (program_folder() / JANUS_TOOLCHAIN_FILE).lexically_normal();
     std::optional<std::string> const text = read_whole(file);
-    if (!text)
+    if (!text) {
         return ToolchainError{fmt::format(
             "cannot read '{}', which describes how to build programs. It is part of the Janus "
             "runtime; build or install the runtime, or set JANUS_TOOLCHAIN to another such file",
             file.string())};
+    }
     Reader reader{fs::absolute(file), mode};
     std::istringstream lines{*text};
-    for (std::string line; std::getline(lines, line);)
-        if (!reader.parse(line))
+    for (std::string line; std::getline(lines, line);) {
+        if (!reader.parse(line)) {
             return ToolchainError{fmt::format("'{}' has an invalid line: {}", file.string(), line)};
-    if (std::string problem = link_problem(reader.toolchain, file); !problem.empty())
+        }
+    }
+    if (std::string problem = link_problem(reader.toolchain, file); !problem.empty()) {
         return ToolchainError{std::move(problem)};
+    }
     apply_environment(reader.toolchain);
     // Warnings are off by default, because they cost time and would not be shown.
-    if (reader.toolchain.warning_flags.empty())
+    if (reader.toolchain.warning_flags.empty()) {
         reader.toolchain.warning_flags = {"-w"};
+    }
     reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain.format);
     identify(reader.toolchain, cache);
     return std::move(reader.toolchain);

@@ -12,20 +12,23 @@ std::optional<std::string> apply_warning_flag(std::string_view flag, diagnostics
     }
     std::string_view name = flag;
     bool const off = name.starts_with("no-");
-    if (off)
+    if (off) {
         name.remove_prefix(3);
+    }
     if (off && name == "error") {
         policy.warnings_are_errors = false;
         return std::nullopt;
     }
     auto const code = diagnostics::find_code(name);
-    if (!code)
+    if (!code) {
         return fmt::format("'-W{}' does not name a diagnostic; write, for example, -Werror, "
                            "-WW0100 or -Wno-W0006",
                            flag);
+    }
     if (diagnostics::info(*code).severity == diagnostics::Severity::error) {
-        if (off)
+        if (off) {
             return fmt::format("{} is an error, which cannot be switched off", name);
+        }
         return std::nullopt;
     }
     (off ? policy.disabled : policy.enabled).insert(*code);

@@ -68,8 +68,9 @@ void Calls::name_task(Call const& call, ResultVariable& wanted)
         return argument->kind == ExprKind::closure && as<Closure>(*argument).function->suspends;
     };
     if (call.function->suspends &&
-        std::any_of(call.arguments.begin(), call.arguments.end(), waits_inside))
+        std::any_of(call.arguments.begin(), call.arguments.end(), waits_inside)) {
         wanted.task = names_.make(AwaitNames::of_call(call.function->name).awaitable);
+    }
 }
 
 std::vector<Operand> Calls::arguments_of(Function const& function,
@@ -99,8 +100,9 @@ std::vector<Operand> Calls::arguments_of(Function const& function,
 std::string Calls::type_arguments(std::span<TypeRef const> arguments) const
 {
     std::string text;
-    for (TypeRef argument : arguments)
+    for (TypeRef argument : arguments) {
         text += (text.empty() ? "" : ", ") + module_.spell(argument);
+    }
     return text.empty() ? text : fmt::format("<{}>", text);
 }
 
@@ -116,8 +118,9 @@ std::vector<TypeRef> all_type_arguments(Call const& call)
         Substitution found;
         bind_parameters(call.function->owner,
                         call.static_owner ? call.static_owner : call.arguments[0]->type, found);
-        for (TypeRef& parameter : all)
+        for (TypeRef& parameter : all) {
             parameter = found.at(parameter->number);
+        }
     }
     all.insert(all.end(), call.type_arguments.begin(), call.type_arguments.end());
     return all;
@@ -135,21 +138,25 @@ cpp::Expr Calls::call(Expr& expression)
 {
     auto& made = as<Call>(expression);
     Function& function = *made.function;
-    if (auto fused = parts_.pipelines.pipeline(made))
+    if (auto fused = parts_.pipelines.pipeline(made)) {
         return std::move(*fused);
+    }
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
     if (runtime && !function.suspends && is_result_of_void(made.type) &&
-        function.result->kind == TypeKind::result)
+        function.result->kind == TypeKind::result) {
         return cpp::call(module_.spell(made.type), {call_builtin(expression)});
-    if (runtime && function.kind != FunctionKind::closure)
+    }
+    if (runtime && function.kind != FunctionKind::closure) {
         return call_builtin(expression);
+    }
     ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     cpp::Expr callee;
     if (function.kind == FunctionKind::actor_method) {
         callee = cpp::name(module_.names.member(&function) + type_arguments(made.type_arguments));
-        if (!body_.actor_object.empty())
+        if (!body_.actor_object.empty()) {
             callee = cpp::arrow(cpp::name(body_.actor_object), callee.text);
+        }
     } else if (!is_trait_method(function)) {
         callee = cpp::name(module_.spell(function) + type_arguments(all_type_arguments(made)));
     } else {
@@ -159,12 +166,14 @@ cpp::Expr Calls::call(Expr& expression)
     // A method that waits keeps a reference to its receiver, which would outlive a temporary.
     if (function.suspends && function.owner && !function.is_static &&
         !is_small(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
-        arguments[0].kind != cpp::ExprKind::name && !function.mutates_self)
+        arguments[0].kind != cpp::ExprKind::name && !function.mutates_self) {
         arguments[0] =
             cpp::name(temporary("receiver", made.arguments[0]->type, std::move(arguments[0])));
+    }
     cpp::Expr called = cpp::call(std::move(callee), std::move(arguments));
-    if (!function.suspends)
+    if (!function.suspends) {
         return called;
+    }
     return awaited(std::move(called), module_.spell_task(function_result(made)),
                    AwaitNames::of_call(function.name), function_result(made), wanted);
 }
@@ -181,8 +190,9 @@ void Calls::annotate_function_types(Call const& call, TypeKind wanted,
         bool const returns_unit = bare && declared->kind == TypeKind::function &&
                                   declared->arguments.back()->kind == TypeKind::parameter &&
                                   is_void(argument.type->arguments.back());
-        if (returns_unit || (bare && declared->kind == wanted))
+        if (returns_unit || (bare && declared->kind == wanted)) {
             parts[i] = cpp::construct(module_.spell(argument.type), {parts[i]});
+        }
     }
 }
 
@@ -192,26 +202,30 @@ std::vector<cpp::Expr> Calls::in_written_order(Call& call)
     std::uint32_t last = 0;
     bool in_order = true;
     for (Expr const* argument : call.arguments) {
-        if (!argument || !call.span.contains(argument->span))
+        if (!argument || !call.span.contains(argument->span)) {
             continue; // a default argument, or the left side of a pipe
+        }
         in_order = in_order && argument->span.begin >= last;
         last = argument->span.begin;
     }
     if (in_order) {
         auto parts = operands(wanted, OperandOrder::unspecified, &call);
         // Among overloads, C++ would prefer a template to converting a lambda to `janus::Function`.
-        if (module_.names.is_overloaded(call.function))
+        if (module_.names.is_overloaded(call.function)) {
             annotate_function_types(call, TypeKind::function, parts);
+        }
         return parts;
     }
     auto const order = written_order(call.arguments, call.span);
     std::vector<Operand> written;
-    for (std::size_t const at : order)
+    for (std::size_t const at : order) {
         written.push_back(wanted[at]);
+    }
     auto made = operands(written, OperandOrder::unspecified, &call);
     std::vector<cpp::Expr> arguments(made.size());
-    for (std::size_t next = 0; next < order.size(); ++next)
+    for (std::size_t next = 0; next < order.size(); ++next) {
         arguments[order[next]] = std::move(made[next]);
+    }
     return arguments;
 }
 
@@ -219,8 +233,9 @@ std::string Calls::trait_method(Call const& call) const
 {
     std::string const& name = module_.names.simple(call.function);
     TypeRef const self = call.static_owner ? call.static_owner : call.arguments[0]->type;
-    if (self->kind == TypeKind::dyn)
+    if (self->kind == TypeKind::dyn) {
         return fmt::format("{}::{}", module_.spell(*self->trait, self->arguments), name);
+    }
     return module_.spell_impl(call.trait, self) +
            (call.type_arguments.empty() ? "::" : "::template ") + name +
            type_arguments(call.type_arguments);
@@ -230,8 +245,9 @@ std::string Calls::foreign_name(Function const& function, std::span<TypeRef cons
 {
     std::string name =
         function.cpp_name.empty() ? std::string(function.name) : module_.spell_function(function);
-    if (name.ends_with("<>"))
+    if (name.ends_with("<>")) {
         name.insert(name.size() - 1, module_.spell(types[0]));
+    }
     return name;
 }
 
@@ -253,8 +269,9 @@ static void spread_functions(Call const& call, std::vector<cpp::Expr>& parts)
         TypeRef const wanted = call.function->parameters[i]->type;
         TypeRef const given = call.arguments[i]->type;
         if (wanted->kind == TypeKind::function && given->kind == TypeKind::function &&
-            given->arguments.size() > wanted->arguments.size())
+            given->arguments.size() > wanted->arguments.size()) {
             parts[i] = cpp::call("janus::Spread", {std::move(parts[i])});
+        }
     }
 }
 
@@ -262,8 +279,9 @@ cpp::Expr Calls::static_builtin(Call const& made, std::string const& name,
                                 std::vector<cpp::Expr> arguments) const
 {
     std::string const type = module_.spell(made.static_owner ? made.static_owner : made.type);
-    if (name == "new" || name == "init")
+    if (name == "new" || name == "init") {
         return cpp::construct(type, {});
+    }
     return cpp::call(fmt::format("{}::{}", type, name), std::move(arguments));
 }
 
@@ -278,8 +296,9 @@ cpp::Expr Calls::call_builtin(Expr& expression)
 {
     auto& made = as<Call>(expression);
     Function& function = *made.function;
-    if (is_reply_method(function, "send"))
+    if (is_reply_method(function, "send")) {
         return parts_.intrinsics.send_reply(made);
+    }
     ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     std::string const name = foreign_name(function, made.type_arguments);
@@ -295,8 +314,9 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     auto parts = operands(wanted_operands, OperandOrder::unspecified, &made);
     annotate_function_types(made, TypeKind::parameter, parts); // for the initial value of `fold`
     spread_functions(made, parts);
-    if (made.in_parallel)
+    if (made.in_parallel) {
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
+    }
     if (name == "janus::sleep_for") {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
         return awaited(cpp::call("janus::sleep", std::move(parts)), "auto",
@@ -307,28 +327,34 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     if (!function.owner && !through_receiver) {
         cpp::Expr called = function.blocking ? blocking_call(name, std::move(parts))
                                              : cpp::call(name, std::move(parts));
-        if (!function.suspends)
+        if (!function.suspends) {
             return called;
+        }
         return awaited(std::move(called), "auto", AwaitNames::of_call(function.name),
                        expression.type, wanted);
     }
-    if (function.is_static)
+    if (function.is_static) {
         return static_builtin(made, name, std::move(parts));
+    }
     cpp::Expr receiver = parts[0];
-    if (made.arguments[0]->type->kind == TypeKind::slice && !is_slice_method(function))
+    if (made.arguments[0]->type->kind == TypeKind::slice && !is_slice_method(function)) {
         receiver = cpp::method(std::move(receiver), "list", {});
+    }
     parts.erase(parts.begin());
     bool const waits_for_reply = function.suspends && name == "wait" && parts.size() == 1;
-    if (waits_for_reply)
+    if (waits_for_reply) {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
+    }
     cpp::Expr called = cpp::method(receiver, name, std::move(parts));
-    if (!function.suspends)
+    if (!function.suspends) {
         return called;
-    if (waits_for_reply)
+    }
+    if (waits_for_reply) {
         return awaited(
             std::move(called),
             fmt::format("janus::Asking<{}>", module_.spell(expression.type->arguments[0])),
             {"pending_reply", "reply"}, expression.type, wanted);
+    }
     return awaited(std::move(called), "auto", AwaitNames::of_call(function.name), expression.type,
                    wanted);
 }
@@ -356,8 +382,9 @@ cpp::Expr Calls::call_value(Expr& expression)
     cpp::Expr const callee = parts[0];
     parts.erase(parts.begin());
     cpp::Expr called = cpp::call(callee, std::move(parts));
-    if (!made.callee->type->flag)
+    if (!made.callee->type->flag) {
         return called;
+    }
     return awaited(std::move(called), "auto", AwaitNames::of_call(name_hint(expression)),
                    expression.type, wanted);
 }
@@ -368,9 +395,10 @@ cpp::Expr Calls::function_value(Expr& expression)
     Function& function = *made.function;
     bool const plain =
         function.kind == FunctionKind::free && !module_.names.is_overloaded(&function);
-    if (plain)
+    if (plain) {
         return cpp::prefix(
             "&", cpp::name(module_.spell(function) + type_arguments(made.type_arguments)));
+    }
     cpp::Lambda lambda;
     std::vector<cpp::Expr> arguments;
     names_.open();
@@ -387,8 +415,9 @@ cpp::Expr Calls::function_value(Expr& expression)
     std::string const name = foreign
                                  ? foreign_name(function, made.type_arguments)
                                  : module_.spell(function) + type_arguments(made.type_arguments);
-    if (TypeRef const result = expression.type->arguments.back(); is_result_of_void(result))
+    if (TypeRef const result = expression.type->arguments.back(); is_result_of_void(result)) {
         lambda.result = function.suspends ? module_.spell_task(result) : module_.spell(result);
+    }
     if (function.kind == FunctionKind::actor_method) {
         lambda.captures.push_back("this");
         lambda.body.push_back(cpp::jump("return", cpp::call(module_.names.member(&function) +

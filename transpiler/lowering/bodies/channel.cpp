@@ -39,11 +39,13 @@ std::string Channels::select_operation(SelectCase& one, bool may_be_moved)
 {
     cpp::Expr channel = value(*one.channel);
     // A select case does not keep its channel alive, so a variable has to.
-    if (one.channel->kind != ExprKind::local || is_mutable_place(*one.channel) || may_be_moved)
+    if (one.channel->kind != ExprKind::local || is_mutable_place(*one.channel) || may_be_moved) {
         channel = cpp::name(temporary("channel", one.channel->type, std::move(channel)));
+    }
     std::vector<cpp::Expr> content;
-    if (one.value)
+    if (one.value) {
         content.push_back(value(*one.value, use_store));
+    }
     std::string const name = names_.make(one.value ? "sending" : "receiving");
     add(cpp::declare(
         "auto", name,
@@ -54,8 +56,9 @@ std::string Channels::select_operation(SelectCase& one, bool may_be_moved)
 Stmts Channels::select_body(SelectCase& one, std::string const& operation, Target const& target)
 {
     Bindings bindings;
-    if (one.local)
+    if (one.local) {
         bindings.locals.emplace_back(one.local, cpp::method(cpp::name(operation), "take", {}));
+    }
     return block_of([&] {
         parts_.matches.declare_bindings(bindings, true, body_.usage);
         body_.fresh_scope = true;
@@ -72,10 +75,11 @@ void Channels::select(Expr& expression, Target const& target)
     cpp::Stmt scope = cpp::statement(cpp::StmtKind::block);
     scope.body = block_of([&] { select_inside(made, branch); });
     add(std::move(scope));
-    if (expression.type->kind == TypeKind::never)
+    if (expression.type->kind == TypeKind::never) {
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
-    else if (!valued)
+    } else if (!valued) {
         parts_.targets.finish_unit(target);
+    }
 }
 
 void Channels::select_inside(Select& made, Target const& target)
@@ -87,37 +91,41 @@ void Channels::select_inside(Select& made, Target const& target)
             return part && local_usage_in(*part).uses(root_of(*one.channel));
         };
         bool may_be_moved = names_it(made.timeout);
-        for (SelectCase const& other : made.cases)
+        for (SelectCase const& other : made.cases) {
             may_be_moved = may_be_moved || names_it(other.value) ||
                            (other.channel->kind != ExprKind::local && names_it(other.channel));
+        }
         operations.push_back(select_operation(one, may_be_moved));
         given.push_back(cpp::name(operations.back()));
     }
     cpp::Expr timeout;
-    if (made.timeout && !made.default_body)
+    if (made.timeout && !made.default_body) {
         timeout = parts_.intrinsics.milliseconds(*made.timeout);
+    }
     std::string const selecting = names_.make("selecting");
     cpp::Stmt declared =
         cpp::declare("janus::Selecting", selecting, cpp::construct("", std::move(given)));
     declared.braced = true;
     add(std::move(declared));
     cpp::Expr const select = cpp::name(selecting);
-    if (made.default_body)
+    if (made.default_body) {
         add(cpp::expression(cpp::method(select, "set_default", {})));
-    else if (made.timeout)
+    } else if (made.timeout) {
         add(cpp::expression(cpp::method(select, "set_timeout", {std::move(timeout)})));
+    }
     // A `select` with only a timeout has no case to choose.
     std::string const chosen = made.cases.empty() ? std::string() : names_.make("chosen");
     cpp::Expr waiting = cpp::prefix("co_await ", select);
     add(chosen.empty() ? cpp::expression(std::move(waiting))
                        : cpp::declare("int const", chosen, std::move(waiting)));
     Stmts tail;
-    if (made.default_body)
+    if (made.default_body) {
         tail = parts_.targets.into_block(*made.default_body, target);
-    else if (made.timeout_body)
+    } else if (made.timeout_body) {
         tail = parts_.targets.into_block(*made.timeout_body, target);
-    else
+    } else {
         tail = parts_.targets.into_block(*made.closed, target);
+    }
     for (std::size_t at = made.cases.size(); at-- > 0;) {
         cpp::Expr is_it = cpp::binary("==", cpp::name(chosen),
                                       cpp::literal(std::to_string(at), cpp::Literal::number));

@@ -22,8 +22,9 @@ static bool is_captured_by_reference(Closure const& closure, Local const& local)
 /// because clang warns that a plain capture of it is unnecessary.
 static std::string capture_text(Closure const& closure, Local const& local, std::string const& name)
 {
-    if (is_captured_by_reference(closure, local))
+    if (is_captured_by_reference(closure, local)) {
         return "&" + name;
+    }
     TypeRef const type = local.type;
     bool const scalar = is_integer(type) || type->kind == TypeKind::boolean ||
                         type->kind == TypeKind::character ||
@@ -42,15 +43,17 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::local)
+        if (slot->kind == ExprKind::local) {
             is_value = is_value || as<LocalRef>(*slot).local == itself_;
+        }
         if (slot->kind == ExprKind::call_value && closures_ == 0) {
             auto& called = as<CallValue>(*slot);
             bool const own = called.callee->kind == ExprKind::local &&
                              as<LocalRef>(*called.callee).local == itself_;
             if (own) {
-                for (Expr*& argument : called.arguments)
+                for (Expr*& argument : called.arguments) {
                     visit(argument);
+                }
                 return;
             }
         }
@@ -86,12 +89,14 @@ Closures::Captures Closures::captures_of(Function& closure) const
         bool const own =
             usage.bound.contains(local) ||
             std::count(closure.parameters.begin(), closure.parameters.end(), local) != 0;
-        if (own)
+        if (own) {
             continue;
-        if (local->kind == LocalKind::state || local->kind == LocalKind::actor_parameter)
+        }
+        if (local->kind == LocalKind::state || local->kind == LocalKind::actor_parameter) {
             captures.actor = true;
-        else
+        } else {
             captures.locals.push_back(local);
+        }
     }
     return captures;
 }
@@ -102,8 +107,9 @@ Closures::CapturedNames Closures::name_captures(Captures const& captures, Closur
 {
     CapturedNames captured;
     for (Local const* local : captures.locals) {
-        if (local->function == closure.function)
+        if (local->function == closure.function) {
             continue;
+        }
         cpp::Expr outside = parts_.values.spelled(*local, closure.span);
         captured[local] = outside.kind == cpp::ExprKind::name
                               ? outside.text
@@ -136,8 +142,9 @@ std::vector<cpp::Parameter> Closures::closure_parameters(Function& function, Bod
 cpp::Expr Closures::confined(Expr const& value, cpp::Expr function) const
 {
     bool const is_closure = value.kind == ExprKind::closure;
-    if (!(is_closure ? as<Closure>(value).confined : as<FunctionRef>(value).confined))
+    if (!(is_closure ? as<Closure>(value).confined : as<FunctionRef>(value).confined)) {
         return function;
+    }
     bool const refers_to_actor = is_closure ? shape_.actor && uses_actor(as<Closure>(value))
                                             : as<FunctionRef>(value).function->actor != nullptr;
     return cpp::call(refers_to_actor ? "janus::confined_to_actor" : "janus::confined",
@@ -149,16 +156,18 @@ cpp::Expr Closures::closure(Expr& expression)
     auto const& written = as<Closure>(expression);
     Function& function = *written.function;
     Captures const captures = captures_of(function);
-    if (function.suspends && (captures.actor || !captures.locals.empty()))
+    if (function.suspends && (captures.actor || !captures.locals.empty())) {
         return suspending_closure(written, captures);
+    }
     CapturedNames const captured = name_captures(captures, written);
     cpp::Lambda lambda;
     names_.open();
     Body inner(module_, names_,
                {function.result, function.suspends, function.task_body, shape_.actor});
     inner.inherit(body_.locals, body_.actor_object);
-    if (captures.actor)
+    if (captures.actor) {
         lambda.captures.push_back(body_.actor_object.empty() ? "this" : body_.actor_object);
+    }
     Local const* itself = nullptr;
     for (Local const* local : captures.locals) {
         if (local->function == &function) {
@@ -166,8 +175,9 @@ cpp::Expr Closures::closure(Expr& expression)
             continue;
         }
         lambda.captures.push_back(capture_text(written, *local, captured.at(local)));
-        if (parts_.values.spelled(*local, expression.span).kind != cpp::ExprKind::name)
+        if (parts_.values.spelled(*local, expression.span).kind != cpp::ExprKind::name) {
             inner.bind(local, cpp::name(captured.at(local)));
+        }
     }
     lambda.parameters = closure_parameters(function, inner, function.suspends);
     bool const own_value = itself && is_own_value(function, itself);
@@ -184,8 +194,9 @@ cpp::Expr Closures::closure(Expr& expression)
     lambda.body = inner.lower(*function.body);
     names_.close();
     cpp::Expr made = cpp::lambda(std::move(lambda));
-    if (!itself)
+    if (!itself) {
         return made;
+    }
     return own_value ? recursive(*itself, std::move(made))
                      : cpp::call("janus::Recursive", {std::move(made)});
 }
@@ -238,8 +249,9 @@ cpp::Expr Closures::suspending_closure(Closure const& written, Captures const& c
         coroutine.parameters.push_back({module_.spell(itself->type), name, false});
         inner.bind(itself, cpp::name(name));
     }
-    for (cpp::Parameter& parameter : closure_parameters(function, inner, true))
+    for (cpp::Parameter& parameter : closure_parameters(function, inner, true)) {
         coroutine.parameters.push_back(std::move(parameter));
+    }
     coroutine.result = module_.spell_task(function.result);
     coroutine.body = inner.lower(*function.body);
     names_.close();

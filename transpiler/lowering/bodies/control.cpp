@@ -29,15 +29,18 @@ void ControlFlow::if_(Expr& expression, Target const& target)
     }
     Target const branch = valued ? parts_.targets.declare_first(target) : target;
     IntegerFacts::Mark const mark = body_.facts.mark();
-    if (!made.pattern)
+    if (!made.pattern) {
         body_.facts.learn(*made.condition, true);
+    }
     Stmts then = parts_.matches.arm_body(*made.then, bindings, copy, branch);
     body_.facts.forget(mark);
-    if (!made.pattern)
+    if (!made.pattern) {
         body_.facts.learn(*made.condition, false);
+    }
     Stmts otherwise;
-    if (made.otherwise)
+    if (made.otherwise) {
         otherwise = parts_.targets.into_block(*made.otherwise, branch);
+    }
     body_.facts.forget(mark);
     if (then.empty() && !otherwise.empty()) {
         add(cpp::if_(cpp::negate(std::move(condition)), std::move(otherwise)));
@@ -52,38 +55,44 @@ void ControlFlow::block(Expr& expression, Target const& target)
     parts_.statements.statements(made.statements, made.value, expression.span, target);
     bool const falls_out =
         !made.value && expression.type && expression.type->kind == TypeKind::void_;
-    if (falls_out && !(target.kind == Target::Kind::return_ && is_void(shape_.result)))
+    if (falls_out && !(target.kind == Target::Kind::return_ && is_void(shape_.result))) {
         parts_.targets.finish_unit(target);
+    }
 }
 
 void ControlFlow::throw_error(cpp::Expr error)
 {
-    if (error.kind != cpp::ExprKind::construct || error.text != "janus::Error")
+    if (error.kind != cpp::ExprKind::construct || error.text != "janus::Error") {
         error = cpp::construct("janus::Error", {std::move(error)});
+    }
     add(cpp::jump("throw", cpp::construct("janus::EscapedError", {std::move(error)})));
 }
 
 void ControlFlow::return_(Jump& jump)
 {
     Expr* given = jump.value;
-    if (!given)
+    if (!given) {
         return parts_.regions.leave();
+    }
     bool const fails =
         given->kind == ExprKind::convert && as<Convert>(*given).conversion == Conversion::fail;
     // An error records the source position where it is created.
-    if (fails && body_.pending.span.empty())
+    if (fails && body_.pending.span.empty()) {
         body_.pending.span = jump.span;
+    }
     if (fails && shape_.throws_errors) {
         Expr* error = as<Convert>(*given).operand;
         if (error->kind == ExprKind::convert &&
-            as<Convert>(*error).conversion == Conversion::error_widen)
+            as<Convert>(*error).conversion == Conversion::error_widen) {
             error = as<Convert>(*error).operand;
+        }
         return throw_error(value(*error, use_read));
     }
     if (is_void(shape_.result)) {
         into(*given, Target{});
-        if (given->type->kind != TypeKind::never)
+        if (given->type->kind != TypeKind::never) {
             parts_.regions.leave();
+        }
         return;
     }
     Target target;
@@ -94,17 +103,20 @@ void ControlFlow::return_(Jump& jump)
 void ControlFlow::jump(Expr& expression)
 {
     auto& made = as<Jump>(expression);
-    if (expression.kind == ExprKind::return_)
+    if (expression.kind == ExprKind::return_) {
         return return_(made);
+    }
     bool const leaves = expression.kind == ExprKind::break_;
-    if (parts_.regions.leave_loop(made))
+    if (parts_.regions.leave_loop(made)) {
         return;
+    }
     if (body_.loop_stack.empty() || made.loop == body_.loop_stack.back()) {
         return add(cpp::statement(leaves ? cpp::StmtKind::break_ : cpp::StmtKind::continue_));
     }
     std::string& label = leaves ? body_.loops[made.loop].end : body_.loops[made.loop].next;
-    if (label.empty())
+    if (label.empty()) {
         label = (leaves ? "leave_" : "next_") + std::to_string(++body_.labels);
+    }
     add(cpp::go_to(label));
 }
 
@@ -139,10 +151,12 @@ void ControlFlow::leave_with_error(Propagate const& propagate, std::string const
     cpp::Expr const outcome = cpp::name(attempt);
     bool const fallible = result && result->kind == TypeKind::result;
     // An error from the runtime, or an error that is thrown, gets its source position here.
-    if ((!fallible || !calls_janus(*propagate.operand)) && body_.pending.span.empty())
+    if ((!fallible || !calls_janus(*propagate.operand)) && body_.pending.span.empty()) {
         body_.pending.span = propagate.span;
-    if (!fallible)
+    }
+    if (!fallible) {
         return throw_error(cpp::method(outcome, "error", {}));
+    }
     TypeRef const from = propagate.operand->type->arguments[1];
     TypeRef const to = result->arguments[1];
     if (from == to || to->kind == TypeKind::open_error) {
@@ -160,10 +174,11 @@ cpp::Expr ControlFlow::propagate(Expr& expression, Use)
     std::string name;
     cpp::Expr content = attempt(*made.operand, name);
     Stmts leaving = collected_separately([&] {
-        if (made.option)
+        if (made.option) {
             parts_.regions.leave(none_result());
-        else
+        } else {
             leave_with_error(made, name);
+        }
     });
     add(cpp::if_(cpp::method(cpp::name(name), made.option ? "is_none" : "is_error", {}),
                  std::move(leaving)));
@@ -180,8 +195,9 @@ namespace {
 
 bool does_nothing(Expr& expression)
 {
-    if (expression.kind != ExprKind::block)
+    if (expression.kind != ExprKind::block) {
         return effect_of(expression) == Effect::none;
+    }
     auto& block = as<Block>(expression);
     return block.statements.empty() && (!block.value || does_nothing(*block.value));
 }
@@ -191,8 +207,9 @@ bool does_nothing(Expr& expression)
 void ControlFlow::catch_(Expr& expression, Target const& target)
 {
     auto& made = as<Catch>(expression);
-    if (target.kind == Target::Kind::discard && does_nothing(*made.handler))
+    if (target.kind == Target::Kind::discard && does_nothing(*made.handler)) {
         return into(*made.operand, target);
+    }
     std::string name;
     cpp::Expr const content = attempt(*made.operand, name);
     bool const valued =
@@ -202,19 +219,22 @@ void ControlFlow::catch_(Expr& expression, Target const& target)
     bool const chooses = valued && !leaves && !returns;
     Target const branch = chooses ? parts_.targets.declare_first(target) : target;
     Bindings bindings;
-    if (made.binding)
+    if (made.binding) {
         bindings.locals.emplace_back(made.binding, cpp::method(cpp::name(name), "error", {}));
+    }
     Target const handler = valued && !leaves ? branch : Target{};
     Stmts failure =
         parts_.matches.arm_body(*made.handler, bindings, is_mutable_place(*made.operand), handler);
     cpp::Expr const failed = cpp::method(cpp::name(name), "is_error", {});
     if (!chooses) {
-        if (!failure.empty())
+        if (!failure.empty()) {
             add(cpp::if_(failed, std::move(failure)));
-        if (valued)
+        }
+        if (valued) {
             parts_.targets.finish(content, expression, target);
-        else
+        } else {
             parts_.targets.finish_unit(target);
+        }
         return;
     }
     Stmts success;
@@ -226,17 +246,20 @@ void ControlFlow::catch_(Expr& expression, Target const& target)
 void ControlFlow::coalesce(Expr& expression, Target const& target)
 {
     auto& made = as<Coalesce>(expression);
-    if (target.kind == Target::Kind::discard && does_nothing(*made.otherwise))
+    if (target.kind == Target::Kind::discard && does_nothing(*made.otherwise)) {
         return into(*made.operand, target);
+    }
     std::string name;
     cpp::Expr content = attempt(*made.operand, name);
     if (expression.type->kind == TypeKind::option && made.operand->type->kind == TypeKind::option &&
-        made.operand->type == expression.type)
+        made.operand->type == expression.type) {
         content = body_.temporaries.contains(name) ? cpp::move(cpp::name(name)) : cpp::name(name);
+    }
     if (target.kind == Target::Kind::discard) {
         Stmts otherwise = parts_.targets.into_block(*made.otherwise, target);
-        if (!otherwise.empty())
+        if (!otherwise.empty()) {
             add(cpp::if_(cpp::negate(cpp::name(name)), std::move(otherwise)));
+        }
         return;
     }
     bool const leaves = made.otherwise->type && made.otherwise->type->kind == TypeKind::never;
@@ -258,8 +281,9 @@ void ControlFlow::coalesce(Expr& expression, Target const& target)
 static bool changes(Expr const& rest, Local const& content)
 {
     auto const is_content = [&](Expr const* place) {
-        while (Expr const* const whole = whole_of(*place))
+        while (Expr const* const whole = whole_of(*place)) {
             place = whole;
+        }
         return place->kind == ExprKind::local && as<LocalRef>(*place).local == &content;
     };
     if (rest.kind == ExprKind::option_chain) {
@@ -283,11 +307,12 @@ void ControlFlow::option_chain(Expr& expression, Target const& target)
         bind(made.local, parts_.places.place(*made.local->stands_for));
     } else {
         std::string name;
-        if (made.operand->kind == ExprKind::local && may_change(*made.body, *made.operand))
+        if (made.operand->kind == ExprKind::local && may_change(*made.body, *made.operand)) {
             name = temporary(temporary_name(name_hint(*made.operand), "copy"), made.operand->type,
                              value(*made.operand));
-        else
+        } else {
             static_cast<void>(attempt(*made.operand, name));
+        }
         option = cpp::name(name);
         bind(made.local, cpp::prefix("*", option));
     }
@@ -296,11 +321,13 @@ void ControlFlow::option_chain(Expr& expression, Target const& target)
                               : option_target(target);
     Stmts present = parts_.targets.into_block(*made.body, branch);
     Stmts absent;
-    if (target.kind == Target::Kind::assign)
+    if (target.kind == Target::Kind::assign) {
         absent.push_back(cpp::assign(target.place, cpp::name("janus::none")));
+    }
     add(cpp::if_(cpp::method(option, "is_some", {}), std::move(present), std::move(absent)));
-    if (target.kind == Target::Kind::return_)
+    if (target.kind == Target::Kind::return_) {
         parts_.regions.leave(none_result());
+    }
 }
 
 Target ControlFlow::option_target(Target const& target)

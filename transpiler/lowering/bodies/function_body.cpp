@@ -33,21 +33,25 @@ std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
         std::any_of(body_.usage.bound.begin(), body_.usage.bound.end(), [](Local const* local) {
             return is_integer(local->type) && integer_bits(local->type) == 64;
         });
-    if (counts)
+    if (counts) {
         body_.facts.learn_counters(body);
+    }
     bool const returns = !is_void(shape_.result);
     Target target;
     target.kind = returns ? Target::Kind::return_ : Target::Kind::discard;
-    if (body.kind == ExprKind::block)
+    if (body.kind == ExprKind::block) {
         parts_.control_flow.block(body, target);
-    else
+    } else {
         into(body, target);
-    if (returns && body.type && body.type->kind == TypeKind::void_)
+    }
+    if (returns && body.type && body.type->kind == TypeKind::void_) {
         parts_.targets.finish_unit(target);
+    }
     // A function may be declared to suspend although its body never waits. It then needs a
     // `co_return` to be a C++ coroutine.
-    if (shape_.coroutine && !returns && !awaits(statements))
+    if (shape_.coroutine && !returns && !awaits(statements)) {
         add(cpp::jump("co_return"));
+    }
     body_.out = nullptr;
     return statements;
 }
@@ -75,8 +79,9 @@ cpp::Expr FunctionBodies::lower_guard(Expr& expression)
 {
     cpp::Expr lowered;
     Stmts before = collected([&] { lowered = value(expression, use_pass); });
-    if (before.empty())
+    if (before.empty()) {
         return lowered;
+    }
     // A guard never waits, so an immediately invoked lambda can hold its statements.
     cpp::Lambda lambda;
     lambda.captures.push_back("&");

@@ -10,7 +10,6 @@ class FunctionBodies : BodyPart {
 public:
     using BodyPart::BodyPart;
 
-
     std::vector<cpp::Stmt> lower(semantics::Expr& body, LocalUsage usage);
     cpp::Expr lower_value(semantics::Expr& value, std::vector<cpp::Stmt>& before);
     cpp::Expr lower_argument(semantics::Expr& value, std::vector<cpp::Stmt>& before);

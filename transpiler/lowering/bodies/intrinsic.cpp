@@ -65,9 +65,11 @@ cpp::Expr Intrinsics::milliseconds(Expr& expression)
 
 cpp::Expr Intrinsics::stored_key(std::string_view name) const
 {
-    for (Field const& field : shape_.actor->state)
-        if (field.name == name && !field.stored_as.empty())
+    for (Field const& field : shape_.actor->state) {
+        if (field.name == name && !field.stored_as.empty()) {
             name = field.stored_as;
+        }
+    }
     return text_literal(name, false, false);
 }
 
@@ -90,8 +92,9 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
         return cpp::call(fmt::format("janus::self<{}>", module_.spell_class(*shape_.actor)), {});
     case Intrinsic::stop_self: {
         std::vector<cpp::Expr> reason;
-        for (Expr* argument : made.arguments)
+        for (Expr* argument : made.arguments) {
             reason.push_back(value(*argument, use_read));
+        }
         return cpp::call("janus::stop_self", std::move(reason));
     }
     case Intrinsic::cluster_idle:
@@ -133,14 +136,16 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
 {
     std::vector<Operand> wanted;
     for (Expr* argument : made.arguments) {
-        if (!argument)
+        if (!argument) {
             continue;
+        }
         bool const literal =
             argument->kind == ExprKind::string || argument->kind == ExprKind::integer;
         wanted.push_back({argument, prints(made.intrinsic) && literal ? use_pass : use_read});
     }
-    if (std::string_view const name = printer(made.intrinsic); !name.empty())
+    if (std::string_view const name = printer(made.intrinsic); !name.empty()) {
         return cpp::call(std::string(name), operands(wanted, OperandOrder::unspecified, &made));
+    }
     switch (made.intrinsic) {
     case Intrinsic::cache_get:
         return cached("get", operands(wanted, OperandOrder::unspecified));
@@ -156,8 +161,9 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
     case Intrinsic::open_error: {
         std::vector<cpp::Expr> parts{text_literal(made.text, false, false)};
         auto arguments = operands(wanted, OperandOrder::unspecified);
-        if (!arguments.empty())
+        if (!arguments.empty()) {
             parts.push_back(cpp::call("janus::concat", std::move(arguments)));
+        }
         return cpp::construct("janus::Error", std::move(parts));
     }
     case Intrinsic::flags_has:
@@ -165,15 +171,17 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
     case Intrinsic::remind:
     case Intrinsic::forget: {
         auto parts = operands(wanted, OperandOrder::unspecified);
-        for (std::size_t at = 1; at < parts.size(); ++at)
+        for (std::size_t at = 1; at < parts.size(); ++at) {
             parts[at] = as_time(*wanted[at].expression, parts[at]);
+        }
         bool const reminds = made.intrinsic == Intrinsic::remind;
         return cpp::call(reminds ? "janus::grain_remind" : "janus::grain_forget", std::move(parts));
     }
     case Intrinsic::old_has:
-        if (made.arguments[0]->kind == ExprKind::string)
+        if (made.arguments[0]->kind == ExprKind::string) {
             return cpp::method(cpp::name("old"), "has",
                                {stored_key(as<Text>(*made.arguments[0]).value)});
+        }
         return cpp::method(cpp::name("old"), "has", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::old_field:
         return cpp::method(cpp::name("old"), fmt::format("get<{}>", module_.spell(made.type)),
@@ -195,8 +203,9 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
 cpp::Expr Intrinsics::cached(std::string_view function, std::vector<cpp::Expr> arguments) const
 {
     cpp::Expr cache = cpp::name(module_.names.cache(shape_.actor));
-    if (!body_.actor_object.empty())
+    if (!body_.actor_object.empty()) {
         cache = cpp::arrow(cpp::name(body_.actor_object), cache.text);
+    }
     return cpp::method(std::move(cache), std::string(function), std::move(arguments));
 }
 
@@ -214,8 +223,9 @@ cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison
                           OperandOrder::unspecified);
     auto const held = [&](cpp::Expr& part, Expr& operand, std::string_view hint) {
         bool const stays = part.kind == cpp::ExprKind::name && effect_of(operand) != Effect::any;
-        if (!stays)
+        if (!stays) {
             part = cpp::name(temporary(hint, operand.type, std::move(part)));
+        }
     };
     held(parts[0], *comparison.left, "left");
     held(parts[1], *comparison.right, "right");
@@ -236,8 +246,9 @@ cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison
 
 cpp::Expr Intrinsics::assertion(IntrinsicCall& made)
 {
-    if (module_.tests && made.arguments[0]->kind == ExprKind::binary)
+    if (module_.tests && made.arguments[0]->kind == ExprKind::binary) {
         return compared_assertion(made, as<Binary>(*made.arguments[0]));
+    }
     cpp::Expr condition = value(*made.arguments[0], use_read);
     Stmts failure = collected_separately(
         [&] {
@@ -257,8 +268,9 @@ cpp::Expr Intrinsics::spawn(Expr& expression)
     auto& made = as<IntrinsicCall>(expression);
     ResultVariable const wanted = parts_.calls.take_result_variable();
     std::vector<Operand> arguments;
-    for (Expr* argument : made.arguments)
+    for (Expr* argument : made.arguments) {
         arguments.push_back({argument, use_take});
+    }
     auto parts = operands(arguments, OperandOrder::unspecified);
     switch (made.intrinsic) {
     case Intrinsic::spawn_actor:
@@ -288,8 +300,9 @@ cpp::Expr Intrinsics::receive_message(Expr& expression)
     TypeRef const message = made.arguments.empty() ? made.type : made.type->arguments[0];
     std::string const inner = names_.make("inner");
     std::vector<cpp::Expr> time;
-    if (!made.arguments.empty())
+    if (!made.arguments.empty()) {
         time.push_back(milliseconds(*made.arguments[0]));
+    }
     bool const limited = !time.empty();
     add(cpp::declare(fmt::format("janus::InnerReceive<{}>", module_.spell(message)), inner));
     return parts_.calls.awaited(
@@ -302,8 +315,9 @@ cpp::Expr Intrinsics::send(Expr& expression)
     auto& made = as<IntrinsicCall>(expression);
     std::vector<cpp::Expr> parts;
     std::vector<Operand> wanted;
-    for (Expr* argument : made.arguments)
+    for (Expr* argument : made.arguments) {
         wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
+    }
     // The case is sent by itself, without the variant around it.
     body_.bare_case = made.arguments.back();
     parts = operands(wanted, OperandOrder::left_to_right);
@@ -311,10 +325,12 @@ cpp::Expr Intrinsics::send(Expr& expression)
         parts[0] = as_time(*made.arguments[0], parts[0]);
         return cpp::call("janus::send_after", std::move(parts));
     }
-    if (made.intrinsic == Intrinsic::try_send)
+    if (made.intrinsic == Intrinsic::try_send) {
         return cpp::method(parts[0], "try_send", {parts[1]});
-    if (!made.in_loop)
+    }
+    if (!made.in_loop) {
         return cpp::method(parts[0], "send", {parts[1]});
+    }
     return parts_.calls.awaited(cpp::method(parts[0], "send_when_ready", {parts[1]}), "auto",
                                 {temporary_name(name_hint(*made.arguments[1]), "send")},
                                 expression.type, {});
@@ -325,13 +341,15 @@ cpp::Expr Intrinsics::ask(Expr& expression)
     auto& made = as<IntrinsicCall>(expression);
     ResultVariable const reply_value = parts_.calls.take_result_variable();
     std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
-    if (made.arguments.size() > 2 && made.arguments[2])
+    if (made.arguments.size() > 2 && made.arguments[2]) {
         wanted.push_back({made.arguments[2], use_pass});
+    }
     body_.bare_case = made.arguments[1];
     auto parts = operands(wanted, OperandOrder::left_to_right);
     std::vector<cpp::Expr> arguments{parts[1]};
-    if (parts.size() > 2)
+    if (parts.size() > 2) {
         arguments.push_back(as_time(*made.arguments[2], parts[2]));
+    }
     // Without a `Reply` field, the request waits for the acknowledgement, which has no value.
     Expr const& message = *made.arguments[1];
     bool const has_reply = message.kind == ExprKind::construct_case &&
@@ -347,8 +365,9 @@ cpp::Expr Intrinsics::log(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
     std::vector<Operand> wanted{{made.arguments[0], use_pass}};
-    for (std::size_t i = 2; i < made.arguments.size(); i += 2)
+    for (std::size_t i = 2; i < made.arguments.size(); i += 2) {
         wanted.push_back({made.arguments[i], use_read});
+    }
     TypeRef const type = made.arguments[0]->type;
     bool const text = type->kind == TypeKind::structure && type->structure->name == "String";
     auto parts = operands(wanted, OperandOrder::unspecified, &made);
@@ -358,8 +377,9 @@ cpp::Expr Intrinsics::log(Expr& expression)
         auto const& key = as<Text>(*made.arguments[2 * i - 1]);
         fields.push_back(cpp::construct("", {text_literal(key.value, false, false), parts[i]}));
     }
-    if (!fields.empty())
+    if (!fields.empty()) {
         arguments.push_back(cpp::construct("", std::move(fields)));
+    }
     return cpp::call("janus::log::" + std::string(made.text), std::move(arguments));
 }
 
@@ -380,8 +400,9 @@ cpp::Expr Intrinsics::child(Expr& expression)
                               : starts        ? module_.spell(*made.actor, made.type_arguments)
                                               : module_.spell(reference->arguments[0]);
     std::vector<Operand> list{{made.arguments[0], use_read}, {made.arguments[1], use_pass}};
-    for (std::size_t i = 2; i < made.arguments.size(); ++i)
+    for (std::size_t i = 2; i < made.arguments.size(); ++i) {
         list.push_back({made.arguments[i], use_take});
+    }
     auto parts = operands(list, OperandOrder::unspecified);
     cpp::Expr const supervisor = parts[0];
     parts.erase(parts.begin());
@@ -391,8 +412,9 @@ cpp::Expr Intrinsics::child(Expr& expression)
                                                     : "child<",
                                          which);
     cpp::Expr called = cpp::method(supervisor, name, std::move(parts));
-    if (!starts)
+    if (!starts) {
         return called;
+    }
     return parts_.calls.awaited(std::move(called), "auto", AwaitNames::of_call("start_child"),
                                 expression.type, wanted);
 }
@@ -421,21 +443,24 @@ cpp::Expr Intrinsics::send_reply(Call& made)
         Expr* error = conversion->operand;
         // `fail` accepts any error, so the conversion to the open error type is unnecessary.
         if (error->kind == ExprKind::convert &&
-            as<Convert>(*error).conversion == Conversion::error_widen)
+            as<Convert>(*error).conversion == Conversion::error_widen) {
             error = as<Convert>(*error).operand;
+        }
         auto parts = operands({{made.arguments[0], use_read, true}, {error, use_take}},
                               OperandOrder::left_to_right);
         return cpp::method(parts[0], "fail", {parts[1]});
     }
     Expr* outcome = &reply_value;
-    if (conversion && conversion->conversion == Conversion::result_error)
+    if (conversion && conversion->conversion == Conversion::result_error) {
         outcome = conversion->operand;
+    }
     std::string name;
     cpp::Expr const content = parts_.control_flow.attempt(*outcome, name);
     cpp::Expr const reply = value(*made.arguments[0], use_read);
     std::vector<cpp::Expr> sent;
-    if (!is_void(outcome->type->arguments[0]))
+    if (!is_void(outcome->type->arguments[0])) {
         sent.push_back(content);
+    }
     Stmts success{cpp::expression(cpp::method(reply, "send", std::move(sent)))};
     Stmts failure{
         cpp::expression(cpp::method(reply, "fail", {cpp::method(cpp::name(name), "error", {})}))};

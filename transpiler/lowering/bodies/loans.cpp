@@ -17,14 +17,17 @@ bool Loans::needs_loan(Expr const& call, Expr const& argument) const
 {
     Expr const* const place =
         semantics::arguments_of(call).empty() ? nullptr : lent_place(call, argument);
-    if (!place)
+    if (!place) {
         return false;
+    }
     // A copy of the object is enough as long as nothing changes the object.
-    if (place != &argument && argument.type->kind == TypeKind::dyn)
+    if (place != &argument && argument.type->kind == TypeKind::dyn) {
         return argument.type->trait->changes_objects ||
                semantics::may_change(module_.program, accesses_during(call), *place);
-    if (place != &argument && (place->type->kind == TypeKind::array || can_move(*place)))
+    }
+    if (place != &argument && (place->type->kind == TypeKind::array || can_move(*place))) {
         return true;
+    }
     return lending_of(module_.program, call, argument) != Lending::direct;
 }
 
@@ -47,12 +50,14 @@ cpp::Expr Loans::lend(Expr const& call, Expr& argument)
             ? parts_.places.place(lent)
             : content_of(open_loan(lending == Lending::pinned ? "janus::Loan" : "janus::CopiedLoan",
                                    "loan", {parts_.places.route(lent)}));
-    if (&lent == &argument)
+    if (&lent == &argument) {
         return target;
+    }
     if (argument.type->kind == TypeKind::dyn) {
         std::vector parts{std::move(target)};
-        if (has_waiting_methods(argument.type))
+        if (has_waiting_methods(argument.type)) {
             parts.push_back(cpp::name("true"));
+        }
         return content_of(open_loan(fmt::format("janus::LentObject<{}, {}>",
                                                 parts_.operators.trait_of(argument.type),
                                                 module_.spell(lent.type)),
@@ -62,8 +67,9 @@ cpp::Expr Loans::lend(Expr const& call, Expr& argument)
     Expr const* replaced = &lent;
     if (lent.type->kind == TypeKind::array) {
         target = content_of(open_loan("janus::Borrowed", "elements", {std::move(target)}));
-        for (replaced = &argument; viewed_by(*replaced) != &lent;)
+        for (replaced = &argument; viewed_by(*replaced) != &lent;) {
             replaced = viewed_by(*replaced);
+        }
     }
     body_.evaluated[replaced] = std::move(target);
     cpp::Expr slice = value(argument);
@@ -74,8 +80,9 @@ cpp::Expr Loans::lend(Expr const& call, Expr& argument)
 cpp::Expr Loans::end_loans(Expr const& call, cpp::Expr called)
 {
     std::vector<std::string> const loans = std::exchange(open_loans_, {});
-    if (loans.empty())
+    if (loans.empty()) {
         return called;
+    }
     // A call that waits has been made already, and `called` names its result.
     if (called.kind != cpp::ExprKind::name && is_void(call.type)) {
         add(cpp::expression(std::exchange(called, cpp::name(""))));
@@ -85,8 +92,9 @@ cpp::Expr Loans::end_loans(Expr const& call, cpp::Expr called)
         add(cpp::declare("[[maybe_unused]] " + module_.spell(call.type), result,
                          std::exchange(called, cpp::name(result))));
     }
-    for (auto loan = loans.rbegin(); loan != loans.rend(); ++loan)
+    for (auto loan = loans.rbegin(); loan != loans.rend(); ++loan) {
         add(cpp::expression(cpp::method(cpp::name(*loan), "end", {})));
+    }
     return called;
 }
 

@@ -37,20 +37,25 @@ namespace {
 /// a view hold references, so the loop must destructure them immediately.
 std::string view_for(Expr const& iterable, For const& loop)
 {
-    if (iterable.kind != ExprKind::call)
+    if (iterable.kind != ExprKind::call) {
         return {};
+    }
     auto const& call = as<Call>(iterable);
     auto const has_positions = [](Expr const* argument) { return is_indexed(argument->type); };
     if (call.function->module || !call.function->owner ||
-        !std::all_of(call.arguments.begin(), call.arguments.end(), has_positions))
+        !std::all_of(call.arguments.begin(), call.arguments.end(), has_positions)) {
         return {};
+    }
     std::string_view const name = call.function->name;
-    if (name == "reversed")
+    if (name == "reversed") {
         return "janus::backwards";
-    if (&iterable != loop.iterable || loop.pattern->kind != PatternKind::tuple)
+    }
+    if (&iterable != loop.iterable || loop.pattern->kind != PatternKind::tuple) {
         return {};
-    if (name == "zip" && effect_of(*loop.iterable) != Effect::any)
+    }
+    if (name == "zip" && effect_of(*loop.iterable) != Effect::any) {
         return "janus::zipped";
+    }
     return name == "enumerate" ? "janus::enumerated" : "";
 }
 
@@ -62,8 +67,9 @@ bool has_counted_loop(Expr& body)
         using Visitor::visit;
         void visit(Expr*& slot) override
         {
-            if (slot->kind != ExprKind::closure)
+            if (slot->kind != ExprKind::closure) {
                 for_each_child(*slot, *this);
+            }
         }
         void visit(Stmt*& slot) override
         {
@@ -82,8 +88,9 @@ bool has_counted_loop(Expr& body)
 
 void Loops::begin_turn(Expr& body)
 {
-    if (!shape_.coroutine || !(shape_.counts_calls || has_counted_loop(body)))
+    if (!shape_.coroutine || !(shape_.counts_calls || has_counted_loop(body))) {
         return;
+    }
     body_.turn = names_.make("turn");
     if (shape_.reductions) {
         cpp::Expr limit = cpp::literal(std::to_string(*shape_.reductions), cpp::Literal::number);
@@ -94,8 +101,9 @@ void Loops::begin_turn(Expr& body)
         turn.braced = true;
         add(std::move(turn));
     }
-    if (shape_.counts_calls)
+    if (shape_.counts_calls) {
         add(await_turn());
+    }
 }
 
 cpp::Stmt Loops::await_turn() const
@@ -108,11 +116,13 @@ std::vector<cpp::Stmt> Loops::loop_body(Stmt& loop, Expr& body)
     body_.loop_stack.push_back(&loop);
     Stmts made = parts_.targets.into_block(body, Target{});
     body_.loop_stack.pop_back();
-    if (may_yield(loop) && !body_.turn.empty() && !parts_.tight_loops.is_strip_mined(loop))
+    if (may_yield(loop) && !body_.turn.empty() && !parts_.tight_loops.is_strip_mined(loop)) {
         made.insert(made.begin(), await_turn());
+    }
     std::string const& next = body_.loops[&loop].next;
-    if (next.empty())
+    if (next.empty()) {
         return made;
+    }
     // The body gets its own block, because a `goto` must not jump past its declarations.
     cpp::Stmt inner = cpp::statement(cpp::StmtKind::block);
     inner.body = std::move(made);
@@ -124,8 +134,9 @@ std::vector<cpp::Stmt> Loops::loop_body(Stmt& loop, Expr& body)
 
 void Loops::end_label(Stmt const& loop)
 {
-    if (std::string const& end = body_.loops[&loop].end; !end.empty())
+    if (std::string const& end = body_.loops[&loop].end; !end.empty()) {
         add(cpp::label(end));
+    }
 }
 
 void Loops::while_(Stmt& statement)
@@ -156,8 +167,9 @@ void Loops::while_(Stmt& statement)
     });
     bool const forever = !made.condition || !plain;
     cpp::Stmt loop = cpp::statement(forever ? cpp::StmtKind::loop : cpp::StmtKind::while_);
-    if (!forever)
+    if (!forever) {
         loop.value = std::move(condition);
+    }
     if (in_strips) {
         loop.kind = cpp::StmtKind::range_for;
         loop.type = "[[maybe_unused]] auto const";
@@ -168,8 +180,9 @@ void Loops::while_(Stmt& statement)
     parts_.tight_loops.add_loop(std::move(loop), std::move(tight));
     bool const is_endless = !made.condition || (made.condition->kind == ExprKind::boolean &&
                                                 as<Integer>(*made.condition).low != 0);
-    if (in_strips && is_endless && !breaks_out(*made.body))
+    if (in_strips && is_endless && !breaks_out(*made.body)) {
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
+    }
     end_label(statement);
 }
 
@@ -182,8 +195,9 @@ void Loops::for_(Stmt& statement)
     }
     bool const counted = made.iterable->kind == ExprKind::range &&
                          !parts_.tight_loops.is_strip_mined(made) && for_range(made);
-    if (!counted)
+    if (!counted) {
         for_each(made);
+    }
     end_label(statement);
 }
 
@@ -195,8 +209,9 @@ bool Loops::for_range(For& loop)
     bool const literal_end = range.high->kind == ExprKind::integer;
     bool const plain = (range.exclusive || literal_end) && loop.pattern->type &&
                        is_integer(loop.pattern->type) && !(local && local->shared_cell);
-    if (!plain || (!named && loop.pattern->kind != PatternKind::wildcard))
+    if (!plain || (!named && loop.pattern->kind != PatternKind::wildcard)) {
         return false;
+    }
     // `i <= last` never fails if `last` is the maximum of its type. For narrow types, the smallest
     // of their maxima is assumed.
     bool const wide = integer_bits(loop.pattern->type) >= 64;
@@ -205,8 +220,9 @@ bool Loops::for_range(For& loop)
     if (!range.exclusive) {
         auto const& last = as<Integer>(*range.high);
         bool const negative = !last.huge && last.high >> 63 != 0;
-        if (!negative && (last.high != 0 || last.low >= largest))
+        if (!negative && (last.high != 0 || last.low >= largest)) {
             return false;
+        }
     }
     auto bounds =
         operands({{range.low, use_pass}, {range.high, use_pass}}, OperandOrder::unspecified);
@@ -225,15 +241,17 @@ bool Loops::for_range(For& loop)
             fmt::format("{}{}>", range.exclusive ? "janus::range_until<" : "janus::range<", type),
             {bounds[0], end}));
     std::string const name = names_.take(local && !local->name.empty() ? local->name : "i");
-    if (local)
+    if (local) {
         bind(local, cpp::name(name));
+    }
     cpp::Stmt made = cpp::statement(cpp::StmtKind::count);
     made.first.push_back(cpp::declare(type, name, bounds[0]));
     made.value = cpp::binary(range.exclusive ? "<" : "<=", cpp::name(name), end);
     made.step.push_back(cpp::prefix("++", cpp::name(name)));
     IntegerFacts::Mark const mark = body_.facts.mark();
-    if (local)
+    if (local) {
         body_.facts.learn(*local, range);
+    }
     made.body = loop_body(loop, *loop.body);
     body_.facts.forget(mark);
     parts_.tight_loops.add_loop(std::move(made), std::move(tight));
@@ -244,11 +262,13 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
 {
     if (std::string const view = view_for(iterable, loop); !view.empty()) {
         std::vector<cpp::Expr> parts;
-        for (Expr* part : as<Call>(iterable).arguments)
+        for (Expr* part : as<Call>(iterable).arguments) {
             parts.push_back(iterated(*part, loop, true));
+        }
         cpp::Expr made = cpp::call(view, std::move(parts));
-        if (is_viewed || !shape_.coroutine)
+        if (is_viewed || !shape_.coroutine) {
             return made;
+        }
         std::string const name = names_.make("items");
         add(cpp::declare("auto const", name, std::move(made)));
         return cpp::name(name);
@@ -264,14 +284,16 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
     bool const changes = ((place || is_slice) && is_changed_by(body_accesses, iterable)) ||
                          (place && is_snapshot && !analyse_iteration(loop));
     cpp::Expr made = value(iterable, {true, place && changes});
-    if (is_slice && changes)
+    if (is_slice && changes) {
         made = parts_.operands.snapshot(iterable, std::move(made));
+    }
     bool const fresh = iterable.kind == ExprKind::call || iterable.kind == ExprKind::list ||
                        iterable.kind == ExprKind::range;
     bool const held = made.kind == cpp::ExprKind::name;
     bool const lasts = is_viewed ? iterable.kind == ExprKind::range : fresh && !shape_.coroutine;
-    if (place ? !changes : (held || lasts))
+    if (place ? !changes : (held || lasts)) {
         return made;
+    }
     std::string const name = names_.make("items");
     add(declaration(module_.spell(iterable.type) + " const", name, std::move(made)));
     return cpp::name(name);
@@ -288,8 +310,9 @@ std::string Loops::loop_variable(For& loop, std::string& type, Stmts& before)
                (small ? " const" : " const&");
         std::string const name = names_.take(local->name.empty() ? "item" : local->name);
         bind(local, cpp::name(name));
-        if (!local->shared_cell)
+        if (!local->shared_cell) {
             return name;
+        }
         std::string const cell = names_.take(local->name);
         bind(local, cpp::name(cell));
         before = collected([&] { parts_.statements.declare_cell(*local, cpp::name(name)); });
@@ -335,10 +358,12 @@ void Loops::for_each(For& loop)
     made.body = std::move(before);
     IntegerFacts::Mark const mark = body_.facts.mark();
     if (loop.iterable->kind == ExprKind::range && as<RangeValue>(*loop.iterable).exclusive &&
-        loop.pattern->kind == PatternKind::binding && !tight.strips.empty())
+        loop.pattern->kind == PatternKind::binding && !tight.strips.empty()) {
         body_.facts.learn(*as<BindingPattern>(*loop.pattern).local, as<RangeValue>(*loop.iterable));
-    for (cpp::Stmt& one : loop_body(loop, *loop.body))
+    }
+    for (cpp::Stmt& one : loop_body(loop, *loop.body)) {
         made.body.push_back(std::move(one));
+    }
     body_.facts.forget(mark);
     parts_.tight_loops.add_loop(std::move(made), std::move(tight));
 }

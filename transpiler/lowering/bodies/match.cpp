@@ -28,8 +28,9 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
     if (pattern.kind == PatternKind::either) {
         auto const& elements = as<ManyPattern>(pattern).elements;
         return std::all_of(elements.begin(), elements.end(), [&](Pattern const* one) {
-            if (one->kind != PatternKind::case_)
+            if (one->kind != PatternKind::case_) {
                 return false;
+            }
             auto const& fields = as<CasePattern>(*one).elements;
             bool const names = std::any_of(fields.begin(), fields.end(), [](Pattern const* field) {
                 return field && field->kind != PatternKind::wildcard;
@@ -37,8 +38,9 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
             return !names && is_switchable(*one, seen);
         });
     }
-    if (pattern.kind != PatternKind::case_)
+    if (pattern.kind != PatternKind::case_) {
         return false;
+    }
     auto const& made = as<CasePattern>(pattern);
     return seen.insert(made.case_).second &&
            std::all_of(made.elements.begin(), made.elements.end(), is_plain);
@@ -46,8 +48,9 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
 
 bool ends(std::vector<cpp::Stmt> const& body)
 {
-    if (body.empty())
+    if (body.empty()) {
         return false;
+    }
     cpp::StmtKind const kind = body.back().kind;
     return kind == cpp::StmtKind::return_ || kind == cpp::StmtKind::continue_ ||
            kind == cpp::StmtKind::goto_;
@@ -58,30 +61,35 @@ bool ends(std::vector<cpp::Stmt> const& body)
 cpp::Expr Matches::subject(Expr& expression, std::string_view hint, bool is_changed)
 {
     cpp::Expr made = value(expression, use_read);
-    if (is_changed)
+    if (is_changed) {
         return cpp::name(temporary(hint, expression.type,
                                    parts_.operands.snapshot(expression, std::move(made))));
+    }
     bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index &&
                       effect_of(expression) != Effect::any;
     bool const held = made.kind == cpp::ExprKind::name && body_.temporaries.contains(made.text);
-    if (path || held)
+    if (path || held) {
         return made;
+    }
     return cpp::name(temporary(hint, expression.type, std::move(made)));
 }
 
 bool Matches::can_switch(Match const& match) const
 {
     if (match.value->type->kind != TypeKind::variants ||
-        match.value->type->variants->kind == VariantsKind::flags)
+        match.value->type->variants->kind == VariantsKind::flags) {
         return false;
+    }
     std::set<Case const*> seen;
     for (std::size_t i = 0; i < match.arms.size(); ++i) {
         MatchArm const& arm = match.arms[i];
         bool const last = i + 1 == match.arms.size();
-        if (arm.guard || breaks_out(*arm.body))
+        if (arm.guard || breaks_out(*arm.body)) {
             return false;
-        if (!(last && is_plain(arm.pattern)) && !is_switchable(*arm.pattern, seen))
+        }
+        if (!(last && is_plain(arm.pattern)) && !is_switchable(*arm.pattern, seen)) {
             return false;
+        }
     }
     return !seen.empty();
 }
@@ -102,10 +110,11 @@ void Matches::match(Expr& expression, Target const& target)
     Target const arms = never || target.kind == Target::Kind::discard
                             ? target
                             : parts_.targets.declare_first(target);
-    if (can_switch(made))
+    if (can_switch(made)) {
         match_switch(made, matched, arms);
-    else
+    } else {
         match_chain(made, matched, arms);
+    }
 }
 
 std::vector<cpp::Stmt> Matches::arm_body(Expr& body, Bindings const& bindings, bool copy,
@@ -148,14 +157,17 @@ void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage c
 
 bool Matches::declare_structured(CasePattern const& pattern, cpp::Expr const& payload, bool copy)
 {
-    if (pattern.elements.size() < 2)
+    if (pattern.elements.size() < 2) {
         return false;
+    }
     for (Pattern const* element : pattern.elements) {
-        if (!element || element->kind != PatternKind::binding)
+        if (!element || element->kind != PatternKind::binding) {
             return false;
+        }
         Local const* local = as<BindingPattern>(*element).local;
-        if (!body_.usage.uses(local) || local->shared_cell || local->mutable_ || local->assigned)
+        if (!body_.usage.uses(local) || local->shared_cell || local->mutable_ || local->assigned) {
             return false;
+        }
     }
     std::string names;
     for (std::size_t i = 0; i < pattern.elements.size(); ++i) {
@@ -178,8 +190,9 @@ std::vector<cpp::Stmt> Matches::case_body(MatchArm& arm, cpp::Expr const& subjec
             auto const& pattern = as<CasePattern>(*arm.pattern);
             std::string const type = case_type(module_, pattern.type, *pattern.case_);
             cpp::Expr const payload = cpp::call(fmt::format("janus::as<{}>", type), {subject});
-            if (!declare_structured(pattern, payload, copy))
+            if (!declare_structured(pattern, payload, copy)) {
                 parts_.patterns.test_fields(pattern, payload, bindings);
+            }
         } else if (arm.pattern->kind == PatternKind::binding) {
             parts_.patterns.test(*arm.pattern, subject, bindings);
         }
@@ -204,18 +217,21 @@ void Matches::match_switch(Match& match, cpp::Expr const& subject, Target const&
         cpp::SwitchCase entry;
         entry.comments = module_.comments.take(from, arm.span.begin);
         from = arm.span.end;
-        if (arm.pattern->kind == PatternKind::case_)
+        if (arm.pattern->kind == PatternKind::case_) {
             entry.labels.push_back(scope +
                                    case_name(*as<CasePattern>(*arm.pattern).case_, variants));
+        }
         if (arm.pattern->kind == PatternKind::either) {
-            for (Pattern const* one : as<ManyPattern>(*arm.pattern).elements)
+            for (Pattern const* one : as<ManyPattern>(*arm.pattern).elements) {
                 entry.labels.push_back(scope + case_name(*as<CasePattern>(*one).case_, variants));
+            }
         }
         covered += entry.labels.size();
         otherwise = otherwise || entry.labels.empty();
         entry.body = case_body(arm, subject, copy, target);
-        if (!ends(entry.body))
+        if (!ends(entry.body)) {
             entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
+        }
         choice.cases.push_back(std::move(entry));
     }
     bool const all = covered == variants.cases.size();
@@ -228,9 +244,10 @@ void Matches::match_switch(Match& match, cpp::Expr const& subject, Target const&
     // The C++ compiler does not know that an enum holds no other value.
     bool const must = target.kind != Target::Kind::discard;
     bool const leaves = match.type->kind == TypeKind::never || target.kind == Target::Kind::return_;
-    if (!otherwise && (leaves || (must && !all)))
+    if (!otherwise && (leaves || (must && !all))) {
         add(cpp::expression(cpp::call("janus::panic", {text_literal("P005", false, false),
                                                        text_literal("no match", false, false)})));
+    }
 }
 
 std::vector<cpp::Stmt> Matches::guard_with_jump(MatchArm& arm, Bindings const& bindings, bool copy,
@@ -243,10 +260,12 @@ std::vector<cpp::Stmt> Matches::guard_with_jump(MatchArm& arm, Bindings const& b
     return block_of([&] {
         cpp::Expr condition = value(*arm.guard, use_pass);
         Stmts body;
-        if (!taken.empty())
+        if (!taken.empty()) {
             body.push_back(cpp::assign(cpp::name(taken), cpp::name("true")));
-        for (cpp::Stmt& statement : arm_body(*arm.body, bindings, copy, target))
+        }
+        for (cpp::Stmt& statement : arm_body(*arm.body, bindings, copy, target)) {
             body.push_back(std::move(statement));
+        }
         add(cpp::if_(std::move(condition), std::move(body), {}));
     });
 }
@@ -257,8 +276,9 @@ void Matches::append_remaining_arms(Stmts& chain, Stmts rest, std::string const&
         chain.push_back(cpp::if_(cpp::negate(cpp::name(taken)), std::move(rest), {}));
         return;
     }
-    for (cpp::Stmt& statement : rest)
+    for (cpp::Stmt& statement : rest) {
         chain.push_back(std::move(statement));
+    }
 }
 
 void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& target)
@@ -276,37 +296,44 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
         Branch branch;
         parts_.patterns.test(*arm.pattern, subject, bindings);
         if (arm.guard) {
-            for (auto const& [local, path] : bindings.locals)
+            for (auto const& [local, path] : bindings.locals) {
                 bind(local, path);
+            }
             branch.passes = leaves(*arm.guard);
-            if (!branch.passes)
+            if (!branch.passes) {
                 bindings.conditions.push_back(parts_.function_bodies.lower_guard(*arm.guard));
+            }
         }
         branch.body = branch.passes ? guard_with_jump(arm, bindings, copy, target, taken)
                                     : arm_body(*arm.body, bindings, copy, target);
         branch.conditions = std::move(bindings.conditions);
         bool const last = &arm == &match.arms.back();
-        if (last && match.exhaustive && !arm.guard && branches.size() > 0)
+        if (last && match.exhaustive && !arm.guard && branches.size() > 0) {
             branch.conditions.clear();
+        }
         branches.push_back(std::move(branch));
-        if (branches.back().conditions.empty() && !branches.back().passes)
+        if (branches.back().conditions.empty() && !branches.back().passes) {
             break;
+        }
     }
     Stmts tail;
     bool const open = !branches.back().conditions.empty() || branches.back().passes;
-    if (open && target.kind != Target::Kind::discard)
+    if (open && target.kind != Target::Kind::discard) {
         tail.push_back(
             cpp::expression(cpp::call("janus::panic", {text_literal("P005", false, false),
                                                        text_literal("no match", false, false)})));
+    }
     for (auto branch = branches.rbegin(); branch != branches.rend(); ++branch) {
         Stmts outer;
-        if (branch->conditions.empty())
+        if (branch->conditions.empty()) {
             outer = std::move(branch->body);
-        else
+        } else {
             outer.push_back(cpp::if_(all_of(std::move(branch->conditions)), std::move(branch->body),
                                      branch->passes ? Stmts{} : std::move(tail)));
-        if (branch->passes)
+        }
+        if (branch->passes) {
             append_remaining_arms(outer, std::move(tail), taken);
+        }
         tail = std::move(outer);
     }
     bool const declares = std::any_of(tail.begin(), tail.end(), [](cpp::Stmt const& statement) {
@@ -317,8 +344,9 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
         block.body = std::move(tail);
         return add(std::move(block));
     }
-    for (cpp::Stmt& statement : tail)
+    for (cpp::Stmt& statement : tail) {
         add(std::move(statement));
+    }
 }
 
 } // namespace janus::lowering

@@ -24,8 +24,9 @@ bool is_passed_by_value(Expr const& operation, Expr const& operand)
         // Only a nested function that calls itself bypasses `janus::Function`.
         return &operand != callee && !named_function(*callee);
     }
-    if (operation.kind != ExprKind::call)
+    if (operation.kind != ExprKind::call) {
         return false;
+    }
     auto const& call = as<Call>(operation);
     Function const& callee = *call.function;
     bool const is_receiver = callee.owner && !callee.is_static && &operand == call.arguments[0];
@@ -36,10 +37,12 @@ bool is_passed_by_value(Expr const& operation, Expr const& operand)
 /// type is a reference whatever its type argument is.
 bool is_passed_as_scalar(Expr const& operation, Expr const& operand)
 {
-    if (!is_small(operand.type))
+    if (!is_small(operand.type)) {
         return false;
-    if (operation.kind != ExprKind::call)
+    }
+    if (operation.kind != ExprKind::call) {
         return true;
+    }
     auto const& call = as<Call>(operation);
     auto const at = static_cast<std::size_t>(std::ranges::find(call.arguments, &operand) -
                                              call.arguments.begin());
@@ -51,8 +54,9 @@ bool is_passed_as_scalar(Expr const& operation, Expr const& operand)
 /// expects its `self` to change under other names, so only the storage has to last.
 bool is_lasting_receiver(Expr const& operation, Expr const& operand)
 {
-    if (operation.kind != ExprKind::call)
+    if (operation.kind != ExprKind::call) {
         return false;
+    }
     auto const& call = as<Call>(operation);
     // A trait object is freed when its handle is replaced, and a type parameter may stand for one.
     bool const may_be_handle =
@@ -67,8 +71,9 @@ bool is_lasting_receiver(Expr const& operation, Expr const& operand)
 
 cpp::Expr Operands::snapshot(Expr const& value, cpp::Expr text) const
 {
-    if (value.type->kind != TypeKind::slice)
+    if (value.type->kind != TypeKind::slice) {
         return text;
+    }
     return cpp::call(module_.spell(value.type), {cpp::method(std::move(text), "list", {})});
 }
 
@@ -88,8 +93,9 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
                                           Expr const* operation)
 {
     Expr& expression = *operand.expression;
-    if (is_void(expression.type) && !operand.borrows)
+    if (is_void(expression.type) && !operand.borrows) {
         return {value(expression, use_store), Effect::none}; // a `janus::Unit`
+    }
     if (operation && (parts_.loans.needs_loan(*operation, expression) ||
                       is_viewed_late(*operation, expression))) {
         parts_.places.save_indices(expression);
@@ -97,10 +103,11 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
     }
     bool const is_place =
         operand.borrows ? path_of(expression).has_value() : operand.place && is_stored(expression);
-    if (is_place)
+    if (is_place) {
         return {
             parts_.places.place(expression, later, operand.borrows ? Intent::change : Intent::read),
             std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
+    }
     cpp::Expr text = value(expression, operand.use);
     Effect const effect = is_temporary(text) ? Effect::none : effect_of(expression);
     return {std::move(text), effect};
@@ -123,27 +130,32 @@ bool Operands::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered
     Expr& expression = *wanted[at].expression;
     Effect const effect = lowered[at].effect;
     bool const has_moving_place = std::ranges::any_of(lowered, &Lowered::can_move);
-    if (has_moving_place && effect == Effect::any)
+    if (has_moving_place && effect == Effect::any) {
         return true;
+    }
     bool const is_ordered = order == OperandOrder::left_to_right && !has_moving_place;
     for (std::size_t other = 0; other < lowered.size(); ++other) {
         // Even from left to right, C++ holds a reference to an operand that it does not copy.
         if (other > at && order_matters(effect, lowered[other].effect) &&
             (!is_ordered ||
-             (!wanted[at].use.taken && may_change(*wanted[other].expression, expression))))
+             (!wanted[at].use.taken && may_change(*wanted[other].expression, expression)))) {
             return true;
+        }
         // A copy of a collection must be made before one of its elements is looked up for writing.
         Expr const* const changed = wanted[other].expression;
         bool const is_changed =
             lowered[other].can_move && (wanted[other].borrows || lowered[other].is_lent);
         if (!is_changed || is_small(expression.type) || is_void(expression.type) ||
-            is_temporary(lowered[at].text))
+            is_temporary(lowered[at].text)) {
             continue;
+        }
         Expr const* place = changed;
-        while (viewed_by(*place))
+        while (viewed_by(*place)) {
             place = viewed_by(*place);
-        if (disturbance(module_.program, accesses_of(expression), *path_of(*place)).shares)
+        }
+        if (disturbance(module_.program, accesses_of(expression), *path_of(*place)).shares) {
             return true;
+        }
     }
     return false;
 }
@@ -158,8 +170,9 @@ std::vector<bool> Operands::needed_snapshots(std::vector<Operand> const& wanted,
         Expr const& operand = *wanted[at].expression;
         if (wanted[at].borrows || lowered[at].is_lent || is_void(operand.type) ||
             is_temporary(lowered[at].text) || is_passed_as_scalar(*operation, operand) ||
-            is_passed_by_value(*operation, operand) || is_lasting_receiver(*operation, operand))
+            is_passed_by_value(*operation, operand) || is_lasting_receiver(*operation, operand)) {
             continue;
+        }
         needed[at] =
             semantics::may_change(module_.program, accesses_during(*operation, &operand), operand);
     }
@@ -172,17 +185,22 @@ std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, Op
     std::vector<Lowered> lowered;
     for (std::size_t at = 0; at < wanted.size(); ++at) {
         Effect later = Effect::none;
-        if (wanted[at].place || wanted[at].borrows)
-            for (std::size_t next = at + 1; next < wanted.size(); ++next)
+        if (wanted[at].place || wanted[at].borrows) {
+            for (std::size_t next = at + 1; next < wanted.size(); ++next) {
                 later = std::max(later, effect_of(*wanted[next].expression));
+            }
+        }
         Lowered one;
         Stmts before =
             collected_separately([&] { one = lower_operand(wanted[at], later, operation); });
-        for (std::size_t earlier = 0; earlier < at && !before.empty(); ++earlier)
-            if (!lowered[earlier].is_place && lowered[earlier].effect != Effect::none)
+        for (std::size_t earlier = 0; earlier < at && !before.empty(); ++earlier) {
+            if (!lowered[earlier].is_place && lowered[earlier].effect != Effect::none) {
                 keep(wanted[earlier], lowered[earlier]);
-        for (cpp::Stmt& statement : before)
+            }
+        }
+        for (cpp::Stmt& statement : before) {
             add(std::move(statement));
+        }
         lowered.push_back(std::move(one));
     }
     std::vector<bool> needs_snapshot = needed_snapshots(wanted, lowered, operation);
@@ -200,16 +218,18 @@ std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, Op
         }
     }
     for (std::size_t at = 0; at < wanted.size(); ++at) {
-        if (needs_snapshot[at] && names_snapshots)
+        if (needs_snapshot[at] && names_snapshots) {
             keep(wanted[at], lowered[at]);
-        else if (needs_snapshot[at])
+        } else if (needs_snapshot[at]) {
             lowered[at].text = cpp::call(module_.spell(wanted[at].expression->type),
                                          {std::move(lowered[at].text)});
+        }
     }
     std::vector<cpp::Expr> texts;
-    for (std::size_t at = 0; at < wanted.size(); ++at)
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
         texts.push_back(lowered[at].is_lent ? parts_.loans.lend(*operation, *wanted[at].expression)
                                             : std::move(lowered[at].text));
+    }
     return texts;
 }
 

@@ -43,8 +43,9 @@ constexpr std::array spellings{
 Spelling const& spelling_of(BinaryOp op)
 {
     for (Spelling const& entry : spellings) {
-        if (entry.op == op)
+        if (entry.op == op) {
             return entry;
+        }
     }
     return spellings[0];
 }
@@ -70,16 +71,19 @@ cpp::Expr Operators::unary(Expr& expression)
     case UnaryOp::not_:
         return cpp::negate(std::move(operand));
     case UnaryOp::negate:
-        if (is_float(expression.type))
+        if (is_float(expression.type)) {
             return cpp::prefix("-", std::move(operand));
+        }
         return cpp::call(module_.wrap ? "janus::wrapping::negate" : "janus::negate",
                          {std::move(operand)});
     case UnaryOp::bit_not: {
-        if (expression.type->kind == TypeKind::variants)
+        if (expression.type->kind == TypeKind::variants) {
             return cpp::call("janus::flags_not", {std::move(operand)});
+        }
         cpp::Expr inverted = cpp::prefix("~", std::move(operand));
-        if (!is_narrow(expression.type))
+        if (!is_narrow(expression.type)) {
             return inverted;
+        }
         return cpp::call(fmt::format("static_cast<{}>", module_.spell(expression.type)),
                          {inverted});
     }
@@ -103,13 +107,15 @@ cpp::Expr Operators::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeR
     }
     cpp::Expr made = cpp::binary(std::string(spelling.symbol), std::move(left), std::move(right));
     bool const bits = op == BinaryOp::bit_or || op == BinaryOp::bit_xor || op == BinaryOp::bit_and;
-    if (bits && type->kind == TypeKind::variants)
+    if (bits && type->kind == TypeKind::variants) {
         return cpp::call(op == BinaryOp::bit_or    ? "janus::flags_or"
                          : op == BinaryOp::bit_and ? "janus::flags_and"
                                                    : "janus::flags_xor",
                          std::move(made.parts));
-    if (bits && is_narrow(type))
+    }
+    if (bits && is_narrow(type)) {
         return cpp::call(fmt::format("static_cast<{}>", module_.spell(type)), {std::move(made)});
+    }
     return made;
 }
 
@@ -122,10 +128,12 @@ bool has_equal_sides(Binary const& made)
     bool const plain = is_integer(type) || type->kind == TypeKind::boolean ||
                        type->kind == TypeKind::character ||
                        (type->kind == TypeKind::variants && type->variants->payload_free);
-    if (!plain || made.left->kind != made.right->kind)
+    if (!plain || made.left->kind != made.right->kind) {
         return false;
-    if (made.left->kind == ExprKind::local)
+    }
+    if (made.left->kind == ExprKind::local) {
         return as<LocalRef>(*made.left).local == as<LocalRef>(*made.right).local;
+    }
     return made.left->kind == ExprKind::enum_case &&
            as<EnumCase>(*made.left).case_ == as<EnumCase>(*made.right).case_;
 }
@@ -150,8 +158,9 @@ cpp::Expr Operators::binary(Expr& expression)
     Use const left{deduces || appends || !is_literal(*made.left), appends};
     auto parts =
         operands({{made.left, left}, {made.right, use_pass}}, OperandOrder::unspecified, &made);
-    if (is_integer(type) && !module_.wrap && body_.facts.exact(made))
+    if (is_integer(type) && !module_.wrap && body_.facts.exact(made)) {
         return cpp::binary(std::string(spelling_of(made.op).symbol), parts[0], parts[1]);
+    }
     return compute(made.op, parts[0], parts[1], type);
 }
 
@@ -162,8 +171,9 @@ cpp::Expr Operators::logical(Expr& expression)
     cpp::Expr left = value(*made.left, use_read);
     cpp::Expr right;
     Stmts more = collected([&] { right = value(*made.right, use_read); });
-    if (more.empty())
+    if (more.empty()) {
         return cpp::binary(conjunction ? "&&" : "||", std::move(left), std::move(right));
+    }
     std::string const name = temporary(conjunction ? "both" : "either", expression.type, left);
     more.push_back(cpp::assign(cpp::name(name), std::move(right)));
     cpp::Expr const open = cpp::name(name);
@@ -184,10 +194,11 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
     }
     case Conversion::ok: {
         cpp::Expr inner = cpp::name("janus::ok");
-        if (is_void(operand.type))
+        if (is_void(operand.type)) {
             into(operand, Target{});
-        else
+        } else {
             inner = value(operand, {use.typed, use.taken});
+        }
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::fail: {
@@ -197,8 +208,9 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         cpp::Expr inner = value(operand, {true, use.taken});
         // For `E ! E`, or `T ! E` where T may be E, C++ would mistake the error for a success.
         TypeRef const success = expression.type->arguments[0];
-        if (success == operand.type || success->kind == TypeKind::parameter)
+        if (success == operand.type || success->kind == TypeKind::parameter) {
             inner = cpp::call("janus::failure", {std::move(inner)});
+        }
         return typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::widen: {
@@ -251,12 +263,14 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
                                      trait_of(made.type)),
                          {value(operand, {true, use.taken})});
     case Conversion::to_slice:
-        if (operand.type->kind == TypeKind::array)
+        if (operand.type->kind == TypeKind::array) {
             return cpp::call(type, {value(operand, use_read)});
+        }
         return cpp::call(type, {parts_.places.place(operand)});
     case Conversion::to_list:
-        if (operand.type->kind == TypeKind::array)
+        if (operand.type->kind == TypeKind::array) {
             return cpp::call("janus::list_of", {value(operand, use_read)});
+        }
         return cpp::method(value(operand, use_read), "list", {});
     case Conversion::plain_function:
         return cpp::call("janus::as_task", {value(operand, use_read)});
@@ -336,13 +350,15 @@ cpp::Expr Operators::convert_result(Convert& made)
         add(cpp::assign(cpp::name(wide), widened_error(error, from, to, made.span)));
     });
     Stmts success;
-    if (!is_void(made.type->arguments[0]))
+    if (!is_void(made.type->arguments[0])) {
         success.push_back(cpp::assign(cpp::name(wide), content));
-    if (success.empty())
+    }
+    if (success.empty()) {
         add(cpp::if_(cpp::method(cpp::name(name), "is_error", {}), std::move(failure)));
-    else
+    } else {
         add(cpp::if_(cpp::method(cpp::name(name), "is_ok", {}), std::move(success),
                      std::move(failure)));
+    }
     return cpp::name(wide);
 }
 

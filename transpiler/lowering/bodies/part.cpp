@@ -11,13 +11,15 @@ cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value)
 {
     std::string const plain = type.ends_with(" const") ? type.substr(0, type.size() - 6) : type;
     cpp::Stmt made = cpp::declare(std::move(type), std::move(name), std::move(value));
-    if (made.value.kind != cpp::ExprKind::construct || made.value.text != plain)
+    if (made.value.kind != cpp::ExprKind::construct || made.value.text != plain) {
         return made;
+    }
     made.braced = true;
     made.value.text.clear();
     made.has_value = !made.value.parts.empty();
-    if (!made.has_value)
+    if (!made.has_value) {
         made.braced = plain.starts_with("janus::");
+    }
     return made;
 }
 
@@ -32,8 +34,9 @@ cpp::Expr return_operand(cpp::Expr value)
 void BodyPart::add(cpp::Stmt statement)
 {
     if (!body_.pending.span.empty()) {
-        if (body_.pending.span.file == module_.module.file)
+        if (body_.pending.span.file == module_.module.file) {
             statement.span = body_.pending.span;
+        }
         body_.pending.span = {};
     }
     if (!body_.pending.comments.empty()) {

@@ -29,11 +29,13 @@ void append(std::vector<cpp::Expr>& conditions, cpp::Expr condition)
 
 cpp::Expr all_of(std::vector<cpp::Expr> conditions)
 {
-    if (conditions.empty())
+    if (conditions.empty()) {
         return cpp::name("true");
+    }
     cpp::Expr all = std::move(conditions[0]);
-    for (std::size_t i = 1; i < conditions.size(); ++i)
+    for (std::size_t i = 1; i < conditions.size(); ++i) {
         all = cpp::binary("&&", std::move(all), std::move(conditions[i]));
+    }
     return all;
 }
 
@@ -47,8 +49,9 @@ void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindin
         bool const case_ = made.inner && made.inner->kind == PatternKind::case_;
         bindings.locals.emplace_back(
             made.local, case_ ? own_value(as<CasePattern>(*made.inner), subject) : subject);
-        if (made.inner)
+        if (made.inner) {
             test(*made.inner, subject, bindings);
+        }
         return;
     }
     case PatternKind::literal:
@@ -72,8 +75,9 @@ void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindin
     case PatternKind::ok: {
         append(bindings.conditions, cpp::method(subject, "is_ok", {}));
         auto& made = as<ManyPattern>(pattern);
-        if (!made.elements.empty() && made.elements[0])
+        if (!made.elements.empty() && made.elements[0]) {
             test(*made.elements[0], content(subject), bindings);
+        }
         return;
     }
     case PatternKind::error:
@@ -115,17 +119,19 @@ void Patterns::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, B
         bool const wanted = (as<Integer>(*pattern.value).low != 0) == positive;
         return append(conditions, wanted ? subject : cpp::negate(subject));
     }
-    if (pattern.value->kind == ExprKind::none)
+    if (pattern.value->kind == ExprKind::none) {
         return append(conditions, cpp::method(subject, positive ? "is_none" : "is_some", {}));
+    }
     append(conditions,
            cpp::binary(positive ? "==" : "!=", subject, value(*pattern.value, use_pass)));
 }
 
 cpp::Expr Patterns::own_value(CasePattern const& pattern, cpp::Expr const& whole)
 {
-    if (pattern.protocol)
+    if (pattern.protocol) {
         return cpp::call(fmt::format("janus::get<{}>", *pattern.protocol),
                          {cpp::field(whole, "value")});
+    }
     return pattern.error
                ? cpp::call(fmt::format("janus::as_error_of<{}>", module_.spell(pattern.error)),
                            {whole})
@@ -135,19 +141,22 @@ cpp::Expr Patterns::own_value(CasePattern const& pattern, cpp::Expr const& whole
 void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings& bindings)
 {
     cpp::Expr const subject = own_value(pattern, whole);
-    if (pattern.protocol)
+    if (pattern.protocol) {
         append(bindings.conditions,
                cpp::binary("==", cpp::method(cpp::field(whole, "value"), "index", {}),
                            number(*pattern.protocol)));
+    }
     TypeRef const owner = pattern.error ? pattern.error : pattern.type;
     std::string const type = module_.spell(owner);
-    if (pattern.error)
+    if (pattern.error) {
         append(bindings.conditions,
                cpp::call(fmt::format("janus::is_error_of<{}>", type), {whole}));
+    }
     std::string const name = case_name(*pattern.case_, *owner->variants);
-    if (owner->variants->payload_free)
+    if (owner->variants->payload_free) {
         return append(bindings.conditions,
                       cpp::binary("==", subject, cpp::name(fmt::format("{}::{}", type, name))));
+    }
     append(bindings.conditions, cpp::binary("==", cpp::call("janus::which", {subject}),
                                             cpp::name(fmt::format("{}::Case::{}", type, name))));
     cpp::Expr const payload = cpp::call(
@@ -158,8 +167,9 @@ void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings&
 void Patterns::test_fields(CasePattern const& pattern, cpp::Expr const& payload, Bindings& bindings)
 {
     for (std::size_t i = 0; i < pattern.elements.size(); ++i) {
-        if (!pattern.elements[i])
+        if (!pattern.elements[i]) {
             continue;
+        }
         Field const& field = pattern.case_->fields[i];
         cpp::Expr held = cpp::field(payload, module_.field(field));
         test(*pattern.elements[i], field.boxed ? content(std::move(held)) : std::move(held),
@@ -173,22 +183,27 @@ void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Binding
     std::size_t const back = pattern.back.size();
     bool const array = pattern.type->kind == TypeKind::array;
     cpp::Expr const length = cpp::method(subject, array ? "size" : "len", {});
-    if (!array && (!pattern.has_rest || front + back > 0))
+    if (!array && (!pattern.has_rest || front + back > 0)) {
         append(bindings.conditions,
                cpp::binary(pattern.has_rest ? ">=" : "==", length, number(front + back)));
-    for (std::size_t i = 0; i < front; ++i)
+    }
+    for (std::size_t i = 0; i < front; ++i) {
         test(*pattern.front[i], cpp::index(subject, number(i)), bindings);
-    for (std::size_t i = 0; i < back; ++i)
+    }
+    for (std::size_t i = 0; i < back; ++i) {
         test(*pattern.back[i], cpp::index(subject, cpp::binary("-", length, number(back - i))),
              bindings);
-    if (!pattern.rest)
+    }
+    if (!pattern.rest) {
         return;
+    }
     std::vector<cpp::Expr> bounds{number(front)};
     bool const view = pattern.type->kind == TypeKind::slice;
-    if (back > 0)
+    if (back > 0) {
         bounds.push_back(cpp::binary("-", length, number(back)));
-    else if (view)
+    } else if (view) {
         bounds.push_back(length);
+    }
     bindings.locals.emplace_back(pattern.rest,
                                  cpp::method(subject, view ? "view" : "slice", std::move(bounds)));
 }
@@ -196,8 +211,9 @@ void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Binding
 void Patterns::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, Bindings& bindings)
 {
     std::size_t total = 0;
-    for (BitsPart const& part : pattern.parts)
+    for (BitsPart const& part : pattern.parts) {
         total += static_cast<std::size_t>(part.width);
+    }
     std::size_t const bytes = total / 8;
     append(bindings.conditions, cpp::binary(pattern.has_rest ? ">=" : "==",
                                             cpp::method(subject, "len", {}), number(bytes)));
@@ -205,14 +221,16 @@ void Patterns::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, B
     for (BitsPart const& part : pattern.parts) {
         auto const width = static_cast<std::size_t>(part.width);
         cpp::Expr bits = cpp::method(subject, "bits", {number(first), number(width)});
-        if (part.constant)
+        if (part.constant) {
             append(bindings.conditions, cpp::binary("==", bits, value(*part.constant, use_pass)));
-        else if (part.local)
+        } else if (part.local) {
             bindings.locals.emplace_back(part.local, std::move(bits));
+        }
         first += width;
     }
-    if (pattern.rest)
+    if (pattern.rest) {
         bindings.locals.emplace_back(pattern.rest, cpp::method(subject, "slice", {number(bytes)}));
+    }
 }
 
 void Patterns::test_either(ManyPattern& pattern, cpp::Expr const& subject, Bindings& bindings)
@@ -229,15 +247,17 @@ void Patterns::test_either(ManyPattern& pattern, cpp::Expr const& subject, Bindi
         cpp::Expr chosen = path;
         for (std::size_t i = alternatives.size() - 1; i-- > 0;) {
             for (auto const& [other, other_path] : alternatives[i].locals) {
-                if (other == local)
+                if (other == local) {
                     chosen = cpp::conditional(conditions[i], other_path, std::move(chosen));
+                }
             }
         }
         bindings.locals.emplace_back(local, std::move(chosen));
     }
     cpp::Expr any = conditions[0];
-    for (std::size_t i = 1; i < conditions.size(); ++i)
+    for (std::size_t i = 1; i < conditions.size(); ++i) {
         any = cpp::binary("||", std::move(any), conditions[i]);
+    }
     append(bindings.conditions, std::move(any));
 }
 

@@ -13,8 +13,9 @@ namespace {
 
 bool is_pure_function(Expr const& given)
 {
-    if (given.kind == ExprKind::closure)
+    if (given.kind == ExprKind::closure) {
         return is_pure(*as<Closure>(given).function);
+    }
     return given.kind == ExprKind::function_reference && is_pure(*as<FunctionRef>(given).function);
 }
 
@@ -22,16 +23,18 @@ bool is_pure_function(Expr const& given)
 std::string_view method_of(Call const& call)
 {
     Function const& function = *call.function;
-    if (function.module || !function.owner || function.is_static || function.suspends)
+    if (function.module || !function.owner || function.is_static || function.suspends) {
         return {};
+    }
     return function.cpp_name.empty() ? function.name : function.cpp_name;
 }
 
 bool is_step(Expr const& node)
 {
     std::string_view const name = node.kind == ExprKind::call ? method_of(as<Call>(node)) : "";
-    if (name != "map" && name != "filter")
+    if (name != "map" && name != "filter") {
         return false;
+    }
     Expr const& function = *as<Call>(node).arguments[1];
     bool const takes_element = function.type->arguments.size() == 2; // and not the parts of a tuple
     return takes_element && is_pure_function(function);
@@ -42,9 +45,10 @@ bool is_step(Expr const& node)
 bool is_end(Call const& call)
 {
     std::string_view const name = method_of(call);
-    if (name == "fold")
+    if (name == "fold") {
         return effect_of(*call.arguments[1]) == Effect::none && is_small(call.arguments[1]->type) &&
                is_pure_function(*call.arguments[2]);
+    }
     return call.arguments.size() == 1 &&
            (name == "sum" || name == "len" || name == "count" || name == "to_list");
 }
@@ -60,23 +64,28 @@ bool makes_iterator(Expr const& node)
 
 std::optional<cpp::Expr> Pipelines::pipeline(Call& last)
 {
-    if (!is_end(last))
+    if (!is_end(last)) {
         return std::nullopt;
+    }
     std::vector<Call*> calls{&last};
-    while (is_step(*calls.back()->arguments[0]))
+    while (is_step(*calls.back()->arguments[0])) {
         calls.push_back(&as<Call>(*calls.back()->arguments[0]));
+    }
     Expr* source = calls.back()->arguments[0];
-    if (makes_iterator(*source))
+    if (makes_iterator(*source)) {
         source = as<Call>(*source).arguments[0];
-    if (source == last.arguments[0] || !is_indexed(source->type))
+    }
+    if (source == last.arguments[0] || !is_indexed(source->type)) {
         return std::nullopt;
+    }
     parts_.calls.take_result_variable(); // A wait in `source` must not initialise the variable.
     cpp::Expr made = cpp::call("janus::fused", {value(*source)});
     std::reverse(calls.begin(), calls.end());
     for (Call* call : calls) {
         std::vector<cpp::Expr> arguments;
-        for (Expr* argument : call->arguments.subspan(1))
+        for (Expr* argument : call->arguments.subspan(1)) {
             arguments.push_back(value(*argument));
+        }
         made = cpp::method(std::move(made), std::string(method_of(*call)), std::move(arguments));
     }
     return made;

@@ -15,8 +15,9 @@ using namespace semantics;
 
 cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
 {
-    if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end())
+    if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end()) {
         return known->second;
+    }
     switch (expression.kind) {
     case ExprKind::field: {
         auto& made = as<FieldAccess>(expression);
@@ -33,8 +34,9 @@ cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
     case ExprKind::call:
         // The access is checked even after a test against `null`, because an argument may have
         // reset the option.
-        if (auto const& made = as<Call>(expression); is_unwrap(*made.function) && path_of(made))
+        if (auto const& made = as<Call>(expression); is_unwrap(*made.function) && path_of(made)) {
             return cpp::method(place(*made.arguments[0], later, intent), "content", {});
+        }
         return value(expression, use_read);
     default:
         return value(expression, use_read);
@@ -47,19 +49,24 @@ cpp::Expr Places::place_of_element(Index& made, Effect later, Intent intent)
     Effect const effect =
         body_.evaluated.contains(made.index) ? Effect::none : effect_of(*made.index);
     cpp::Expr base;
-    if (!body_.hoisted.contains(&made))
+    if (!body_.hoisted.contains(&made)) {
         base = place(*made.base, std::max(later, effect), is_slice_element ? Intent::read : intent);
+    }
     // A slice that a call returns must be made once, and before its index.
-    if (is_slice_element && !path_of(*made.base) && effect_of(*made.base) == Effect::any)
+    if (is_slice_element && !path_of(*made.base) && effect_of(*made.base) == Effect::any) {
         base = cpp::name(temporary("part", made.base->type, std::move(base)));
+    }
     cpp::Expr at = value(*made.index, use_pass);
-    if ((effect == Effect::any || order_matters(effect, later)) && !is_temporary(at))
+    if ((effect == Effect::any || order_matters(effect, later)) && !is_temporary(at)) {
         at = cpp::name(temporary("at", made.index->type, std::move(at)));
+    }
     bool const reads = intent == Intent::read;
-    if (body_.hoisted.contains(&made))
+    if (body_.hoisted.contains(&made)) {
         return parts_.tight_loops.hoisted_element(made, reads ? "at" : "own", std::move(at));
-    if (is_slice_element && !reads)
+    }
+    if (is_slice_element && !reads) {
         return cpp::method(std::move(base), "change", {std::move(at)});
+    }
     return parts_.values.element(made, std::move(base), std::move(at),
                                  reads && !parts_.values.is_constant(*made.base));
 }
@@ -70,21 +77,25 @@ cpp::Expr Places::slice(Expr& expression)
     bool const views = expression.type->kind == TypeKind::slice &&
                        made.base->type->kind != TypeKind::slice && path_of(*made.base);
     std::vector<Operand> wanted{{made.base, use_read, true, views}};
-    if (made.low)
+    if (made.low) {
         wanted.push_back({made.low, use_pass});
-    if (made.high)
+    }
+    if (made.high) {
         wanted.push_back({made.high, made.exclusive ? use_pass : use_read});
+    }
     auto parts = operands(wanted, OperandOrder::unspecified);
     std::vector<cpp::Expr> bounds;
     bounds.push_back(made.low ? parts[1] : cpp::literal("0", cpp::Literal::number));
     if (made.high) {
         cpp::Expr end = parts.back();
-        if (!made.exclusive)
+        if (!made.exclusive) {
             end = cpp::call("janus::add", {end, cpp::literal("1", cpp::Literal::number)});
+        }
         bounds.push_back(std::move(end));
     }
-    if (expression.type->kind != TypeKind::slice)
+    if (expression.type->kind != TypeKind::slice) {
         return cpp::method(parts[0], "slice", std::move(bounds));
+    }
     if (!made.high) {
         cpp::Expr const whole = parts[0];
         bool const named = views || whole.kind == cpp::ExprKind::name;
@@ -98,17 +109,19 @@ cpp::Expr Places::slice(Expr& expression)
 void Places::save_indices(Expr& place)
 {
     auto const save = [&](Expr* index) {
-        if (!index || (effect_of(*index) == Effect::none && is_small(index->type)))
+        if (!index || (effect_of(*index) == Effect::none && is_small(index->type))) {
             return;
+        }
         body_.evaluated.erase(index); // The expression around it may be lowered a second time.
         cpp::Expr at = value(*index, use_pass);
         body_.evaluated[index] = cpp::name(temporary("at", index->type, std::move(at)));
     };
     Expr const* const whole = viewed_by(place) ? viewed_by(place) : whole_of(place);
-    if (whole && whole->type->kind == TypeKind::slice && !path_of(*whole) && !viewed_by(*whole))
+    if (whole && whole->type->kind == TypeKind::slice && !path_of(*whole) && !viewed_by(*whole)) {
         save(const_cast<Expr*>(whole));
-    else if (whole)
+    } else if (whole) {
         save_indices(const_cast<Expr&>(*whole));
+    }
     if (place.kind == ExprKind::index) {
         save(as<Index>(place).index);
     } else if (place.kind == ExprKind::slice) {
@@ -144,8 +157,9 @@ cpp::Expr Places::route(Expr& place)
     default: {
         Local const* const local =
             place.kind == ExprKind::local ? as<LocalRef>(place).local : nullptr;
-        if (local && local->stands_for && (local->is_disturbed || !local->reference))
+        if (local && local->stands_for && (local->is_disturbed || !local->reference)) {
             return route(*local->stands_for);
+        }
         return cpp::call("janus::place_of", {value(place)});
     }
     }

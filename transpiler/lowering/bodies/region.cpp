@@ -16,10 +16,12 @@ using namespace semantics;
 
 void Regions::leave()
 {
-    if (regions_.empty() && shape_.returns_task)
+    if (regions_.empty() && shape_.returns_task) {
         return add(cpp::jump("return", cpp::construct("", {})));
-    if (regions_.empty())
+    }
+    if (regions_.empty()) {
         return add(cpp::jump(result_keyword()));
+    }
     Region& region = regions_.back();
     region.returns = true;
     record_exit(region, cpp::name("janus::BlockExit::by_return"));
@@ -27,8 +29,9 @@ void Regions::leave()
 
 void Regions::leave(cpp::Expr value)
 {
-    if (regions_.empty())
+    if (regions_.empty()) {
         return add(cpp::jump(result_keyword(), return_operand(std::move(value))));
+    }
     Region& region = regions_.back();
     region.returns = true;
     add(cpp::expression(
@@ -45,26 +48,31 @@ void Regions::record_exit(Region& region, cpp::Expr exit_number)
 
 void Regions::go_to_end(Region& region)
 {
-    if (region.label.empty())
+    if (region.label.empty()) {
         region.label = "left_" + std::to_string(++body_.labels);
+    }
     add(cpp::go_to(region.label));
 }
 
 bool Regions::leave_loop(Jump const& jump)
 {
-    if (regions_.empty())
+    if (regions_.empty()) {
         return false;
+    }
     Region& region = regions_.back();
     for (std::size_t at = region.loops; at < body_.loop_stack.size(); ++at) {
-        if (body_.loop_stack[at] == jump.loop)
+        if (body_.loop_stack[at] == jump.loop) {
             return false;
+        }
     }
     std::size_t exit_number = 0;
     while (exit_number < region.jumps.size() && (region.jumps[exit_number].loop != jump.loop ||
-                                                 region.jumps[exit_number].kind != jump.kind))
+                                                 region.jumps[exit_number].kind != jump.kind)) {
         ++exit_number;
-    if (exit_number == region.jumps.size())
+    }
+    if (exit_number == region.jumps.size()) {
         region.jumps.push_back(jump);
+    }
     record_exit(region, cpp::literal(std::to_string(exit_number + 2), cpp::Literal::number));
     return true;
 }
@@ -92,8 +100,9 @@ Regions::Region Regions::close_region(Stmts inside)
     attempt.otherwise.push_back(
         cpp::expression(cpp::method(cpp::name(region.leaving), "fail", {})));
     add(std::move(attempt));
-    if (!region.label.empty())
+    if (!region.label.empty()) {
         add(cpp::label(region.label));
+    }
     return region;
 }
 
@@ -113,14 +122,16 @@ void Regions::dispatch_exits(Region const& region, bool ends)
     }
     if (region.returns) {
         branch(cpp::name("janus::BlockExit::by_return"), [&] {
-            if (is_void(shape_.result))
+            if (is_void(shape_.result)) {
                 leave();
-            else
+            } else {
                 leave(cpp::method(leaving, "take", {}));
+            }
         });
     }
-    if (ends)
+    if (ends) {
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
+    }
 }
 
 namespace {
@@ -133,8 +144,9 @@ bool waits_inside(Expr& body)
         void visit(Expr*& slot) override
         {
             found = found || waits(*slot);
-            if (slot->kind != ExprKind::closure)
+            if (slot->kind != ExprKind::closure) {
                 for_each_child(*slot, *this);
+            }
         }
         void visit(Stmt*& slot) override
         {
@@ -153,8 +165,9 @@ bool waits_inside(Expr& body)
 
 bool Regions::needs_region(Stmt const& statement) const
 {
-    if (statement.kind != StmtKind::defer)
+    if (statement.kind != StmtKind::defer) {
         return false;
+    }
     auto const& made = as<Defer>(statement);
     return made.on_error || waits_inside(*made.body);
 }
@@ -162,11 +175,13 @@ bool Regions::needs_region(Stmt const& statement) const
 void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* last, Span around,
                               Target const& target)
 {
-    for (Let* evaluated : deferred.evaluated)
+    for (Let* evaluated : deferred.evaluated) {
         parts_.statements.let(*evaluated);
+    }
     for (Local const* used : local_usage_in(*deferred.body).used) {
-        if (is_numeric(used->type)) // A tight loop must not keep this number in a copy.
+        if (is_numeric(used->type)) { // A tight loop must not keep this number in a copy.
             body_.deferred.insert(used);
+        }
     }
     bool const valued = last && target.kind == Target::Kind::declare && !is_void(last->type);
     Target const inner = valued ? parts_.targets.declare_first(target) : target;
@@ -178,10 +193,12 @@ void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr
     Region const region = close_region(std::move(inside));
     Stmts work;
     bool const waiting = waits_inside(*deferred.body);
-    if (waiting)
+    if (waiting) {
         work.push_back(cpp::declare("janus::Shield const", names_.make("shield")));
-    for (cpp::Stmt& one : parts_.targets.into_block(*deferred.body, Target{}))
+    }
+    for (cpp::Stmt& one : parts_.targets.into_block(*deferred.body, Target{})) {
         work.push_back(std::move(one));
+    }
     if (deferred.on_error) {
         add(cpp::if_(cpp::method(cpp::name(region.leaving), "is_error", {}), std::move(work)));
     } else {
@@ -198,12 +215,14 @@ void Regions::nursery(Expr& expression, Target const& target)
 {
     auto& made = as<NurseryBlock>(expression);
     std::vector<cpp::Expr> options;
-    if (made.limit)
+    if (made.limit) {
         options.push_back(value(*made.limit, use_pass));
+    }
     if (made.context) {
         parts_.statements.let(*made.context);
-        if (options.empty())
+        if (options.empty()) {
             options.push_back(cpp::name("0"));
+        }
         options.push_back(parts_.values.spelled(*made.context->local, expression.span));
     }
     std::string const name = names_.take(made.nursery->name);
@@ -228,12 +247,14 @@ void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Tar
     cpp::Expr const ended = cpp::name(outcome);
     cpp::Expr const failed = cpp::method(ended, "is_error", {});
     using Form = NurseryBlock::Form;
-    if (made.form == Form::value)
+    if (made.form == Form::value) {
         return parts_.targets.finish(cpp::method(ended, "result", {}), made, target);
+    }
     if (made.form == Form::caught) {
         Bindings bindings;
-        if (made.error)
+        if (made.error) {
             bindings.locals.emplace_back(made.error, cpp::method(ended, "error", {}));
+        }
         Stmts handler = parts_.matches.arm_body(*made.handler, bindings, false, Target{});
         add(cpp::if_(failed, std::move(handler)));
     } else if (made.propagates_as) {
@@ -251,21 +272,24 @@ void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Tar
     } else {
         add(cpp::expression(cpp::method(ended, "rethrow", {})));
     }
-    if (made.type->kind == TypeKind::never)
+    if (made.type->kind == TypeKind::never) {
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
-    else
+    } else {
         parts_.targets.finish_unit(target);
+    }
 }
 
 cpp::Expr Regions::spawn_task(Expr& expression)
 {
     auto& made = as<SpawnTask>(expression);
-    for (Let* evaluated : made.evaluated)
+    for (Let* evaluated : made.evaluated) {
         parts_.statements.let(*evaluated);
+    }
     cpp::Expr closure = value(*made.closure, use_store);
-    if (made.nursery)
+    if (made.nursery) {
         return cpp::method(value(*made.nursery, use_read), made.shares ? "spawn_sharing" : "spawn",
                            {std::move(closure)});
+    }
     return cpp::call(made.shares ? "janus::spawn_sharing_task" : "janus::spawn_task",
                      {std::move(closure)});
 }

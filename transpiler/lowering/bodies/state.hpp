@@ -89,10 +89,11 @@ struct BodyState {
     void bind(semantics::Local const* local, cpp::Expr spelled, bool is_owned)
     {
         locals[local] = std::move(spelled);
-        if (is_owned)
+        if (is_owned) {
             owned.insert(local);
-        else
+        } else {
             owned.erase(local);
+        }
     }
 
     ModuleContext& module;

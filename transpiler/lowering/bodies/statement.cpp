@@ -29,15 +29,18 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
     };
     auto const end = [&](Span span, std::size_t before) {
         body_.pending.span = {};
-        if (body_.out->size() == before)
+        if (body_.out->size() == before) {
             return;
+        }
         std::string trailing = module_.comments.take_trailing(span.end);
-        if (trailing.empty())
+        if (trailing.empty()) {
             return;
+        }
         cpp::Stmt& first = (*body_.out)[before];
         cpp::Stmt& statement = body_.out->back().body.empty() ? body_.out->back() : first;
-        if (statement.trailing.empty())
+        if (statement.trailing.empty()) {
             statement.trailing = std::move(trailing);
+        }
     };
     IntegerFacts::Mark const mark = body_.facts.mark();
     for (std::size_t at = 0; at < list.size(); ++at) {
@@ -64,8 +67,9 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
     body_.facts.forget(mark);
     auto comments = module_.comments.take(from, around.end);
     body_.pending.comments.insert(body_.pending.comments.end(), comments.begin(), comments.end());
-    if (!body_.pending.comments.empty() && !last)
+    if (!body_.pending.comments.empty() && !last) {
         add(cpp::statement(cpp::StmtKind::comment));
+    }
     body_.pending = {};
     return ends;
 }
@@ -92,8 +96,9 @@ void Statements::declare_cell(Local const& local, cpp::Expr value)
 {
     std::string const& name = body_.locals.at(&local).text;
     std::vector<cpp::Expr> initial;
-    if (value.kind != cpp::ExprKind::name || !value.text.empty())
+    if (value.kind != cpp::ExprKind::name || !value.text.empty()) {
         initial.push_back(std::move(value));
+    }
     add(cpp::declare("auto", name,
                      cpp::call(fmt::format("std::make_shared<{}>", module_.spell(local.type)),
                                std::move(initial))));
@@ -101,8 +106,9 @@ void Statements::declare_cell(Local const& local, cpp::Expr value)
 
 bool Statements::is_reply_receiver(Expr const& value) const
 {
-    if (value.kind == ExprKind::local)
+    if (value.kind == ExprKind::local) {
         return body_.reply_receivers.contains(as<LocalRef>(value).local);
+    }
     return value.kind == ExprKind::call && is_reply_method(*as<Call>(value).function, "new");
 }
 
@@ -116,16 +122,19 @@ void Statements::let(Stmt& statement)
             cpp::method(parts_.values.global_variable(*made.global), "make", {std::move(first)})));
     }
     if (made.pattern && made.pattern->kind == PatternKind::binding &&
-        !as<BindingPattern>(*made.pattern).inner)
+        !as<BindingPattern>(*made.pattern).inner) {
         made.local = as<BindingPattern>(*made.pattern).local;
-    else if (made.pattern)
+    } else if (made.pattern) {
         return made.pattern->kind == PatternKind::wildcard ? into(*made.value, Target{})
                                                            : let_pattern(made);
+    }
     Local const& local = *made.local;
-    if (made.value && is_reply_receiver(*made.value))
+    if (made.value && is_reply_receiver(*made.value)) {
         body_.reply_receivers.insert(&local);
-    if (local.reference)
+    }
+    if (local.reference) {
         return let_reference(made);
+    }
     if (local.is_disturbed) {
         // Copies of the collections around the viewed list must not share it.
         Expr& list = const_cast<Expr&>(*viewed_by(*made.value));
@@ -171,8 +180,9 @@ void Statements::let(Stmt& statement)
 void Statements::let_reference(Let& let)
 {
     Local const& local = *let.local;
-    if (local.is_disturbed)
+    if (local.is_disturbed) {
         parts_.places.save_indices(*let.value);
+    }
     cpp::Expr target =
         local.is_disturbed ? parts_.places.route(*let.value) : parts_.places.place(*let.value);
     std::string const name = names_.take(local.name);
@@ -216,8 +226,9 @@ void Statements::assign(Stmt& statement)
         return add(cpp::expression(cpp::method(parts[0], "set", {parts[1], parts[2]})));
     }
     cpp::Expr const target = parts_.places.place(*made.target, effect_of(*made.value));
-    if (made.compound)
+    if (made.compound) {
         return compound_assign(made, target);
+    }
     // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
     if (!is_small(made.value->type) && !is_void(made.value->type) && can_move(*made.target) &&
         disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))) {
@@ -236,14 +247,16 @@ void Statements::assign(Stmt& statement)
     into_place.kind = Target::Kind::assign;
     into_place.place = target;
     into(*made.value, into_place);
-    if (made.value->type->kind == TypeKind::void_)
+    if (made.value->type->kind == TypeKind::void_) {
         add(cpp::assign(target, cpp::name("janus::Unit{}")));
+    }
 }
 
 void Statements::compound_assign(Assign& made, cpp::Expr const& target)
 {
-    if (!module_.wrap && body_.facts.counts(made))
+    if (!module_.wrap && body_.facts.counts(made)) {
         return add(cpp::expression(cpp::prefix("++", target)));
+    }
     TypeRef const type = made.target->type;
     if (may_change(*made.value, *made.target)) {
         cpp::Expr old = cpp::name(temporary("before", type, target));
@@ -257,10 +270,12 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
     // The operand must be complete before the target is looked up.
     if (joins && can_move(*made.target) &&
         (effect_of(*made.value) == Effect::any ||
-         disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))))
+         disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target)))) {
         operand = cpp::name(temporary("value", made.value->type, std::move(operand)));
-    if (joins && is_list(type))
+    }
+    if (joins && is_list(type)) {
         return add(cpp::expression(cpp::method(target, "extend", {std::move(operand)})));
+    }
     if (joins || is_float(type) || type->kind == TypeKind::variants) {
         cpp::Expr whole = parts_.operators.compute(made.op, target, operand, type);
         bool const symbol = whole.kind == cpp::ExprKind::binary;
@@ -273,10 +288,12 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
 void Statements::defer(Stmt& statement)
 {
     auto& made = as<Defer>(statement);
-    for (Let* evaluated : made.evaluated)
+    for (Let* evaluated : made.evaluated) {
         let(*evaluated);
-    for (Local const* used : local_usage_in(*made.body).used)
+    }
+    for (Local const* used : local_usage_in(*made.body).used) {
         body_.deferred.insert(used);
+    }
     cpp::Lambda lambda;
     lambda.captures.push_back("&");
     FunctionShape const shape = std::exchange(shape_, {nullptr, false, false, shape_.actor});

@@ -13,11 +13,13 @@ using namespace semantics;
 
 Target Targets::declare_first(Target const& target)
 {
-    if (target.kind != Target::Kind::declare)
+    if (target.kind != Target::Kind::declare) {
         return target;
+    }
     std::string type = target.type;
-    if (type.ends_with(" const"))
+    if (type.ends_with(" const")) {
         type.resize(type.size() - 6);
+    }
     add(cpp::declare(type, target.name));
     Target assign;
     assign.kind = Target::Kind::assign;
@@ -35,8 +37,9 @@ void Targets::finish_unit(Target const& target)
     case Target::Kind::declare:
         return add(cpp::declare("janus::Unit", target.name));
     case Target::Kind::return_:
-        if (!is_void(shape_.result))
+        if (!is_void(shape_.result)) {
             return parts_.regions.leave(cpp::name("janus::ok"));
+        }
         return parts_.regions.leave();
     }
 }
@@ -46,11 +49,13 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
     switch (target.kind) {
     case Target::Kind::discard: {
         bool const nothing = value.kind == cpp::ExprKind::name || value.text == "*";
-        if (nothing && (value.text.empty() || from.kind != ExprKind::call || is_temporary(value)))
+        if (nothing && (value.text.empty() || from.kind != ExprKind::call || is_temporary(value))) {
             return;
+        }
         if (from.type &&
-            (from.type->kind == TypeKind::result || from.type->kind == TypeKind::parameter))
+            (from.type->kind == TypeKind::result || from.type->kind == TypeKind::parameter)) {
             value = cpp::call("static_cast<void>", {std::move(value)});
+        }
         return add(cpp::expression(std::move(value)));
     }
     case Target::Kind::assign:
@@ -61,8 +66,9 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
         // Return a copy, because a `defer` runs afterwards. It must neither see the local moved
         // from nor change the returned value.
         if (from.kind == ExprKind::local && body_.deferred.contains(as<LocalRef>(from).local) &&
-            !is_small(from.type))
+            !is_small(from.type)) {
             value = cpp::call(module_.spell(from.type), {std::move(value)});
+        }
         return parts_.regions.leave(std::move(value));
     }
 }
@@ -77,11 +83,13 @@ bool is_stored_value(Expr const& expression)
 void Targets::into(Expr& expression, Target const& target)
 {
     bool const fresh = std::exchange(body_.fresh_scope, false);
-    if (expression.copies_objects && body_.separated != &expression)
+    if (expression.copies_objects && body_.separated != &expression) {
         return finish(value(expression), expression, target);
+    }
     if (target.kind != Target::Kind::discard) {
-        if (auto simple = parts_.values.simple_branching(expression, use_store))
+        if (auto simple = parts_.values.simple_branching(expression, use_store)) {
             return finish(std::move(*simple), expression, target);
+        }
     }
     switch (expression.kind) {
     case ExprKind::block:
@@ -112,8 +120,9 @@ void Targets::into(Expr& expression, Target const& target)
             into(*made.operand, Target{});
             return finish_unit(target);
         }
-        if (into_converted(made, target))
+        if (into_converted(made, target)) {
             return;
+        }
         body_.fresh_scope = false;
         break;
     }
@@ -123,12 +132,15 @@ void Targets::into(Expr& expression, Target const& target)
     if (is_void(expression.type)) {
         bool const never = expression.type && expression.type->kind == TypeKind::never;
         cpp::Expr done = parts_.values.written(expression);
-        if (is_stored_value(expression))
+        if (is_stored_value(expression)) {
             done = cpp::call("static_cast<void>", {std::move(done)});
-        if (done.kind != cpp::ExprKind::name)
+        }
+        if (done.kind != cpp::ExprKind::name) {
             add(cpp::expression(std::move(done)));
-        if (!never)
+        }
+        if (!never) {
             finish_unit(target);
+        }
         return;
     }
     bool const discards = target.kind == Target::Kind::discard;
@@ -146,17 +158,20 @@ bool Targets::into_converted(Convert& made, Target const& target)
     // If a branching expression is wrapped in a result or an option, each branch converts its own
     // value.
     bool const wraps = made.conversion == Conversion::some || made.conversion == Conversion::ok;
-    if (!wraps || is_simple(*made.operand))
+    if (!wraps || is_simple(*made.operand)) {
         return false;
+    }
     if (is_void(made.operand->type)) {
         bool const never = made.operand->type && made.operand->type->kind == TypeKind::never;
         into(*made.operand, Target{});
-        if (!never)
+        if (!never) {
             finish(cpp::name("janus::ok"), made, target);
+        }
         return true;
     }
-    if (made.operand->type->kind == TypeKind::option || target.kind == Target::Kind::discard)
+    if (made.operand->type->kind == TypeKind::option || target.kind == Target::Kind::discard) {
         return false;
+    }
     Target const assign = declare_first(target);
     into(*made.operand, assign);
     return true;
@@ -176,8 +191,9 @@ void Targets::scoped_block(Expr& expression, Target const& target)
     bool const valued = target.kind == Target::Kind::declare && !is_void(expression.type);
     bool const plain =
         made.statements.empty() || (valued && expression.type->kind == TypeKind::function);
-    if (plain)
+    if (plain) {
         return parts_.control_flow.block(expression, target);
+    }
     Target const inner = valued ? declare_first(target) : target;
     Stmts statements = into_block(expression, inner);
     bool const declares =
@@ -185,8 +201,9 @@ void Targets::scoped_block(Expr& expression, Target const& target)
             return statement.kind == cpp::StmtKind::declare;
         });
     if (!declares) {
-        for (cpp::Stmt& statement : statements)
+        for (cpp::Stmt& statement : statements) {
             add(std::move(statement));
+        }
         return;
     }
     cpp::Stmt scope = cpp::statement(cpp::StmtKind::block);
@@ -197,15 +214,17 @@ void Targets::scoped_block(Expr& expression, Target const& target)
 cpp::Expr Targets::through_local(Expr& expression, std::string_view hint)
 {
     cpp::Expr made = value(expression, use_read);
-    if (made.kind == cpp::ExprKind::name && made.literal == cpp::Literal::none)
+    if (made.kind == cpp::ExprKind::name && made.literal == cpp::Literal::none) {
         return made;
+    }
     return cpp::name(temporary(hint, expression.type, std::move(made)));
 }
 
 bool Targets::is_simple(Expr& expression) const
 {
-    if (expression.type && expression.type->kind == TypeKind::never)
+    if (expression.type && expression.type->kind == TypeKind::never) {
         return false;
+    }
     switch (expression.kind) {
     case ExprKind::match:
     case ExprKind::propagate:
@@ -223,14 +242,16 @@ bool Targets::is_simple(Expr& expression) const
         return block.statements.empty() && block.value && is_simple(*block.value);
     }
     case ExprKind::if_:
-        if (as<If>(expression).pattern || !as<If>(expression).otherwise)
+        if (as<If>(expression).pattern || !as<If>(expression).otherwise) {
             return false;
+        }
         break;
     case ExprKind::closure:
         return true;
     default:
-        if (waits(expression))
+        if (waits(expression)) {
             return false;
+        }
     }
     class Check final : public Visitor {
     public:

@@ -15,8 +15,9 @@ namespace {
 
 std::optional<Computation> constant_time_iteration(Stmt& loop)
 {
-    if (loop.kind == StmtKind::for_ && !is_indexed(as<For>(loop).iterable->type))
+    if (loop.kind == StmtKind::for_ && !is_indexed(as<For>(loop).iterable->type)) {
         return std::nullopt;
+    }
     auto iteration = analyse_iteration(loop);
     return iteration && iteration->is_constant_time ? iteration : std::nullopt;
 }
@@ -51,15 +52,18 @@ Local const* local_of(Expr const* node)
 std::optional<ListPath> invariant_path(Index const& element, Computation const& iteration)
 {
     ListPath path{element.base};
-    if (element.base->kind == ExprKind::index)
+    if (element.base->kind == ExprKind::index) {
         path = {as<Index>(*element.base).base, as<Index>(*element.base).index};
+    }
     auto const list = iteration.variables.find(local_of(path.list));
     if (list == iteration.variables.end() || !is_list(path.list->type) ||
-        list->second.depth < (path.row ? 2 : 1))
+        list->second.depth < (path.row ? 2 : 1)) {
         return std::nullopt;
-    if (path.row &&
-        !(iteration.variables.contains(local_of(path.row)) && effect_of(*path.row) == Effect::none))
+    }
+    if (path.row && !(iteration.variables.contains(local_of(path.row)) &&
+                      effect_of(*path.row) == Effect::none)) {
         return std::nullopt;
+    }
     path.is_written = list->second.is_written;
     return path;
 }
@@ -68,10 +72,12 @@ bool uses_name(std::vector<cpp::Stmt> const& statements, std::string const& name
 
 bool uses_name(cpp::Expr const& expression, std::string const& name)
 {
-    if (expression.kind == cpp::ExprKind::name)
+    if (expression.kind == cpp::ExprKind::name) {
         return expression.text == name;
-    if (expression.lambda)
+    }
+    if (expression.lambda) {
         return uses_name(expression.lambda->body, name);
+    }
     return std::ranges::any_of(expression.parts, [&](auto& part) { return uses_name(part, name); });
 }
 
@@ -91,9 +97,11 @@ std::vector<std::string> outlined_captures(std::vector<std::string> const& const
                                            std::vector<cpp::Stmt> const& body)
 {
     std::vector<std::string> captures{"&"};
-    for (std::string const& name : constants)
-        if (uses_name(body, name))
+    for (std::string const& name : constants) {
+        if (uses_name(body, name)) {
             captures.push_back(fmt::format("{} = {}", name, name));
+        }
+    }
     return captures;
 }
 
@@ -104,12 +112,14 @@ void for_each_jump(std::vector<cpp::Stmt>& body, bool in_switch, Visit const& vi
 {
     for (cpp::Stmt& one : body) {
         if (one.kind == cpp::StmtKind::continue_ ||
-            (one.kind == cpp::StmtKind::break_ && !in_switch))
+            (one.kind == cpp::StmtKind::break_ && !in_switch)) {
             visit(one);
+        }
         for_each_jump(one.body, in_switch, visit);
         for_each_jump(one.otherwise, in_switch, visit);
-        for (cpp::SwitchCase& entry : one.cases)
+        for (cpp::SwitchCase& entry : one.cases) {
             for_each_jump(entry.body, true, visit);
+        }
     }
 }
 
@@ -127,8 +137,9 @@ void replace_jumps_by_returns(std::vector<cpp::Stmt>& body)
         jump.kind = cpp::StmtKind::return_;
         jump.keyword = "return";
     });
-    if (has_break)
+    if (has_break) {
         body.push_back(cpp::jump("return", cpp::name("true")));
+    }
 }
 
 } // namespace
@@ -143,29 +154,36 @@ TightLoop TightLoops::open_loop(Stmt& loop, std::optional<cpp::Expr> positions)
     names_.open();
     TightLoop tight;
     auto const iteration = constant_time_iteration(loop);
-    if (!iteration)
+    if (!iteration) {
         return tight;
-    if (is_strip_mined(loop))
+    }
+    if (is_strip_mined(loop)) {
         tight.strips = names_.make_for_outer_scope("strips");
+    }
     // Without strips, the head of the loop runs after the hoisting, so it must not change the
     // lists.
     Expr* const head = loop.kind == StmtKind::for_ ? as<For>(loop).iterable : nullptr;
     bool const head_is_harmless =
         !head || !tight.strips.empty() ||
         ((root_of(*head) || head->kind == ExprKind::range) && effect_of(*head) != Effect::any);
-    if (head_is_harmless && !has_aliases(*iteration))
+    if (head_is_harmless && !has_aliases(*iteration)) {
         tight.lists = hoist(*iteration, !tight.strips.empty() && !iteration->leaves);
-    if (head && head->kind == ExprKind::range && !tight.strips.empty())
+    }
+    if (head && head->kind == ExprKind::range && !tight.strips.empty()) {
         positions = cpp::method(cpp::name(tight.strips), "items", {});
+    }
     tight.positions = std::move(positions);
-    if (tight.positions && !iteration->leaves)
+    if (tight.positions && !iteration->leaves) {
         prove_bounds(as<For>(loop), *iteration, tight);
-    if (!shape_.coroutine || iteration->leaves || (tight.strips.empty() && tight.lists.empty()))
+    }
+    if (!shape_.coroutine || iteration->leaves || (tight.strips.empty() && tight.lists.empty())) {
         return tight;
+    }
     tight.is_outlined = true;
     keep_in_registers(head ? *as<For>(loop).body : *as<While>(loop).body, *iteration, tight);
-    if (!head && as<While>(loop).condition)
+    if (!head && as<While>(loop).condition) {
         keep_in_registers(*as<While>(loop).condition, *iteration, tight);
+    }
     return tight;
 }
 
@@ -173,14 +191,16 @@ void TightLoops::keep_in_registers(Expr& part, Computation const& iteration, Tig
 {
     bool const lends = std::ranges::any_of(body_.usage.bound, &Local::reference);
     for (Local const* local : local_usage_in(part).used) {
-        if (lends && (local->mutable_ || local->assigned))
+        if (lends && (local->mutable_ || local->assigned)) {
             continue; // A reference may alias this variable.
+        }
         cpp::Expr const outside = body_.locals.contains(local) ? body_.locals[local] : cpp::Expr();
         if (!iteration.variables.contains(local) || !is_numeric(local->type) ||
             local->shared_cell || local->reference || local->self ||
             local->kind > LocalKind::parameter || outside.kind != cpp::ExprKind::name ||
-            !tight.copied.emplace(local, outside).second)
+            !tight.copied.emplace(local, outside).second) {
             continue;
+        }
         if (!iteration.variables.at(local).is_written) {
             tight.constants.push_back(outside.text);
         } else if (!tight.strips.empty() && !body_.deferred.contains(local)) {
@@ -197,13 +217,15 @@ std::vector<HoistedList> TightLoops::hoist(Computation const& iteration, bool al
     std::vector<std::pair<Index const*, ListPath>> found;
     for (Index const* element : iteration.elements) {
         bool const is_its_row = !found.empty() && found.back().first->base == element;
-        if (auto const path = invariant_path(*element, iteration); path && !is_its_row)
+        if (auto const path = invariant_path(*element, iteration); path && !is_its_row) {
             found.emplace_back(element, *path);
+        }
     }
     // C++ compilers optimise a loop that only reads well enough outside of a coroutine.
     if (!also_to_read &&
-        std::none_of(found.begin(), found.end(), [](auto& one) { return one.second.is_written; }))
+        std::none_of(found.begin(), found.end(), [](auto& one) { return one.second.is_written; })) {
         return {};
+    }
     std::vector<HoistedList> made;
     std::map<std::pair<Local const*, Local const*>, std::string> names;
     for (auto const& [element, path] : found) {
@@ -231,15 +253,18 @@ void TightLoops::prove_bounds(For& loop, Computation const& iteration, TightLoop
         bool const counts = loop.pattern->kind == PatternKind::binding &&
                             as<BindingPattern>(*loop.pattern).local == at;
         if (!body_.hoisted.contains(element) || !(counts || iteration.variables.contains(at)) ||
-            effect_of(*element->index) != Effect::none)
+            effect_of(*element->index) != Effect::none) {
             continue;
-        if (tight.in_bounds.empty())
+        }
+        if (tight.in_bounds.empty()) {
             tight.in_bounds = names_.make_for_outer_scope("in_bounds");
+        }
         HoistedAccess& hoisted = body_.hoisted[element];
         hoisted.in_bounds = tight.in_bounds;
-        if (proved.emplace(hoisted.list, at).second)
+        if (proved.emplace(hoisted.list, at).second) {
             std::ranges::find(tight.lists, hoisted.list, &HoistedList::name)
                 ->indices.push_back(counts ? std::nullopt : std::optional(value(*element->index)));
+        }
     }
 }
 
@@ -247,8 +272,9 @@ cpp::Expr TightLoops::hoisted_element(Index const& element, std::string access, 
 {
     HoistedAccess const& hoisted = body_.hoisted[&element];
     std::vector arguments{std::move(at)};
-    if (!hoisted.in_bounds.empty())
+    if (!hoisted.in_bounds.empty()) {
         arguments.push_back(cpp::name(hoisted.in_bounds));
+    }
     return cpp::method(cpp::name(hoisted.list), std::move(access), std::move(arguments));
 }
 
@@ -269,10 +295,12 @@ cpp::Stmt TightLoops::run_strip(cpp::Stmt loop, TightLoop const& tight)
     for (HoistedList const& list : tight.lists) {
         body.parameters.push_back({"auto&", list.name});
         std::vector parts{list.list};
-        if (list.row)
+        if (list.row) {
             parts.push_back(*list.row);
-        for (auto const& index : list.indices)
+        }
+        for (auto const& index : list.indices) {
             parts.push_back(index.value_or(cpp::name("janus::loop_counter")));
+        }
         variables.push_back(
             cpp::call(list.row ? "janus::hoist_row" : "janus::hoist", std::move(parts)));
     }
@@ -280,8 +308,9 @@ cpp::Stmt TightLoops::run_strip(cpp::Stmt loop, TightLoop const& tight)
         body.parameters.push_back({number.type + "&", number.name});
         variables.push_back(cpp::call("janus::promote", {number.variable}));
     }
-    if (!tight.in_bounds.empty())
+    if (!tight.in_bounds.empty()) {
         body.parameters.push_back({"bool", tight.in_bounds});
+    }
     variables.insert(variables.begin(), {cpp::name(tight.strips), cpp::lambda(std::move(body))});
     cpp::Stmt made = cpp::expression(cpp::call("janus::run_strip", std::move(variables)));
     made.span = loop.span;
@@ -296,13 +325,15 @@ Stmts TightLoops::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
     std::vector<cpp::Expr> checks;
     for (HoistedList const& list : tight.lists) {
         std::vector parts{list.list};
-        if (list.row)
+        if (list.row) {
             parts.push_back(*list.row);
+        }
         made.push_back(cpp::declare("janus::Hoisted", list.name, cpp::construct("", parts)));
         made.back().braced = true;
-        for (auto const& index : list.indices)
+        for (auto const& index : list.indices) {
             checks.push_back(cpp::method(cpp::name(list.name), index ? "has" : "has_all",
                                          {index ? *index : *tight.positions}));
+        }
     }
     loop.unrolled = !tight.strips.empty() || !checks.empty();
     if (!checks.empty()) {
@@ -313,8 +344,9 @@ Stmts TightLoops::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
             cpp::call("janus::versioned", {cpp::name(checked), cpp::lambda(std::move(body))}));
     }
     made.push_back(std::move(loop));
-    if (!tight.is_outlined)
+    if (!tight.is_outlined) {
         return made;
+    }
     cpp::Lambda lambda;
     lambda.captures = outlined_captures(tight.constants, made);
     lambda.body = std::move(made);
@@ -335,17 +367,20 @@ void TightLoops::add_loop(cpp::Stmt made, TightLoop tight)
         outer.value = cpp::method(strips, "remain", {});
         outer.body.push_back(parts_.loops.await_turn());
     }
-    if (in_strips || !tight.lists.empty())
+    if (in_strips || !tight.lists.empty()) {
         made.span = body_.pending.span;
-    if (in_strips && tight.is_outlined)
+    }
+    if (in_strips && tight.is_outlined) {
         outer.body.push_back(run_strip(std::move(made), tight));
-    else
+    } else {
         std::ranges::move(with_hoisted_lists(std::move(made), tight),
                           std::back_inserter(outer.body));
+    }
     names_.close();
     body_.hoisted.clear();
-    for (auto& [local, outside] : tight.copied)
+    for (auto& [local, outside] : tight.copied) {
         body_.locals[local] = std::move(outside);
+    }
     add(std::move(outer.body.size() == 1 ? outer.body[0] : outer));
 }
 

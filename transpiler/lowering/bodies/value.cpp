@@ -36,8 +36,9 @@ std::string case_type(ModuleContext const& module, TypeRef owner, Case const& on
 
 cpp::Expr Values::value(Expr& expression, Use use)
 {
-    if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end())
+    if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end()) {
         return known->second;
+    }
     if (expression.copies_objects && body_.separated != &expression) {
         Expr const* const outer = std::exchange(body_.separated, &expression);
         cpp::Expr shared = value(expression, use_take);
@@ -47,8 +48,9 @@ cpp::Expr Values::value(Expr& expression, Use use)
     // C++ has no values for expressions of type `never` or `void`, so placeholders are used.
     bool const never = expression.type && expression.type->kind == TypeKind::never;
     bool const nothing = expression.type && expression.type->kind == TypeKind::void_;
-    if (!never && (!nothing || is_stored_value(expression)))
+    if (!never && (!nothing || is_stored_value(expression))) {
         return written(expression, use);
+    }
     into(expression, Target{});
     return cpp::name(never ? "janus::Never{}" : "janus::Unit{}");
 }
@@ -92,8 +94,9 @@ cpp::Expr Values::written(Expr& expression, Use use)
     }
     case ExprKind::index: {
         auto& made = as<Index>(expression);
-        if (body_.hoisted.contains(&made))
+        if (body_.hoisted.contains(&made)) {
             return parts_.tight_loops.hoisted_element(made, "at", value(*made.index, use_pass));
+        }
         auto parts = operands({{made.base, use_read, true}, {made.index, use_pass}},
                               OperandOrder::left_to_right);
         return element(made, parts[0], parts[1], !is_constant(*made.base));
@@ -146,13 +149,15 @@ cpp::Expr Values::element(semantics::Index const& made, cpp::Expr base, cpp::Exp
     TypeRef const type = made.base->type;
     bool const shares = type->kind == TypeKind::structure &&
                         type->structure->cpp_name != "janus::String"; // strings are immutable
-    if (reads && shares)
+    if (reads && shares) {
         return cpp::method(std::move(base), "at", {std::move(at)});
+    }
     bool const known = made.index->kind == ExprKind::integer &&
                        as<Integer>(*made.index).high == 0 &&
                        as<Integer>(*made.index).low < type->number;
-    if (type->kind != TypeKind::array || known)
+    if (type->kind != TypeKind::array || known) {
         return cpp::index(std::move(base), std::move(at));
+    }
     return cpp::call("janus::element", {std::move(base), std::move(at)});
 }
 
@@ -176,9 +181,10 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
         auto& made = as<Repeat>(expression);
         auto parts =
             operands({{made.value, use_store}, {made.count, use_pass}}, OperandOrder::unspecified);
-        if (expression.type->kind == TypeKind::array)
+        if (expression.type->kind == TypeKind::array) {
             return cpp::call(fmt::format("janus::filled<{}>", module_.spell(expression.type)),
                              {parts[0]});
+        }
         return cpp::call(module_.spell(expression.type) + "::repeated", parts);
     }
     case ExprKind::map:
@@ -217,10 +223,12 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
 cpp::Expr Values::branching_value(Expr& expression, Use use)
 {
     if (expression.kind == ExprKind::block && as<Block>(expression).statements.empty() &&
-        as<Block>(expression).value)
+        as<Block>(expression).value) {
         return value(*as<Block>(expression).value, use);
-    if (auto simple = simple_branching(expression, use))
+    }
+    if (auto simple = simple_branching(expression, use)) {
         return std::move(*simple);
+    }
     if (is_void(expression.type)) {
         into(expression, Target{});
         return cpp::name("");
@@ -239,21 +247,25 @@ namespace {
 
 bool is_chain(Expr const& otherwise)
 {
-    if (otherwise.kind == ExprKind::if_)
+    if (otherwise.kind == ExprKind::if_) {
         return true;
+    }
     auto const* block = otherwise.kind == ExprKind::block ? &as<Block>(otherwise) : nullptr;
-    if (otherwise.kind == ExprKind::convert)
+    if (otherwise.kind == ExprKind::convert) {
         return is_chain(*as<Convert>(otherwise).operand);
+    }
     return block && block->value && is_chain(*block->value);
 }
 
 /// Returns whether the branch has the type `never`, like `panic()`, which `?:` cannot hold.
 bool never_ends(Expr const& branch)
 {
-    if (branch.type->kind == TypeKind::never)
+    if (branch.type->kind == TypeKind::never) {
         return true;
-    if (branch.kind == ExprKind::convert)
+    }
+    if (branch.kind == ExprKind::convert) {
         return never_ends(*as<Convert>(branch).operand);
+    }
     auto const* block = branch.kind == ExprKind::block ? &as<Block>(branch) : nullptr;
     return block && block->value && never_ends(*block->value);
 }
@@ -263,8 +275,9 @@ bool never_ends(Expr const& branch)
 /// and options null. Scalars, strings, existing values and results of calls are safe.
 bool is_safe_in_conditional(Expr const& branch)
 {
-    if (branch.kind == ExprKind::block && as<Block>(branch).value)
+    if (branch.kind == ExprKind::block && as<Block>(branch).value) {
         return is_safe_in_conditional(*as<Block>(branch).value);
+    }
     TypeRef const type = branch.type;
     bool const text = type->kind == TypeKind::structure && type->structure->builtin &&
                       type->structure->name == "String";
@@ -284,8 +297,9 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
         auto& choice = as<If>(expression);
         if (choice.pattern || !choice.otherwise || is_chain(*choice.otherwise) ||
             never_ends(*choice.then) || never_ends(*choice.otherwise) ||
-            !is_safe_in_conditional(*choice.then) || !is_safe_in_conditional(*choice.otherwise))
+            !is_safe_in_conditional(*choice.then) || !is_safe_in_conditional(*choice.otherwise)) {
             return std::nullopt;
+        }
         cpp::Expr then;
         cpp::Expr otherwise;
         // `?:` is impossible if a branch needs statements, because they would run for both
@@ -294,8 +308,9 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
             then = value(*choice.then, part);
             otherwise = value(*choice.otherwise, part);
         });
-        if (!needed.empty())
+        if (!needed.empty()) {
             return std::nullopt;
+        }
         return cpp::conditional(value(*choice.condition, use_read), std::move(then),
                                 std::move(otherwise));
     }
@@ -303,8 +318,10 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
     if (expression.kind == ExprKind::coalesce) {
         auto& made = as<Coalesce>(expression);
         if (effect_of(*made.otherwise) > Effect::reads || made.otherwise->type != expression.type ||
-            expression.type->kind == TypeKind::option || !parts_.targets.is_simple(*made.otherwise))
+            expression.type->kind == TypeKind::option ||
+            !parts_.targets.is_simple(*made.otherwise)) {
             return std::nullopt;
+        }
         auto parts = operands({{made.operand, use_read}, {made.otherwise, use_store}},
                               OperandOrder::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
@@ -313,8 +330,9 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
         auto& made = as<Catch>(expression);
         if (is_void(expression.type) || made.handler->type != expression.type ||
             made.operand->type->arguments[0] != expression.type ||
-            effect_of(*made.handler) > Effect::reads || !parts_.targets.is_simple(*made.handler))
+            effect_of(*made.handler) > Effect::reads || !parts_.targets.is_simple(*made.handler)) {
             return std::nullopt;
+        }
         auto parts = operands({{made.operand, use_read}, {made.handler, use_store}},
                               OperandOrder::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
@@ -327,10 +345,12 @@ cpp::Expr Values::spelled(Local const& local, Span span)
     auto const found = body_.locals.find(&local);
     bool const of_actor =
         local.kind == LocalKind::state || local.kind == LocalKind::actor_parameter;
-    if (found != body_.locals.end() && of_actor && !body_.actor_object.empty())
+    if (found != body_.locals.end() && of_actor && !body_.actor_object.empty()) {
         return cpp::arrow(cpp::name(body_.actor_object), found->second.text);
-    if (found != body_.locals.end())
+    }
+    if (found != body_.locals.end()) {
         return found->second;
+    }
     module_.unsupported(span, fmt::format("using `{}` here", local.name));
     return cpp::name(spell_name(local.name));
 }
@@ -357,12 +377,14 @@ cpp::Expr Values::local(Expr const& expression, Use use)
 {
     Local const& local = *as<LocalRef>(expression).local;
     cpp::Expr made = spelled(local, expression.span);
-    if (local.shared_cell && local.kind == LocalKind::variable)
+    if (local.shared_cell && local.kind == LocalKind::variable) {
         made = cpp::prefix("*", std::move(made));
+    }
     // Copying the receiving end of a reply makes a sending end. That is right for a message;
     // elsewhere, `held()` preserves the receiving end.
-    if (use.taken && body_.reply_receivers.contains(&local))
+    if (use.taken && body_.reply_receivers.contains(&local)) {
         return sends_ ? made : cpp::method(std::move(made), "held", {});
+    }
     bool const moves = use.taken && body_.owned.contains(&local) && !local.shared_cell &&
                        is_last_use(expression) && !is_small(local.type);
     return moves ? cpp::move(std::move(made)) : made;
@@ -381,21 +403,25 @@ cpp::Expr Values::interpolation(Expr& expression)
     auto& made = as<Interpolation>(expression);
     std::vector<Operand> wanted;
     for (InterpolationPart& part : made.parts) {
-        if (part.value)
+        if (part.value) {
             wanted.push_back({part.value, use_read});
+        }
     }
     auto parts = operands(wanted, OperandOrder::unspecified, &expression);
     std::vector<cpp::Expr> texts;
     std::size_t next = 0;
     for (InterpolationPart& part : made.parts) {
-        if (!part.text.empty())
+        if (!part.text.empty()) {
             texts.push_back(text_literal(part.text, false, false));
-        if (!part.value)
+        }
+        if (!part.value) {
             continue;
+        }
         cpp::Expr piece = parts[next++];
-        if (!part.format.empty())
+        if (!part.format.empty()) {
             piece = cpp::call("janus::format_text",
                               {std::move(piece), text_literal(part.format, false, false)});
+        }
         texts.push_back(std::move(piece));
     }
     return cpp::call("janus::concat", std::move(texts));
@@ -404,8 +430,9 @@ cpp::Expr Values::interpolation(Expr& expression)
 cpp::Expr Values::literal_of(std::string type, std::span<Expr* const> elements, OperandOrder order)
 {
     std::vector<Operand> wanted;
-    for (Expr* element : elements)
+    for (Expr* element : elements) {
         wanted.push_back({element, use_store});
+    }
     return cpp::construct(std::move(type), operands(wanted, order));
 }
 
@@ -416,14 +443,16 @@ cpp::Expr Values::record(Expr& expression)
     // The fields are evaluated in source order and passed in declaration order.
     auto const order = written_order(made.fields, expression.span);
     std::vector<Operand> wanted;
-    for (std::size_t const i : order)
+    for (std::size_t const i : order) {
         wanted.push_back({made.fields[i], fields[i].boxed ? use_take : use_store});
+    }
     bool const reordered = !std::is_sorted(order.begin(), order.end());
     auto parts =
         operands(wanted, reordered ? OperandOrder::unspecified : OperandOrder::left_to_right);
     std::vector<cpp::Expr> given(parts.size());
-    for (std::size_t at = 0; at < order.size(); ++at)
+    for (std::size_t at = 0; at < order.size(); ++at) {
         given[order[at]] = std::move(parts[at]);
+    }
     return cpp::construct(module_.spell(expression.type), std::move(given));
 }
 
@@ -431,13 +460,15 @@ cpp::Expr Values::map(Expr& expression)
 {
     auto& made = as<MapLiteral>(expression);
     std::vector<Operand> wanted;
-    for (Expr* entry : made.entries)
+    for (Expr* entry : made.entries) {
         wanted.push_back({entry, use_store});
+    }
     // The constructor of an entry takes references, so the operands count as unordered.
     auto parts = operands(wanted, OperandOrder::unspecified);
     std::vector<cpp::Expr> pairs;
-    for (std::size_t i = 0; i + 1 < parts.size(); i += 2)
+    for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
         pairs.push_back(cpp::construct("", {parts[i], parts[i + 1]}));
+    }
     return cpp::construct(module_.spell(expression.type), std::move(pairs));
 }
 
@@ -446,8 +477,9 @@ cpp::Expr Values::enum_case(Expr& expression)
     Case const& chosen = *as<EnumCase>(expression).case_;
     Variants const& variants = *expression.type->variants;
     std::string const type = module_.spell(expression.type);
-    if (variants.payload_free)
+    if (variants.payload_free) {
         return cpp::name(fmt::format("{}::{}", type, case_name(chosen, variants)));
+    }
     return cpp::construct(type, {cpp::construct(case_type(module_, expression.type, chosen), {})});
 }
 
@@ -458,8 +490,9 @@ cpp::Expr Values::construct_case(Expr& expression, bool whole)
     auto const order = written_order(made.fields, expression.span);
     std::vector<Operand> wanted;
     for (std::size_t const i : order) {
-        if (made.fields[i])
+        if (made.fields[i]) {
             wanted.push_back({made.fields[i], made.case_->fields[i].boxed ? use_take : use_store});
+        }
     }
     bool const reordered = !std::is_sorted(order.begin(), order.end());
     bool const around =
@@ -470,11 +503,13 @@ cpp::Expr Values::construct_case(Expr& expression, bool whole)
     std::vector<cpp::Expr> fields(order.size(), cpp::construct("", {}));
     std::size_t next = 0;
     for (std::size_t const i : order) {
-        if (made.fields[i])
+        if (made.fields[i]) {
             fields[i] = std::move(given[next++]);
+        }
     }
-    if (given.empty())
+    if (given.empty()) {
         fields.clear();
+    }
     cpp::Expr payload =
         cpp::construct(case_type(module_, expression.type, *made.case_), std::move(fields));
     return whole ? cpp::construct(type, {std::move(payload)}) : payload;

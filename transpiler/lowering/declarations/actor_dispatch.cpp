@@ -35,17 +35,19 @@ public:
 
     Stmts run()
     {
-        if (actor_.protocols.empty())
+        if (actor_.protocols.empty()) {
             return choose_value();
+        }
         bool falls = false;
         Stmts body;
         body.push_back(actor_.protocols.size() == 1
                            ? choose_case(actor_.message, names_.message, falls)
                            : choose_protocol(falls));
-        if (falls)
+        if (falls) {
             add_unhandled(body);
-        else if (names_.waits)
+        } else if (names_.waits) {
             body.push_back(nothing_to_await()); // never reached, but g++ cannot tell
+        }
         return body;
     }
 
@@ -58,8 +60,9 @@ private:
     void add_unhandled(Stmts& body) const
     {
         body.push_back(cpp::expression(unhandled(names_.message)));
-        if (names_.waits)
+        if (names_.waits) {
             body.push_back(nothing_to_await());
+        }
     }
 
     static cpp::Stmt nothing_to_await() { return cpp::jump("return", cpp::construct("", {})); }
@@ -78,8 +81,9 @@ private:
             std::vector<LoweredArm const*> matching;
             for (LoweredArm const& arm : arms_) {
                 auto const& cases = arm.arm->cases;
-                if (std::find(cases.begin(), cases.end(), &one) != cases.end())
+                if (std::find(cases.begin(), cases.end(), &one) != cases.end()) {
                     matching.push_back(&arm);
+                }
             }
             if (matching.empty()) {
                 unmatched.labels.push_back(label);
@@ -147,8 +151,9 @@ private:
             bind_members(module_, actor_, tester);
             Bindings bindings;
             tester.test(*arm.arm->pattern, cpp::name(message), bindings);
-            if (add_arm_call(arm, message, tester, bindings, body))
+            if (add_arm_call(arm, message, tester, bindings, body)) {
                 return body;
+            }
         }
         add_unhandled(body);
         return body;
@@ -179,8 +184,9 @@ private:
                 bind_members(module_, actor_, tester);
                 Bindings bindings;
                 bind_payload(subject, *pattern, payload, fields, tester, bindings);
-                if (add_arm_call(*arm, subject.message, tester, bindings, body))
+                if (add_arm_call(*arm, subject.message, tester, bindings, body)) {
                     return true;
+                }
             }
         }
         return false;
@@ -189,14 +195,16 @@ private:
     /// `| n(1) | n(2) =>` is tried once for each alternative of the case.
     static std::vector<Pattern*> alternatives(Case const& one, Pattern& pattern)
     {
-        if (pattern.kind != PatternKind::either)
+        if (pattern.kind != PatternKind::either) {
             return {&pattern};
+        }
         std::vector<Pattern*> found;
         for (Pattern* alternative : as<ManyPattern>(pattern).elements) {
             bool const other = alternative->kind == PatternKind::case_ &&
                                as<CasePattern>(*alternative).case_ != &one;
-            if (!other)
+            if (!other) {
                 found.push_back(alternative);
+            }
         }
         return found;
     }
@@ -205,8 +213,9 @@ private:
     static bool structured(Case const& one, std::vector<LoweredArm const*> const& matching)
     {
         Pattern const& pattern = *matching[0]->arm->pattern;
-        if (matching.size() != 1 || pattern.kind != PatternKind::case_ || one.fields.empty())
+        if (matching.size() != 1 || pattern.kind != PatternKind::case_ || one.fields.empty()) {
             return false;
+        }
         auto const& elements = as<CasePattern>(pattern).elements;
         return std::all_of(elements.begin(), elements.end(), is_plain_binding);
     }
@@ -221,16 +230,19 @@ private:
                                          cpp::name(any ? names_.message : subject.message));
             return bind_payload(subject, *named.inner, payload, fields, tester, bindings);
         }
-        if (pattern.kind != PatternKind::case_)
+        if (pattern.kind != PatternKind::case_) {
             return tester.test(pattern, cpp::name(names_.message), bindings);
+        }
         auto const& made = as<CasePattern>(pattern);
         for (std::size_t i = 0; i < made.elements.size(); ++i) {
-            if (!made.elements[i])
+            if (!made.elements[i]) {
                 continue;
+            }
             Field const& field = subject.one.fields[i];
             cpp::Expr held = fields.empty() ? cpp::field(payload, module_.field(field)) : fields[i];
-            if (field.boxed)
+            if (field.boxed) {
                 held = cpp::prefix("*", std::move(held));
+            }
             tester.test(*made.elements[i], held, bindings);
         }
     }
@@ -240,21 +252,26 @@ private:
                       Bindings& bindings, Stmts& body)
     {
         Arm& arm = *lowered.arm;
-        if (actor_.message_local)
+        if (actor_.message_local) {
             tester.bind(actor_.message_local, cpp::name(names_.message));
-        for (auto const& [local, path] : bindings.locals)
+        }
+        for (auto const& [local, path] : bindings.locals) {
             tester.bind(local, path);
+        }
         bool const guard_leaves = arm.guard && leaves(*arm.guard);
-        if (arm.guard && !guard_leaves)
+        if (arm.guard && !guard_leaves) {
             bindings.conditions.push_back(tester.lower_guard(*arm.guard));
+        }
         std::vector<cpp::Expr> arguments;
         // A message that is passed on whole must still be whole, so nothing is moved out of it.
         bool whole = arm.names_message;
-        for (auto const& [local, path] : bindings.locals)
+        for (auto const& [local, path] : bindings.locals) {
             whole = whole || (path.kind == cpp::ExprKind::name && bindings.locals.size() > 1 &&
                               (path.text == names_.message || path.text == message));
-        if (arm.names_message)
+        }
+        if (arm.names_message) {
             arguments.push_back(cpp::name(names_.message));
+        }
         for (Local const* parameter : lowered.parameters) {
             auto const found = std::find_if(
                 bindings.locals.begin(), bindings.locals.end(),
@@ -266,14 +283,17 @@ private:
             bool const keep = is_small(parameter->type) || whole || made;
             arguments.push_back(keep ? value : cpp::move(value));
         }
-        if (arm.acknowledgement)
+        if (arm.acknowledgement) {
             arguments.push_back(cpp::move(cpp::name(names_.acknowledgement)));
+        }
         Stmts calling = call(arm, cpp::call(lowered.function, std::move(arguments)));
-        if (guard_leaves)
+        if (guard_leaves) {
             calling = tester.lower_guard_with_jump(*arm.guard, std::move(calling));
+        }
         if (bindings.conditions.empty()) {
-            for (cpp::Stmt& statement : calling)
+            for (cpp::Stmt& statement : calling) {
                 body.push_back(std::move(statement));
+            }
             return !guard_leaves;
         }
         body.push_back(cpp::if_(all_of(std::move(bindings.conditions)), std::move(calling)));
@@ -283,24 +303,27 @@ private:
     std::string resume_after(Arm const& arm) const
     {
         std::string errors;
-        for (TypeRef error : arm.resumes)
+        for (TypeRef error : arm.resumes) {
             errors += (errors.empty() ? "" : ", ") + module_.spell(error);
+        }
         return fmt::format("janus::resume_after<{}>", errors);
     }
 
     Stmts call(Arm const& arm, cpp::Expr called) const
     {
         Stmts made;
-        if (arm.keeps_state)
+        if (arm.keeps_state) {
             made.push_back(cpp::expression(cpp::call("janus::state_unchanged", {})));
+        }
         if (!arm.suspends && !arm.resumes.empty()) {
             cpp::Lambda handling;
             handling.captures.push_back("&");
             handling.body.push_back(cpp::expression(std::move(called)));
             called = cpp::call(resume_after(arm), {cpp::lambda(std::move(handling))});
         }
-        if (arm.suspends && !arm.resumes.empty())
+        if (arm.suspends && !arm.resumes.empty()) {
             called = cpp::call(resume_after(arm), {std::move(called)});
+        }
         if (arm.suspends || !names_.waits) {
             made.push_back(cpp::jump("return", std::move(called)));
             return made;

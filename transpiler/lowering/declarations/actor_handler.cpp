@@ -27,16 +27,21 @@ public:
 
     void run()
     {
-        for (Arm& arm : actor_.arms)
+        for (Arm& arm : actor_.arms) {
             add_arm(arm);
-        if (!actor_.arms.empty())
+        }
+        if (!actor_.arms.empty()) {
             made_.functions.push_back(handle());
-        if (actor_.message_body)
+        }
+        if (actor_.message_body) {
             made_.functions.push_back(message_function());
-        if (actor_.after_body)
+        }
+        if (actor_.after_body) {
             add_after();
-        for (cpp::Function& function : functions_)
+        }
+        for (cpp::Function& function : functions_) {
             made_.functions.push_back(std::move(function));
+        }
         loop();
     }
 
@@ -44,18 +49,21 @@ private:
     std::string free_name(std::string name)
     {
         std::string const stem = name;
-        for (int number = 2; taken_.contains(name); ++number)
+        for (int number = 2; taken_.contains(name); ++number) {
             name = fmt::format("{}_{}", stem, number);
+        }
         taken_.insert(name);
         return name;
     }
 
     static std::string arm_name(Pattern const& pattern)
     {
-        if (pattern.kind == PatternKind::either)
+        if (pattern.kind == PatternKind::either) {
             return arm_name(*as<ManyPattern>(pattern).elements[0]);
-        if (pattern.kind != PatternKind::case_)
+        }
+        if (pattern.kind != PatternKind::case_) {
             return "on_other";
+        }
         return "on_" + std::string(as<CasePattern>(pattern).case_->name);
     }
 
@@ -75,12 +83,14 @@ private:
         Body body(module_, names, {nullptr, arm.suspends, true, &actor_, arm.reductions});
         bind_members(module_, actor_, body);
         LocalUsage usage = local_usage_in(*arm.body);
-        if (arm.names_message)
+        if (arm.names_message) {
             add_message(*actor_.message_local, usage, body, names, made);
+        }
         Bindings bindings;
         body.test(*arm.pattern, cpp::name("message"), bindings);
-        for (auto const& [local, path] : bindings.locals)
+        for (auto const& [local, path] : bindings.locals) {
             add_parameter(*local, usage, body, names, made, lowered);
+        }
         if (arm.acknowledgement) {
             std::string const name = names.take(arm.acknowledgement->name);
             body.bind(arm.acknowledgement, cpp::name(name), true);
@@ -111,8 +121,9 @@ private:
         made.parameters.push_back({type, name, !usage.uses(&local)});
         lowered.parameters.push_back(&local);
         body.bind(&local, cpp::name(name), true);
-        if (!local.shared_cell)
+        if (!local.shared_cell) {
             return;
+        }
         module_.unsupported(local.span, "changing a pattern's variable in a closure");
     }
 
@@ -122,9 +133,10 @@ private:
         made.owner = made_.name;
         made.name = "handle";
         made.result = waits_ ? "janus::Task<>" : "void";
-        if (waits_)
+        if (waits_) {
             made.comments.push_back("// Returns the task of the matching arm, or an empty task if "
                                     "that arm never waits.");
+        }
         LocalNames names = names_around(module_, &actor_);
         names.open();
         std::string const message = names.make("message");
@@ -202,8 +214,9 @@ private:
                                         cpp::prefix("co_await ", cpp::method(inbox, "next", {}))));
         }
         std::vector<cpp::Expr> arguments{received};
-        if (acknowledges_)
+        if (acknowledges_) {
             arguments.push_back(cpp::method(inbox, "acknowledgement", {}));
+        }
         cpp::Expr call = cpp::call(handles ? "handle" : "janus::unhandled", std::move(arguments));
         if (actor_.message_body) {
             stop_on_nonzero_result(std::move(call), names, body);
@@ -237,8 +250,9 @@ private:
         bind_members(module_, actor_, timeout);
         std::vector<cpp::Stmt> before;
         cpp::Expr limit = timeout.lower_value(*actor_.after_timeout, before);
-        for (cpp::Stmt& statement : before)
+        for (cpp::Stmt& statement : before) {
             body.push_back(std::move(statement));
+        }
         cpp::Expr waiting = cpp::method(cpp::name(made_.inbox), "receive_for",
                                         {as_time(*actor_.after_timeout, std::move(limit))});
         body.push_back(cpp::declare(fmt::format("janus::Option<{}>", made_.message), option,

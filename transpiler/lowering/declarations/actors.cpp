@@ -32,8 +32,9 @@ void lower_parameters(ModuleContext const& module, std::vector<Local*> const& de
     for (Local const* parameter : declared) {
         std::string const name = module.names.member(parameter);
         std::string argument = name.ends_with('_') ? name + "2" : name + "_";
-        while (taken.contains(argument) || own.contains(argument))
+        while (taken.contains(argument) || own.contains(argument)) {
             argument += "2";
+        }
         own.insert(argument);
         std::string const type = module.spell(parameter->type);
         parameters.push_back({type, argument, false});
@@ -69,19 +70,25 @@ public:
         lower_parameters(module_, actor_.parameters, module_.names.members(&actor_),
                          made_.parameters, made_.constants);
         std::uint32_t from = actor_.span.end;
-        for (std::size_t i = 0; i < actor_.state.size(); ++i)
+        for (std::size_t i = 0; i < actor_.state.size(); ++i) {
             state(actor_.state[i], *actor_.state_locals[i], from);
-        if (actor_.cache_key)
+        }
+        if (actor_.cache_key) {
             cache();
-        for (Hook& hook : actor_.hooks)
+        }
+        for (Hook& hook : actor_.hooks) {
             made_.hooks.push_back(lower_hook(hook));
-        if (!actor_.migrations.empty())
+        }
+        if (!actor_.migrations.empty()) {
             migrate();
+        }
         lower_handler(module_, actor_, made_);
-        for (Function* function : actor_.functions)
+        for (Function* function : actor_.functions) {
             made_.functions.push_back(method(*function));
-        for (cpp::Function& initial : initials_)
+        }
+        for (cpp::Function& initial : initials_) {
             made_.functions.push_back(std::move(initial));
+        }
         traits();
         module_.hidden.clear();
         sort_by_place();
@@ -103,8 +110,9 @@ private:
         member.session =
             actor_.grain && field.mutable_ && field.tag == MemoryTag::session_replicated;
         member.initial = initial(field, member);
-        if (!field.mutable_ && is_small(field.type))
+        if (!field.mutable_ && is_small(field.type)) {
             member.type += " const";
+        }
         made_.durable = made_.durable || (actor_.grain && member.stored);
         made_.has_transient =
             made_.has_transient || (actor_.grain && field.mutable_ && !member.stored);
@@ -123,8 +131,9 @@ private:
 
     std::optional<cpp::Expr> initial(Field const& field, cpp::Field const& member)
     {
-        if (!field.initial)
+        if (!field.initial) {
             return zero_value(field.type);
+        }
         LocalNames names = names_around(module_, &actor_);
         names.open();
         Body body(module_, names, {field.type, false, true, &actor_});
@@ -155,10 +164,11 @@ private:
         cpp::Function made = lower_function(module_, function);
         made.name = module_.names.member(&function);
         // The default method of a trait is written elsewhere, so it has no comments to take here.
-        if (function.inherited)
+        if (function.inherited) {
             made.place = actor_.declaration.end;
-        else
+        } else {
             place(made, function.declaration);
+        }
         return made;
     }
 
@@ -244,14 +254,17 @@ private:
         MailboxOptions const& options = actor_.options.mailbox;
         static constexpr std::string_view policies[] = {"suspend", "reject", "drop_new",
                                                         "drop_oldest", "unbounded"};
-        if (options.capacity)
+        if (options.capacity) {
             made_.mailbox.push_back(".capacity = " + std::to_string(*options.capacity));
-        if (options.bytes)
+        }
+        if (options.bytes) {
             made_.mailbox.push_back(".bytes = " + std::to_string(*options.bytes));
-        if (options.policy)
+        }
+        if (options.policy) {
             made_.mailbox.push_back(
                 ".policy = janus::MailboxPolicy::" +
                 std::string(policies[static_cast<std::size_t>(*options.policy)]));
+        }
     }
 
     /// Lists the messages that only `@reentrant` arms handle.
@@ -267,9 +280,10 @@ private:
                     some = some || takes;
                     all = all && (!takes || arm.reentrant);
                 }
-                if (some && all)
+                if (some && all) {
                     made_.reentrant.push_back(
                         fmt::format("{}.{}", protocol->variants->name, one.name));
+                }
             }
         }
     }
@@ -278,32 +292,40 @@ private:
     {
         mailbox();
         reentrant();
-        for (std::string_view const pledge : actor_.options.pledges)
+        for (std::string_view const pledge : actor_.options.pledges) {
             made_.pledges.push_back("janus::Pledge::" + std::string(pledge));
-        if (actor_.options.reductions)
+        }
+        if (actor_.options.reductions) {
             made_.reductions = std::to_string(*actor_.options.reductions);
+        }
         made_.shares_variables = actor_.shares_variables;
         made_.grain = actor_.grain;
-        if (!actor_.grain)
+        if (!actor_.grain) {
             return;
+        }
         module_.hidden.clear();
         for (Local const* parameter : actor_.parameters) {
             made_.key += (made_.key.empty() ? "" : ", ") + module_.spell_global(parameter->type);
         }
-        for (std::string_view const capability : actor_.options.capabilities)
-            if (!semantics::is_software_capability(capability))
+        for (std::string_view const capability : actor_.options.capabilities) {
+            if (!semantics::is_software_capability(capability)) {
                 made_.capabilities.emplace_back(capability);
-        if (actor_.options.idle_timeout_ms)
+            }
+        }
+        if (actor_.options.idle_timeout_ms) {
             made_.idle_timeout_ms = std::to_string(*actor_.options.idle_timeout_ms);
+        }
         made_.schema = schema_of(actor_);
         // Reminders are stored with the state, even if there is no other state.
         made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder);
         made_.revision = std::to_string(actor_.options.revision);
-        if (actor_.options.persist_interval_ms)
+        if (actor_.options.persist_interval_ms) {
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
+        }
         made_.refuses_unknown = actor_.options.refuses_unknown;
-        for (std::string_view const older : actor_.options.former_names)
+        for (std::string_view const older : actor_.options.former_names) {
             made_.former_names.emplace_back(older);
+        }
         static constexpr std::string_view modes[] = {"", "interval", "deactivate", "manual",
                                                      "never"};
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];
@@ -313,20 +335,24 @@ private:
     void make_generic()
     {
         std::vector<std::string> names;
-        for (TypeParameter const& parameter : actor_.generics)
+        for (TypeParameter const& parameter : actor_.generics) {
             names.push_back(spell_name(parameter.name));
+        }
         made_.template_head = template_head(names);
-        for (std::string const& name : names)
+        for (std::string const& name : names) {
             made_.template_arguments += (made_.template_arguments.empty() ? "<" : ", ") + name;
-        if (names.empty())
+        }
+        if (names.empty()) {
             return;
+        }
         made_.template_arguments += ">";
-        for (auto* group : {&made_.hooks, &made_.functions})
+        for (auto* group : {&made_.hooks, &made_.functions}) {
             for (cpp::Function& function : *group) {
                 function.class_head = made_.template_head;
                 function.owner += made_.template_arguments;
                 function.in_header = true;
             }
+        }
     }
 
     /// Sorts the definitions into source order. The sort is stable, so `handle` stays before the

@@ -17,8 +17,9 @@ using namespace semantics;
 
 std::optional<cpp::Expr> zero_value(TypeRef type)
 {
-    if (is_integer(type))
+    if (is_integer(type)) {
         return cpp::literal("0", cpp::Literal::number);
+    }
     switch (type->kind) {
     case TypeKind::f64:
         return cpp::name("0.0");
@@ -32,8 +33,9 @@ std::optional<cpp::Expr> zero_value(TypeRef type)
     case TypeKind::array:
         return cpp::construct("", {});
     case TypeKind::variants:
-        if (type->variants->payload_free)
+        if (type->variants->payload_free) {
             return cpp::construct("", {});
+        }
         return std::nullopt;
     default:
         return std::nullopt;
@@ -55,9 +57,10 @@ public:
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, module_.hidden));
             cpp::Field& member = made.fields.back();
-            if (!member.initial)
+            if (!member.initial) {
                 member.initial =
                     one.boxed ? cpp::call(member.type + "::of_default", {}) : zero_value(one.type);
+            }
         }
         module_.hidden.clear();
         unit_.types.push_back(std::move(made));
@@ -72,13 +75,15 @@ public:
         made.message = declared.kind == VariantsKind::message;
         made.foreign = !declared.cpp_name.empty();
         made.has_custom_equality = has_custom_equality(declared.methods);
-        if (made.foreign)
+        if (made.foreign) {
             made.qualified = declared.cpp_name;
+        }
         module_.hidden = names_of_cases(declared);
         std::int64_t next = 0;
         for (Case const& one : declared.cases) {
-            if (one.number)
+            if (one.number) {
                 next = *one.number;
+            }
             made.cases.push_back(variant(one, declared));
             made.cases.back().number = std::to_string(next++);
         }
@@ -95,8 +100,9 @@ public:
         made.janus_name = std::string(declared->name);
         made.stored_name = stored_name(module_, declared->name);
         std::vector<TypeParameter> generics;
-        for (TypeRef parameter : declared->arguments.subspan(1))
+        for (TypeRef parameter : declared->arguments.subspan(1)) {
             generics.push_back({parameter->name, parameter});
+        }
         make_generic(made, generics);
         made.fields.push_back(
             {{}, module_.spell(declared->arguments[0]), "value", "value", {}, true});
@@ -107,8 +113,9 @@ public:
     {
         bool const plain =
             declared.structure || (declared.variants && !declared.variants->payload_free);
-        if (!plain)
+        if (!plain) {
             return;
+        }
         Entity const& entity = declared.structure ? static_cast<Entity const&>(*declared.structure)
                                                   : *declared.variants;
         forward(entity,
@@ -138,12 +145,14 @@ private:
     /// Returns the comments above a field or case, and the comment at the end of its line.
     cpp::Lines comments_of(Span member)
     {
-        if (member.empty() || member.file != module_.module.file)
+        if (member.empty() || member.file != module_.module.file) {
             return {};
+        }
         Comments& comments = module_.comments;
         cpp::Lines lines = comments.take(comments.gap_before(member.begin), member.begin);
-        if (std::string trailing = comments.take_trailing(member.end); !trailing.empty())
+        if (std::string trailing = comments.take_trailing(member.end); !trailing.empty()) {
             lines.push_back(std::move(trailing));
+        }
         return lines;
     }
 
@@ -167,8 +176,9 @@ private:
     cpp::Case variant(Case const& declared, Variants const& owner)
     {
         cpp::Case made;
-        if (!owner.payload_free)
+        if (!owner.payload_free) {
             made.doc = comments_of(declared.span);
+        }
         made.name = case_name(declared, owner);
         made.stored_name = std::string(declared.name);
         made.stored_as = std::string(declared.stored_as);
@@ -176,11 +186,13 @@ private:
         NameSet const outer = module_.hidden;
         NameSet const siblings = field_names(module_, declared.fields);
         module_.hidden.insert(siblings.begin(), siblings.end());
-        for (Field const& one : declared.fields)
+        for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, siblings));
+        }
         module_.hidden = outer;
-        if (declared.reply_field >= 0)
+        if (declared.reply_field >= 0) {
             made.reply_field = made.fields[static_cast<std::size_t>(declared.reply_field)].name;
+        }
         return made;
     }
 
@@ -197,36 +209,43 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
     unit.types_elsewhere = !leads;
     std::map<Module const*, ModuleContext> siblings;
     auto const context = [&](Module const* declaring) -> ModuleContext& {
-        if (declaring == &module.module)
+        if (declaring == &module.module) {
             return module;
+        }
         auto const made = siblings.try_emplace(declaring, module.program, *declaring, module.names,
                                                sources, module.diagnostics, module.wrap);
         return made.first->second;
     };
     std::vector<Module const*> const shown = leads ? together : std::vector{&module.module};
     for (Module const* one : shown) {
-        for (Declaration const& declared : one->declarations)
-            if (declared.trait)
+        for (Declaration const& declared : one->declarations) {
+            if (declared.trait) {
                 Types(context(one), unit).forward(*declared.trait, declared.trait->generics);
+            }
+        }
     }
     for (OrderedType const& entry : ordered_types(shown)) {
         Declaration const& declared = *entry.declaration;
         Types types(context(entry.module), unit);
-        if (entry.forward)
+        if (entry.forward) {
             types.forward(declared);
-        else if (declared.structure)
+        } else if (declared.structure) {
             types.structure(*declared.structure);
-        else if (declared.variants)
+        } else if (declared.variants) {
             types.variants(*declared.variants);
-        else
+        } else {
             types.unique(declared.unique);
-        if (!entry.forward)
+        }
+        if (!entry.forward) {
             unit.types.back().defers_equality = entry.defers_equality;
+        }
     }
     for (Module const* one : shown) {
-        for (Declaration const& declared : one->declarations)
-            if (declared.trait)
+        for (Declaration const& declared : one->declarations) {
+            if (declared.trait) {
                 unit.types.push_back(lower_trait(context(one), *declared.trait));
+            }
+        }
     }
 }
 

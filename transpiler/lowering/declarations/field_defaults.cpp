@@ -64,8 +64,9 @@ bool is_new_collection(Expr const& value)
 {
     constexpr std::array<std::string_view, 6> collections{"List",  "HashMap",   "Set",
                                                           "Deque", "SortedMap", "PriorityQueue"};
-    if (value.kind != ExprKind::call || value.type->kind != TypeKind::structure)
+    if (value.kind != ExprKind::call || value.type->kind != TypeKind::structure) {
         return false;
+    }
     Struct const& made = *value.type->structure;
     return as<Call>(value).function->kind == FunctionKind::builtin &&
            as<Call>(value).arguments.empty() && made.builtin &&
@@ -84,16 +85,18 @@ bool is_empty(Expr const& value)
 /// may be an incomplete type.
 bool needs_function(Field const& field)
 {
-    if (!field.initial || field.initial->kind == ExprKind::none)
+    if (!field.initial || field.initial->kind == ExprKind::none) {
         return false;
+    }
     return field.boxed || !(is_empty(*field.initial) || is_self_contained(*field.initial, true));
 }
 
 std::string function_name(ModuleContext const& module, Field const& field, NameSet const& siblings)
 {
     std::string name = "initial_" + module.field(field);
-    while (siblings.contains(name))
+    while (siblings.contains(name)) {
         name += '_';
+    }
     return name;
 }
 
@@ -106,8 +109,9 @@ void add_functions(ModuleContext& module, Fields const& fields, std::string cons
     NameSet const outer = module.hidden;
     module.hidden.insert(siblings.begin(), siblings.end());
     for (Field const& field : fields) {
-        if (!needs_function(field))
+        if (!needs_function(field)) {
             continue;
+        }
         module.place = field.span;
         cpp::Function made;
         made.owner = owner;
@@ -142,8 +146,9 @@ std::string field_type(ModuleContext const& module, Field const& field)
 NameSet names_of_cases(Variants const& variants)
 {
     NameSet names{"Case", "value"};
-    for (Case const& one : variants.cases)
+    for (Case const& one : variants.cases) {
         names.insert(case_name(one, variants));
+    }
     return names;
 }
 
@@ -178,11 +183,12 @@ std::vector<cpp::Function> default_functions(ModuleContext& module, Variants con
     make_generic(type, declared.generics);
     module.hidden = names_of_cases(declared);
     std::vector<cpp::Function> functions;
-    for (Case const& one : declared.cases)
+    for (Case const& one : declared.cases) {
         add_functions(module, one.fields,
                       fmt::format("{}{}::{}", module.names.simple(&declared),
                                   type.template_arguments, case_name(one, declared)),
                       type.template_head, functions);
+    }
     module.hidden.clear();
     return functions;
 }

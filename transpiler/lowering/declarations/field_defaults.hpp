@@ -17,8 +17,9 @@ std::string field_type(ModuleContext const& module, semantics::Field const& fiel
 template <class Fields> NameSet field_names(ModuleContext const& module, Fields const& fields)
 {
     NameSet names;
-    for (semantics::Field const& field : fields)
+    for (semantics::Field const& field : fields) {
         names.insert(module.field(field));
+    }
     return names;
 }
 

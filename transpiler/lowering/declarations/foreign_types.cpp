@@ -43,9 +43,11 @@ std::set<Module const*> importers_of(Module const& target,
     };
     for (bool grew = true; grew;) {
         grew = false;
-        for (Module const* module : modules)
-            if (module != &target && std::ranges::any_of(module->imports, leads_to_target))
+        for (Module const* module : modules) {
+            if (module != &target && std::ranges::any_of(module->imports, leads_to_target)) {
                 grew = found.insert(module).second || grew;
+            }
+        }
     }
     return found;
 }
@@ -59,21 +61,25 @@ public:
 
     void run()
     {
-        for (Declaration const& entry : module_.declarations)
+        for (Declaration const& entry : module_.declarations) {
             declaration(entry);
+        }
     }
 
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
         type(slot->type, true);
-        if (slot->kind == ExprKind::global)
+        if (slot->kind == ExprKind::global) {
             use(as<GlobalRef>(*slot).global->module);
+        }
         // Any other initial value that runs code is computed in the source file.
-        if (is_template_ && slot->kind == ExprKind::call)
+        if (is_template_ && slot->kind == ExprKind::call) {
             use(as<Call>(*slot).function->module);
-        if (slot->kind == ExprKind::function_reference)
+        }
+        if (slot->kind == ExprKind::function_reference) {
             use(as<FunctionRef>(*slot).function->module);
+        }
         if (is_template_ && slot->kind == ExprKind::intrinsic) {
             auto const& call = as<IntrinsicCall>(*slot);
             use(call.actor        ? call.actor->module
@@ -91,55 +97,67 @@ public:
 private:
     void type(TypeRef type, bool by_value)
     {
-        if (!type)
+        if (!type) {
             return;
+        }
         bool handle = type->kind == TypeKind::function;
         if (type->kind == TypeKind::structure) {
             Struct const& declared = *type->structure;
             handle = declared.builtin && (declared.name == "ActorRef" || declared.name == "Reply");
-            if (!declared.builtin)
+            if (!declared.builtin) {
                 entity(declared, by_value);
+            }
         }
-        if (type->kind == TypeKind::variants && !type->variants->builtin)
+        if (type->kind == TypeKind::variants && !type->variants->builtin) {
             entity(*type->variants, by_value || type->variants->payload_free);
+        }
         // Unique types and traits cannot be forward-declared.
-        if (type->kind == TypeKind::unique)
+        if (type->kind == TypeKind::unique) {
             hold(names_.module_of_unique(type));
-        if (type->kind == TypeKind::dyn && type->trait)
+        }
+        if (type->kind == TypeKind::dyn && type->trait) {
             hold(type->trait->module);
+        }
         std::size_t const held_count = held_types(type).size();
-        for (std::size_t at = 0; at < type->arguments.size(); ++at)
+        for (std::size_t at = 0; at < type->arguments.size(); ++at) {
             this->type(type->arguments[at], by_value && !handle && at < held_count);
+        }
     }
 
     void hold(Module const* other)
     {
-        if (other && other != &module_)
+        if (other && other != &module_) {
             held.insert(other);
+        }
     }
 
     void use(Module const* other)
     {
         hold(other);
-        if (other && other != &module_)
+        if (other && other != &module_) {
             used.insert(other);
+        }
     }
 
     void entity(Entity const& entity, bool by_value)
     {
-        if (!entity.module || entity.module == &module_)
+        if (!entity.module || entity.module == &module_) {
             return;
-        if (by_value)
+        }
+        if (by_value) {
             held.insert(entity.module);
+        }
         bool const known = std::find(named.begin(), named.end(), &entity) != named.end();
-        if (!known)
+        if (!known) {
             named.push_back(&entity);
+        }
     }
 
     void function(Function const& function)
     {
-        for (Local const* parameter : function.parameters)
+        for (Local const* parameter : function.parameters) {
             type(parameter->type, false);
+        }
         type(function.result, false);
         // The body of a template appears in the header.
         if (!type_parameters(function).empty() && function.body) {
@@ -156,82 +174,101 @@ private:
         for (Field const& field : all) {
             type(field.type, true);
             // The functions that compute the defaults of a template appear in the header.
-            if (Expr* initial = generics.empty() ? nullptr : field.initial)
+            if (Expr* initial = generics.empty() ? nullptr : field.initial) {
                 visit(initial);
+            }
         }
     }
 
     void declaration(Declaration const& entry)
     {
         is_template_ = !entry.actor || !entry.actor->generics.empty();
-        if (entry.structure)
+        if (entry.structure) {
             fields(entry.structure->fields, entry.structure->generics);
+        }
         if (entry.variants) {
-            for (Case const& one : entry.variants->cases)
+            for (Case const& one : entry.variants->cases) {
                 fields(one.fields, entry.variants->generics);
+            }
         }
         if (entry.impl && entry.impl->trait) {
             type(entry.impl->as_trait, false);
             type(entry.impl->type, false);
         }
-        if (entry.unique)
+        if (entry.unique) {
             type(entry.unique->arguments[0], true);
-        if (entry.global)
+        }
+        if (entry.global) {
             type(entry.global->type, true);
-        if (entry.function)
+        }
+        if (entry.function) {
             function(*entry.function);
+        }
         for (auto const* methods : {entry.structure ? &entry.structure->methods : nullptr,
                                     entry.variants ? &entry.variants->methods : nullptr,
                                     entry.impl ? &entry.impl->methods : nullptr}) {
-            if (!methods)
+            if (!methods) {
                 continue;
-            for (Function const* method : *methods)
-                if (method->module == &module_)
+            }
+            for (Function const* method : *methods) {
+                if (method->module == &module_) {
                     function(*method);
+                }
+            }
         }
-        if (entry.actor)
+        if (entry.actor) {
             actor(*entry.actor);
+        }
         if (entry.supervisor) {
-            for (Local const* parameter : entry.supervisor->parameters)
+            for (Local const* parameter : entry.supervisor->parameters) {
                 type(parameter->type, true);
+            }
         }
     }
 
     void actor(Actor const& actor)
     {
         type(actor.message, false);
-        for (Local const* parameter : actor.parameters)
+        for (Local const* parameter : actor.parameters) {
             type(parameter->type, true);
+        }
         for (Field const& field : actor.state) {
             type(field.type, true);
-            if (Expr* initial = field.initial)
+            if (Expr* initial = field.initial) {
                 visit(initial);
+            }
         }
-        for (Function const* one : actor.functions)
+        for (Function const* one : actor.functions) {
             function(*one);
+        }
         for (Hook const& hook : actor.hooks) {
-            for (Local const* parameter : hook.parameters)
+            for (Local const* parameter : hook.parameters) {
                 type(parameter->type, false);
+            }
         }
         for (Arm const& arm : actor.arms) {
             Pattern* pattern = arm.pattern;
             Visitor::visit(pattern);
         }
         // The bodies of a template appear in the header.
-        if (!actor.generics.empty())
+        if (!actor.generics.empty()) {
             bodies(actor);
+        }
     }
 
     void bodies(Actor const& actor)
     {
         auto const body = [this](Expr* code) {
-            if (code)
+            if (code) {
                 visit(code);
+            }
         };
-        for (Function const* one : actor.functions)
+        for (Function const* one : actor.functions) {
             body(one->body);
-        for (Hook const& hook : actor.hooks)
+        }
+        for (Hook const& hook : actor.hooks) {
             body(hook.body);
+        }
         for (Arm const& arm : actor.arms) {
             body(arm.guard);
             body(arm.body);
@@ -252,8 +289,9 @@ std::string declaration_of(Entity const& entity, EntityNames const& names, bool 
         is_struct ? static_cast<Struct const&>(entity).generics
                   : static_cast<Variants const&>(entity).generics;
     std::vector<std::string> parameters;
-    for (TypeParameter const& parameter : generics)
+    for (TypeParameter const& parameter : generics) {
         parameters.push_back(spell_name(parameter.name));
+    }
     std::string const head = template_head(parameters);
     return fmt::format("namespace {} {{ {}{}struct {}; }}", names.name_space(entity.module), head,
                        head.empty() ? "" : " ", names.simple(&entity));
@@ -262,10 +300,12 @@ std::string declaration_of(Entity const& entity, EntityNames const& names, bool 
 void declare(Entity const& entity, EntityNames const& names, std::vector<std::string>& declarations)
 {
     for (Declaration const& entry : entity.module->declarations) {
-        if (entry.structure == &entity)
+        if (entry.structure == &entity) {
             declarations.push_back(declaration_of(entity, names, true));
-        if (entry.variants == &entity && !entry.variants->payload_free)
+        }
+        if (entry.variants == &entity && !entry.variants->payload_free) {
             declarations.push_back(declaration_of(entity, names, false));
+        }
     }
 }
 
@@ -293,8 +333,9 @@ public:
         std::vector<Module const*> found;
         for (Module const* other : program_.modules) {
             bool const mutual = from.contains(other) && all_held(other).contains(&module);
-            if (other == &module || mutual)
+            if (other == &module || mutual) {
                 found.push_back(other);
+            }
         }
         return found;
     }
@@ -307,9 +348,11 @@ private:
         while (!open.empty()) {
             Module const* const next = open.back();
             open.pop_back();
-            for (Module const* inner : held(next))
-                if (all.insert(inner).second)
+            for (Module const* inner : held(next)) {
+                if (all.insert(inner).second) {
                     open.push_back(inner);
+                }
+            }
         }
         return all;
     }
@@ -327,11 +370,13 @@ std::set<Module const*> add_includes(Module const& module, Headers& headers, For
     std::vector<Module const*> const reached = imported_by(module);
     std::set<Module const*> cyclic = importers_of(module, reached);
     bool const leads = together.front() == &module;
-    if (!leads)
+    if (!leads) {
         needs.header_includes.push_back(together.front()->path);
+    }
     for (Module const* other : reached) {
-        if (other == &module || (!leads && other == together.front()))
+        if (other == &module || (!leads && other == together.front())) {
             continue;
+        }
         bool const returns = cyclic.contains(other);
         // The first module defines the types of all, so it needs the includes of all.
         bool wanted = false;
@@ -342,10 +387,11 @@ std::set<Module const*> add_includes(Module const& module, Headers& headers, For
             wanted = wanted || (uses && (leads || user == &module));
         }
         bool const apart = std::find(together.begin(), together.end(), other) == together.end();
-        if (wanted && apart)
+        if (wanted && apart) {
             needs.header_includes.push_back(other->path);
-        else
+        } else {
             needs.source_includes.push_back(other->path);
+        }
     }
     return cyclic;
 }
@@ -357,13 +403,16 @@ std::vector<std::string> late_includes(Module const& module,
                                        EntityNames const& names)
 {
     std::vector<std::string> paths;
-    if (together.size() == 1)
+    if (together.size() == 1) {
         return paths;
+    }
     ForeignTypeCollector collector(module, names);
     collector.run();
-    for (Module const* const other : together)
-        if (other != together.front() && collector.used.contains(other))
+    for (Module const* const other : together) {
+        if (other != together.front() && collector.used.contains(other)) {
             paths.push_back(other->path);
+        }
+    }
     return paths;
 }
 
@@ -375,23 +424,27 @@ ForeignNeeds foreign_needs(Program const& program, Module const& module, EntityN
     Headers headers(program, names);
     needs.together = headers.together(module);
     std::set<Module const*> const cyclic = add_includes(module, headers, needs);
-    for (Module const* const other : module.impl_modules)
+    for (Module const* const other : module.impl_modules) {
         if (other != &module && std::ranges::count(needs.header_includes, other->path) == 0 &&
-            std::ranges::count(needs.source_includes, other->path) == 0)
+            std::ranges::count(needs.source_includes, other->path) == 0) {
             needs.source_includes.push_back(other->path);
+        }
+    }
     bool const leads = needs.together.front() == &module;
     needs.late_includes = late_includes(module, needs.together, names);
     needs.is_included_by_first =
         !leads && !late_includes(*needs.together.front(), needs.together, names).empty();
     std::set<Entity const*> declared;
     for (Module const* user : needs.together) {
-        if (user != &module && !leads)
+        if (user != &module && !leads) {
             continue;
+        }
         ForeignTypeCollector collector(*user, names);
         collector.run();
         for (Entity const* entity : collector.named) {
-            if (cyclic.contains(entity->module) && declared.insert(entity).second)
+            if (cyclic.contains(entity->module) && declared.insert(entity).second) {
                 declare(*entity, names, needs.declarations);
+            }
         }
     }
     return needs;

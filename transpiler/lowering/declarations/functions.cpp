@@ -19,37 +19,44 @@ LocalNames names_around(ModuleContext const& module, Entity const* owner)
 {
     LocalNames names;
     names.around(module.names.declared(&module.module));
-    if (owner)
+    if (owner) {
         names.around(module.names.members(owner));
+    }
     return names;
 }
 
 std::string template_head(std::vector<std::string> const& parameters)
 {
     std::string text;
-    for (std::string const& parameter : parameters)
+    for (std::string const& parameter : parameters) {
         text += (text.empty() ? "template <class " : ", class ") + parameter;
+    }
     return text.empty() ? text : text + ">";
 }
 
 void make_generic(cpp::DataType& made, std::vector<TypeParameter> const& generics)
 {
     std::vector<std::string> names;
-    for (TypeParameter const& parameter : generics)
+    for (TypeParameter const& parameter : generics) {
         names.push_back(spell_name(parameter.name));
+    }
     made.template_head = template_head(names);
-    for (std::string const& name : names)
+    for (std::string const& name : names) {
         made.template_arguments += (made.template_arguments.empty() ? "<" : ", ") + name;
-    if (!names.empty())
+    }
+    if (!names.empty()) {
         made.template_arguments += ">";
+    }
 }
 
 std::string result_type(ModuleContext const& module, Function const& function)
 {
-    if (function.suspends)
+    if (function.suspends) {
         return module.spell_task(function.result);
-    if (function.result && function.result->kind == TypeKind::never)
+    }
+    if (function.result && function.result->kind == TypeKind::never) {
         return "[[noreturn]] void";
+    }
     return module.spell_result(function.result);
 }
 
@@ -57,11 +64,13 @@ std::vector<std::string> type_parameters(Function const& function)
 {
     std::vector<TypeRef> parameters;
     collect_parameters(function.owner, parameters);
-    for (TypeParameter const& parameter : function.generics)
+    for (TypeParameter const& parameter : function.generics) {
         parameters.push_back(parameter.type);
+    }
     std::vector<std::string> names;
-    for (TypeRef const parameter : parameters)
+    for (TypeRef const parameter : parameters) {
         names.push_back(spell_name(parameter->name));
+    }
     return names;
 }
 
@@ -73,8 +82,9 @@ static bool is_changed_in_place(Function const& function, Local const& parameter
 std::string parameter_type(ModuleContext const& module, Function const& function,
                            Local const& parameter)
 {
-    if (is_changed_in_place(function, parameter))
+    if (is_changed_in_place(function, parameter)) {
         return module.spell(parameter.type) + "&";
+    }
     bool const by_value = function.kind == FunctionKind::actor_method || function.suspends;
     // A parameter that the function writes to is a copy, so that the caller does not see the write.
     bool const copies =
@@ -95,8 +105,9 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     made.template_head = template_head(type_parameters(function));
     made.in_header = !made.template_head.empty();
     made.result = result_type(module, function);
-    if (actor)
+    if (actor) {
         made.owner = module.names.simple(actor);
+    }
     if (supervisor) {
         made.owner = module.names.simple(supervisor);
         made.suffix = " const";
@@ -105,10 +116,12 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     Body body(module, names,
               {function.result, function.suspends, false, actor, function.reductions,
                function.counts_calls});
-    if (actor)
+    if (actor) {
         bind_members(module, *actor, body);
-    if (supervisor)
+    }
+    if (supervisor) {
         bind_members(module, *supervisor, body);
+    }
     bool const by_value = member || function.suspends;
     for (Local const* parameter : function.parameters) {
         bool const changes = is_changed_in_place(function, *parameter);
@@ -118,8 +131,9 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
         made.parameters.push_back({type, name, !usage.uses(parameter)});
     }
     made.body = body.lower(*function.body, std::move(usage));
-    if (function.declaration.file == module.module.file)
+    if (function.declaration.file == module.module.file) {
         made.written = source::join(function.declaration, function.body->span);
+    }
     return made;
 }
 
@@ -132,9 +146,11 @@ std::vector<cpp::Function> lower_c_function(ModuleContext& module, Function cons
     symbol.result = module.spell_result(function.result);
     cpp::Function wrapper = symbol;
     wrapper.result = "inline " + symbol.result;
-    if (function.result->kind == TypeKind::never)
-        for (cpp::Function* const made : {&symbol, &wrapper})
+    if (function.result->kind == TypeKind::never) {
+        for (cpp::Function* const made : {&symbol, &wrapper}) {
             made->result.insert(0, "[[noreturn]] ");
+        }
+    }
     symbol.suffix = fmt::format(" JANUS_C_SYMBOL({})", quoted(function.cpp_name));
     LocalNames names = names_around(module);
     names.open();
@@ -150,8 +166,9 @@ std::vector<cpp::Function> lower_c_function(ModuleContext& module, Function cons
         arguments.push_back(cpp::name(is_text ? name + ".to_std().c_str()" : name));
         takes_text = takes_text || is_text;
     }
-    if (!takes_text)
+    if (!takes_text) {
         return {symbol};
+    }
     symbol.name = names.make(symbol.name + "_in_c");
     wrapper.in_header = true;
     cpp::Expr const call = cpp::call(symbol.name, std::move(arguments));
@@ -195,8 +212,9 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
         initial.result = made.type;
         initial.body = std::move(before);
         initial.body.push_back(cpp::jump("return", return_operand(std::move(made.value))));
-        if (global.declaration.file == module.module.file)
+        if (global.declaration.file == module.module.file) {
             initial.body.front().span = global.declaration;
+        }
         made.value = cpp::call("janus::first_value", {cpp::name(initial.name)});
         cpp::Definition definition;
         definition.kind = cpp::Definition::Kind::function;
@@ -204,8 +222,9 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
         unit.functions.push_back(std::move(initial));
         unit.definitions.push_back(std::move(definition));
     }
-    if (!global.mutable_ && !made.constant)
+    if (!global.mutable_ && !made.constant) {
         made.type += " const";
+    }
     unit.globals.push_back(std::move(made));
 }
 

@@ -15,8 +15,9 @@ namespace {
 std::vector<std::string> parameter_names(std::vector<TypeParameter> const& generics)
 {
     std::vector<std::string> names;
-    for (TypeParameter const& parameter : generics)
+    for (TypeParameter const& parameter : generics) {
         names.push_back(spell_name(parameter.name));
+    }
     return names;
 }
 
@@ -31,9 +32,10 @@ cpp::Function signature_in_impl(ModuleContext const& module, Function const& dec
     made.template_head = template_head(parameter_names(function.generics));
     made.result = function.suspends ? module.spell_task(function.result)
                                     : module.spell_result(function.result);
-    for (Local const* const parameter : function.parameters)
+    for (Local const* const parameter : function.parameters) {
         made.parameters.push_back(
             {parameter_type(module, function, *parameter), names.take(parameter->name), false});
+    }
     return made;
 }
 
@@ -50,8 +52,9 @@ cpp::Impl lower_impl(ModuleContext& module, Impl const& impl)
             Function const& declared = *impl.trait->methods[at];
             Function const& own = *impl.methods[at];
             std::string target = module.spell(own);
-            if (auto const arguments = type_parameters(own); !arguments.empty())
+            if (auto const arguments = type_parameters(own); !arguments.empty()) {
                 target += fmt::format("<{}>", fmt::join(arguments, ", "));
+            }
             bool const lacks_value = !own.suspends && is_void(own.result) && declared.result &&
                                      !is_void(declared.result);
             using Form = cpp::ImplMethod::Form;
@@ -67,8 +70,9 @@ cpp::Impl lower_impl_of_dyn(ModuleContext& module, Trait const& trait)
     return module.globally([&] {
         std::vector<std::string> parameters = parameter_names(trait.generics);
         std::string subtrait = "Subtrait";
-        while (std::ranges::count(parameters, subtrait) != 0)
+        while (std::ranges::count(parameters, subtrait) != 0) {
             subtrait += "_";
+        }
         parameters.push_back(subtrait);
         std::string const self = fmt::format("janus::Dyn<{}>", subtrait);
         cpp::Impl made;
@@ -76,8 +80,9 @@ cpp::Impl lower_impl_of_dyn(ModuleContext& module, Trait const& trait)
         made.specialisation = fmt::format(
             "janus::Impl<{}, {}>", module.spell(trait, trait.self->bounds[0]->arguments), self);
         for (Function const* const method : trait.methods) {
-            if (!is_dynamic(*method))
+            if (!is_dynamic(*method)) {
                 continue;
+            }
             cpp::Function signature = signature_in_impl(module, *method, *method);
             signature.parameters[0].type = self + " const&";
             std::string target = signature.name + "_";

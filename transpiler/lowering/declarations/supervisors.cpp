@@ -46,12 +46,14 @@ public:
         add_override(
             "janus::Strategy", "strategy",
             cpp::name("janus::Strategy::" + std::string(strategy_name(supervisor_.strategy))));
-        if (supervisor_.max_restarts || supervisor_.max_seconds)
+        if (supervisor_.max_restarts || supervisor_.max_seconds) {
             add_override("janus::Intensity", "intensity", intensity());
-        if (supervisor_.no_backoff)
+        }
+        if (supervisor_.no_backoff) {
             add_override("janus::Backoff", "backoff", cpp::call("janus::Backoff::none", {}));
-        else if (!supervisor_.backoff.empty())
+        } else if (!supervisor_.backoff.empty()) {
             add_override("janus::Backoff", "backoff", backoff());
+        }
         if (supervisor_.auto_shutdown != AutoShutdown::never) {
             bool const any = supervisor_.auto_shutdown == AutoShutdown::any_significant;
             add_override("janus::AutoShutdown", "auto_shutdown",
@@ -84,8 +86,9 @@ private:
         bind_members(module_, supervisor_, body);
         std::vector<cpp::Stmt> before;
         cpp::Expr made = body.lower_value(expression, before);
-        if (before.empty())
+        if (before.empty()) {
             return made;
+        }
         cpp::Lambda lambda;
         lambda.captures.push_back("&");
         lambda.result = module_.spell(expression.type);
@@ -112,12 +115,14 @@ private:
     cpp::Expr intensity()
     {
         std::vector<cpp::Expr> parts;
-        if (supervisor_.max_restarts)
+        if (supervisor_.max_restarts) {
             parts.push_back(
                 cpp::binary("=", cpp::name(".max_restarts"), value(*supervisor_.max_restarts)));
-        if (supervisor_.max_seconds)
+        }
+        if (supervisor_.max_seconds) {
             parts.push_back(
                 cpp::binary("=", cpp::name(".period"), time("seconds", *supervisor_.max_seconds)));
+        }
         std::string type = parts.size() == 2 ? "" : "janus::Intensity";
         return cpp::construct(std::move(type), std::move(parts));
     }
@@ -129,11 +134,13 @@ private:
             Expr& given = *supervisor_.backoff[i];
             parts.push_back(i == 2 ? value(given) : time("milliseconds", given));
         }
-        if (supervisor_.backoff_jitter && parts.size() == 2)
+        if (supervisor_.backoff_jitter && parts.size() == 2) {
             parts.push_back(value(*supervisor_.backoff_jitter));
+        }
         if (supervisor_.backoff_reset_ms) {
-            if (parts.size() == 2)
+            if (parts.size() == 2) {
                 parts.push_back(cpp::name("0.2"));
+            }
             parts.push_back(time("milliseconds", *supervisor_.backoff_reset_ms));
         }
         return cpp::call("janus::Backoff::exponential", std::move(parts));
@@ -168,11 +175,13 @@ private:
         for (Expr* argument : child.arguments) {
             std::vector<cpp::Stmt> before;
             arguments.push_back(body.lower_argument(*argument, before));
-            for (cpp::Stmt& statement : before)
+            for (cpp::Stmt& statement : before) {
                 made_.children.body.push_back(std::move(statement));
+            }
         }
-        if (child.pool)
+        if (child.pool) {
             arguments.resize(1);
+        }
         cpp::Expr made = cpp::call(maker(child), std::move(arguments));
         if (child.restart != RestartPolicy::permanent) {
             bool const transient = child.restart == RestartPolicy::transient;
@@ -180,17 +189,20 @@ private:
                 std::move(made), "restart",
                 {cpp::name(transient ? "janus::Restart::transient" : "janus::Restart::temporary")});
         }
-        if (child.significant)
+        if (child.significant) {
             made = cpp::method(std::move(made), "significant", {});
-        if (child.restart_on_pledge)
+        }
+        if (child.restart_on_pledge) {
             made = cpp::method(std::move(made), "restart_on_pledge", {});
+        }
         return limits(child, std::move(made));
     }
 
     std::string maker(ChildSpec const& child) const
     {
-        if (!child.actor && !child.supervisor)
+        if (!child.actor && !child.supervisor) {
             return "janus::os_process";
+        }
         Entity const& entity =
             child.actor ? static_cast<Entity const&>(*child.actor) : *child.supervisor;
         return fmt::format("{}{}>", child.pool ? "janus::pool<" : "janus::child<",
@@ -199,18 +211,20 @@ private:
 
     cpp::Expr limits(ChildSpec& child, cpp::Expr made)
     {
-        if (child.shutdown == ChildSpec::Shutdown::brutal_kill)
+        if (child.shutdown == ChildSpec::Shutdown::brutal_kill) {
             made = cpp::method(std::move(made), "shutdown",
                                {cpp::call("janus::Shutdown::brutal_kill", {})});
-        else if (child.shutdown == ChildSpec::Shutdown::infinity)
+        } else if (child.shutdown == ChildSpec::Shutdown::infinity) {
             made = cpp::method(std::move(made), "shutdown",
                                {cpp::call("janus::Shutdown::infinity", {})});
-        else if (child.shutdown_ms)
+        } else if (child.shutdown_ms) {
             made = cpp::method(std::move(made), "shutdown",
                                {time("milliseconds", *child.shutdown_ms)});
-        if (child.start_timeout_ms)
+        }
+        if (child.start_timeout_ms) {
             made = cpp::method(std::move(made), "start_timeout",
                                {time("milliseconds", *child.start_timeout_ms)});
+        }
         return made;
     }
 

@@ -24,12 +24,14 @@ cpp::Function virtual_method(ModuleContext& module, Function const& method)
     made.name = module.names.simple(&method);
     made.result = result_type(module, method);
     for (Local const* parameter : method.parameters) {
-        if (parameter->self)
+        if (parameter->self) {
             continue;
+        }
         std::string type = method.suspends ? module.spell(parameter->type)
                                            : module.spell_parameter(parameter->type);
-        if (parameter->reference)
+        if (parameter->reference) {
             type = module.spell(parameter->type) + "&";
+        }
         made.parameters.push_back({std::move(type), names.take(parameter->name), false});
     }
     return made;
@@ -39,9 +41,10 @@ cpp::Function virtual_method(ModuleContext& module, Function const& method)
 void bind_supertraits(ModuleContext& module, Trait const& trait)
 {
     for (TypeRef const super : trait.supertraits) {
-        for (std::size_t at = 0; at < super->arguments.size(); ++at)
+        for (std::size_t at = 0; at < super->arguments.size(); ++at) {
             module.parameter_spellings.emplace(super->trait->generics[at].type,
                                                module.spell(super->arguments[at]));
+        }
         bind_supertraits(module, *super->trait);
     }
 }
@@ -63,11 +66,13 @@ cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
         return spell_name(parameter.name) == made.held;
     };
     while (module.names.declared(&module.module).contains(made.held) ||
-           std::any_of(trait.generics.begin(), trait.generics.end(), is_parameter))
+           std::any_of(trait.generics.begin(), trait.generics.end(), is_parameter)) {
         made.held += "_";
+    }
     module.hidden = {made.held, "Of"};
-    for (Function const* method : dynamic_methods(trait))
+    for (Function const* method : dynamic_methods(trait)) {
         module.hidden.insert(module.names.simple(method));
+    }
     bind_supertraits(module, trait);
     for (Function const* method : dynamic_methods(trait)) {
         made.methods.push_back(virtual_method(module, *method));

@@ -14,29 +14,35 @@ public:
     explicit Order(std::vector<Module const*> const& modules)
     {
         for (Module const* module : modules) {
-            for (Declaration const& entry : module->declarations)
+            for (Declaration const& entry : module->declarations) {
                 add(entry, *module);
+            }
         }
     }
 
     std::vector<OrderedType> run()
     {
-        for (Declaration const* entry : all_)
+        for (Declaration const* entry : all_) {
             place(entry);
-        for (OrderedType& one : order_)
+        }
+        for (OrderedType& one : order_) {
             one.module = modules_.at(one.declaration);
+        }
         return std::move(order_);
     }
 
 private:
     void add(Declaration const& entry, Module const& module)
     {
-        if (entry.structure)
+        if (entry.structure) {
             by_entity_[entry.structure] = &entry;
-        if (entry.variants)
+        }
+        if (entry.variants) {
             by_entity_[entry.variants] = &entry;
-        if (entry.unique)
+        }
+        if (entry.unique) {
             by_unique_[entry.unique->number] = &entry;
+        }
         if (entry.structure || entry.variants || entry.unique) {
             all_.push_back(&entry);
             modules_[&entry] = &module;
@@ -45,8 +51,9 @@ private:
 
     void place(Declaration const* entry)
     {
-        if (!started_.insert(entry).second)
+        if (!started_.insert(entry).second) {
             return;
+        }
         bool late = false;
         for (Part const& part : parts(*entry)) {
             visit(part.type, part.by_value, *entry);
@@ -67,13 +74,17 @@ private:
     {
         std::vector<Part> all;
         auto add = [&all](Field const& field) { all.push_back({field.type, !field.boxed}); };
-        if (entry.structure)
+        if (entry.structure) {
             std::for_each(entry.structure->fields.begin(), entry.structure->fields.end(), add);
-        if (entry.variants)
-            for (Case const& one : entry.variants->cases)
+        }
+        if (entry.variants) {
+            for (Case const& one : entry.variants->cases) {
                 std::for_each(one.fields.begin(), one.fields.end(), add);
-        if (entry.unique)
+            }
+        }
+        if (entry.unique) {
             all.push_back({entry.unique->arguments[0], true});
+        }
         return all;
     }
 
@@ -85,17 +96,19 @@ private:
             // Inside a cycle, a forward declaration is enough for a container or a box.
             bool const name_suffices =
                 started_.contains(entry) || (!by_value && leads_to(*entry, owner, seen));
-            if (!name_suffices)
+            if (!name_suffices) {
                 place(entry);
-            else if (forwarded_.insert(entry).second)
+            } else if (forwarded_.insert(entry).second) {
                 order_.push_back({entry, nullptr, true});
+            }
         }
         bool const inside = by_value && type->kind != TypeKind::function && !is_container(type);
         std::size_t const held_count = held_types(type).size();
         for (std::size_t at = 0; at < type->arguments.size(); ++at) {
             bool const only_name = at >= held_count && find(type->arguments[at]) == &owner;
-            if (!only_name)
+            if (!only_name) {
                 visit(type->arguments[at], inside && at < held_count, owner);
+            }
         }
     }
 
@@ -107,8 +120,9 @@ private:
     bool leads_to(Declaration const& from, Declaration const& to,
                   std::set<Declaration const*>& seen) const
     {
-        if (!seen.insert(&from).second)
+        if (!seen.insert(&from).second) {
             return false;
+        }
         auto const all = parts(from);
         return std::any_of(all.begin(), all.end(),
                            [&](Part const& part) { return leads_to(part.type, to, seen); });
@@ -143,10 +157,12 @@ private:
             return found == by_unique_.end() ? nullptr : found->second;
         }
         Entity const* entity = nullptr;
-        if (type->kind == TypeKind::structure)
+        if (type->kind == TypeKind::structure) {
             entity = type->structure;
-        if (type->kind == TypeKind::variants)
+        }
+        if (type->kind == TypeKind::variants) {
             entity = type->variants;
+        }
         auto const found = by_entity_.find(entity);
         return found == by_entity_.end() ? nullptr : found->second;
     }

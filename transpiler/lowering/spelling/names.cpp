@@ -146,8 +146,9 @@ class SortedNames {
 public:
     explicit SortedNames(std::span<std::string_view const> names) : names_(names)
     {
-        for (std::string_view const name : names)
+        for (std::string_view const name : names) {
             known_.set(trait_of(name));
+        }
     }
 
     [[nodiscard]] bool contains(std::string_view name) const
@@ -161,8 +162,9 @@ private:
 
     static std::size_t trait_of(std::string_view name)
     {
-        if (name.empty())
+        if (name.empty()) {
             return 0;
+        }
         auto const first = static_cast<unsigned char>(name.front());
         auto const last = static_cast<unsigned char>(name.back());
         return (name.size() * 8192 + first * 64U + last) % traits;
@@ -199,8 +201,9 @@ std::string spell_segment(std::string_view segment)
         bool const fine = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
         spelled += fine ? c : '_';
     }
-    if (spelled.empty() || std::isdigit(static_cast<unsigned char>(spelled[0])) != 0)
+    if (spelled.empty() || std::isdigit(static_cast<unsigned char>(spelled[0])) != 0) {
         spelled = "m" + spelled;
+    }
     spelled = spell_name(spelled);
     bool const global =
         std::binary_search(c_global_names().begin(), c_global_names().end(), spelled);
@@ -213,10 +216,13 @@ std::string spell_name(std::string_view name)
 {
     std::string spelled(name);
     if (is_reserved(name)) {
-        for (std::size_t at = spelled.find("__"); at != std::string::npos; at = spelled.find("__"))
+        for (std::size_t at = spelled.find("__"); at != std::string::npos;
+             at = spelled.find("__")) {
             spelled.replace(at, 2, "_");
-        if (spelled.starts_with('_'))
+        }
+        if (spelled.starts_with('_')) {
             spelled.erase(0, 1);
+        }
         return spell_name("u_" + spelled);
     }
     return is_owned(name) || is_c_macro(name) ? spelled + "_" : spelled;
@@ -232,11 +238,13 @@ std::string spell_namespace(std::string_view module_path)
     while (!module_path.empty()) {
         std::size_t const slash = module_path.find_first_of("/.");
         std::string segment = spell_segment(module_path.substr(0, slash));
-        if (spelled.empty() && std::count(runtime.begin(), runtime.end(), segment) != 0)
+        if (spelled.empty() && std::count(runtime.begin(), runtime.end(), segment) != 0) {
             segment += '_';
+        }
         spelled += (spelled.empty() ? "" : "::") + segment;
-        if (slash == std::string_view::npos)
+        if (slash == std::string_view::npos) {
             break;
+        }
         module_path.remove_prefix(slash + 1);
     }
     return spelled;
@@ -249,8 +257,9 @@ std::string snake_case(std::string_view name)
         auto const c = static_cast<unsigned char>(name[i]);
         if (std::isupper(c) != 0) {
             bool const inner = i > 0 && std::isupper(static_cast<unsigned char>(name[i - 1])) == 0;
-            if (inner && name[i - 1] != '_')
+            if (inner && name[i - 1] != '_') {
                 spelled += '_';
+            }
             spelled += static_cast<char>(std::tolower(c));
         } else if (std::isalnum(c) != 0 || c == '_') {
             spelled += name[i];
@@ -265,18 +274,21 @@ std::string temporary_name(std::string_view owner, std::string_view role)
 {
     owner.remove_prefix(owner.rfind('.') + 1); // npos + 1 is 0
     // The fields of a tuple payload are called "0", "1" and so on, which cannot begin a C++ name.
-    if (owner.empty() || std::isalpha(static_cast<unsigned char>(owner[0])) == 0)
+    if (owner.empty() || std::isalpha(static_cast<unsigned char>(owner[0])) == 0) {
         return std::string(role);
+    }
     std::string name = snake_case(owner);
-    if (!name.ends_with('_'))
+    if (!name.ends_with('_')) {
         name += '_';
+    }
     return name.append(role);
 }
 
 void LocalNames::close()
 {
-    for (std::size_t at = scopes_.back(); at < taken_.size(); ++at)
+    for (std::size_t at = scopes_.back(); at < taken_.size(); ++at) {
         taken_[at]->open = false;
+    }
     scopes_.pop_back();
 }
 
@@ -311,8 +323,9 @@ std::string LocalNames::take_unless_taken_since(std::size_t first, std::string_v
         auto const found = uses_.find(spelled);
         return found != uses_.end() && found->second.latest >= first;
     };
-    for (int number = 2; is_taken(spelled) || unwanted(); ++number)
+    for (int number = 2; is_taken(spelled) || unwanted(); ++number) {
         spelled.assign(stem).append("_").append(std::to_string(number));
+    }
     Use& use = uses_[spelled];
     use = {true, taken_.size()};
     taken_.push_back(&use);

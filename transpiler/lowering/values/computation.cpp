@@ -41,10 +41,12 @@ bool is_collection(TypeRef type)
 bool is_constant_time_library_call(Call const& call)
 {
     Function const& function = *call.function;
-    if (function.module)
+    if (function.module) {
         return false;
-    if (!function.owner || function.is_static)
+    }
+    if (!function.owner || function.is_static) {
         return function.name.starts_with("math.") || function.cpp_name == "janus::sqrt";
+    }
     return is_collection(call.arguments[0]->type) &&
            is_among(function.name,
                     {"len", "is_empty", "get", "get_or", "first", "last", "push", "pop",
@@ -94,15 +96,19 @@ public:
     void visit(Expr*& slot) override
     {
         only_computes_ = only_computes_ && computes(*slot);
-        if (!only_computes_)
+        if (!only_computes_) {
             return;
-        if (slot->kind == ExprKind::call)
+        }
+        if (slot->kind == ExprKind::call) {
             return call(as<Call>(*slot));
-        if (slot->kind == ExprKind::local || is_element(*slot))
+        }
+        if (slot->kind == ExprKind::local || is_element(*slot)) {
             return use(*slot, 0);
+        }
         if (slot->kind == ExprKind::repeat ||
-            (slot->kind == ExprKind::binary && !is_small(as<Binary>(*slot).left->type)))
+            (slot->kind == ExprKind::binary && !is_small(as<Binary>(*slot).left->type))) {
             found_.is_constant_time = false;
+        }
         found_.leaves = found_.leaves || (running_.empty() && leaves(*slot));
         for_each_child(*slot, *this);
     }
@@ -116,8 +122,9 @@ public:
         } else if (slot->kind == StmtKind::for_) {
             require(!receives(*slot) && !is_builtin(as<For>(*slot).iterable->type, {"Iter"}));
         }
-        if (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_)
+        if (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_) {
             found_.is_constant_time = false;
+        }
         require(slot->kind != StmtKind::defer);
         for_each_child(*slot, *this);
     }
@@ -133,12 +140,15 @@ public:
         bool const is_virtual = function.owner && (function.owner->kind == TypeKind::dyn ||
                                                    function.owner->kind == TypeKind::parameter);
         require(function.body && !function.suspends && !function.mutates_self && !is_virtual);
-        if (running_.contains(&function))
+        if (running_.contains(&function)) {
             found_.is_constant_time = false;
-        if (!only_computes_ || !seen_.insert(&function).second)
+        }
+        if (!only_computes_ || !seen_.insert(&function).second) {
             return;
-        for (Local* parameter : function.parameters)
+        }
+        for (Local* parameter : function.parameters) {
             bind(*parameter);
+        }
         running_.insert(&function);
         Expr* body = function.body;
         visit(body);
@@ -147,8 +157,9 @@ public:
 
     std::optional<Computation> result()
     {
-        for (Local const* local : own_)
+        for (Local const* local : own_) {
             found_.variables.erase(local);
+        }
         return only_computes_ ? std::optional(std::move(found_)) : std::nullopt;
     }
 
@@ -162,8 +173,9 @@ private:
 
     bool leaves(Expr const& node) const
     {
-        if (node.kind == ExprKind::break_ || node.kind == ExprKind::continue_)
+        if (node.kind == ExprKind::break_ || node.kind == ExprKind::continue_) {
             return as<Jump>(node).loop != loop_;
+        }
         return node.kind == ExprKind::return_ || node.kind == ExprKind::propagate;
     }
 
@@ -173,8 +185,9 @@ private:
             int& least = found_.variables[as<LocalRef>(node).local].depth;
             least = std::min(least, depth);
         } else if (is_element(node)) {
-            if (running_.empty())
+            if (running_.empty()) {
                 found_.elements.push_back(&as<Index>(node));
+            }
             use(*as<Index>(node).base, depth + 1);
             visit(as<Index>(node).index);
         } else {
@@ -185,8 +198,9 @@ private:
 
     void write(Expr const& place)
     {
-        for (Expr const* part = &place; part; part = around(*part))
+        for (Expr const* part = &place; part; part = around(*part)) {
             require(part->type->kind != TypeKind::slice); // the viewed list is unknown
+        }
         Local const* root = changed_local(place);
         require(root != nullptr);
         found_.variables[root].is_written = true;
@@ -197,15 +211,17 @@ private:
         Function const& function = *call.function;
         bool const of_list = !function.module && function.owner && !function.is_static &&
                              is_list(call.arguments[0]->type);
-        if (of_list && function.name == "len")
+        if (of_list && function.name == "len") {
             return use(*call.arguments[0], 2); // `len` neither changes nor shares the list.
+        }
         if (of_list && is_among(function.name, {"enumerate", "zip", "reversed", "sum"}) &&
-            !is_iterator(call.arguments.back()->type))
+            !is_iterator(call.arguments.back()->type)) {
             found_.is_constant_time = false;
-        else if (!is_constant_time_library_call(call))
+        } else if (!is_constant_time_library_call(call)) {
             enter(function);
-        else if (function.mutates_self)
+        } else if (function.mutates_self) {
             write(*call.arguments[0]);
+        }
         for_each_child(call, *this);
     }
 

@@ -56,15 +56,18 @@ bool holds_iterator(TypeRef type)
 Effect of_call(Call& call)
 {
     Function const& function = *call.function;
-    if (function.kind != FunctionKind::builtin || function.mutates_self || function.suspends)
+    if (function.kind != FunctionKind::builtin || function.mutates_self || function.suspends) {
         return Effect::any;
+    }
     for (Expr const* argument : call.arguments) {
         if (argument->type &&
-            (argument->type->kind == TypeKind::function || holds_iterator(argument->type)))
+            (argument->type->kind == TypeKind::function || holds_iterator(argument->type))) {
             return Effect::any;
+        }
     }
-    if (function.owner && is_handle(function.owner))
+    if (function.owner && is_handle(function.owner)) {
         return Effect::any;
+    }
     return function.owner ? std::max(Effect::panics, of_children(call)) : Effect::any;
 }
 
@@ -172,8 +175,9 @@ Local const* root_of(Expr const& place)
 
 bool is_stored(Expr const& value)
 {
-    if (value.kind == ExprKind::local || value.kind == ExprKind::global)
+    if (value.kind == ExprKind::local || value.kind == ExprKind::global) {
         return true;
+    }
     return value.kind != ExprKind::call && whole_of(value) && is_stored(*whole_of(value));
 }
 
@@ -186,18 +190,21 @@ bool can_move(Expr const& place)
 static bool element_of(Expr const& place)
 {
     Expr const* part = &place;
-    while (part->kind == ExprKind::field)
+    while (part->kind == ExprKind::field) {
         part = as<FieldAccess>(*part).base;
+    }
     return part->kind == ExprKind::index;
 }
 
 bool is_mutable_place(Expr const& place)
 {
-    if (Local const* root = root_of(place))
+    if (Local const* root = root_of(place)) {
         return of_local(*root) != Effect::none;
+    }
     Expr const& base = changed_root(place);
-    if (base.kind != ExprKind::global)
+    if (base.kind != ExprKind::global) {
         return false;
+    }
     // The elements of a `let` can be replaced.
     return as<GlobalRef>(base).global->mutable_ || element_of(place);
 }
@@ -210,10 +217,12 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::closure)
+        if (slot->kind == ExprKind::closure) {
             return;
-        if (slot->kind == ExprKind::break_ && !inside_.contains(as<Jump>(*slot).loop))
+        }
+        if (slot->kind == ExprKind::break_ && !inside_.contains(as<Jump>(*slot).loop)) {
             found = true;
+        }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override

@@ -19,8 +19,9 @@ constexpr std::int64_t max_literal = (std::int64_t{1} << 31) - 2;
 /// Returns the local if the expression names an immutable integer that C++ does not promote.
 Local const* constant(Expr const& expression)
 {
-    if (expression.kind != ExprKind::local)
+    if (expression.kind != ExprKind::local) {
         return nullptr;
+    }
     Local const* local = as<LocalRef>(expression).local;
     bool const is_invariant =
         !local->mutable_ && !local->assigned && !local->shared_cell && !local->self &&
@@ -34,11 +35,13 @@ Local const* constant(Expr const& expression)
 
 std::optional<std::int64_t> literal(Expr const& expression)
 {
-    if (expression.kind != ExprKind::integer)
+    if (expression.kind != ExprKind::integer) {
         return std::nullopt;
+    }
     auto const& made = as<Integer>(expression);
-    if (made.high != 0 || made.low > static_cast<std::uint64_t>(max_literal))
+    if (made.high != 0 || made.low > static_cast<std::uint64_t>(max_literal)) {
         return std::nullopt;
+    }
     return static_cast<std::int64_t>(made.low);
 }
 
@@ -67,10 +70,11 @@ bool adds_one(Assign const& made, Local const* local)
 {
     Expr const* value = made.value;
     if (!made.compound && value->kind == ExprKind::binary &&
-        variable(*as<Binary>(*value).left) == local && as<Binary>(*value).op == BinaryOp::add)
+        variable(*as<Binary>(*value).left) == local && as<Binary>(*value).op == BinaryOp::add) {
         value = as<Binary>(*value).right;
-    else if (!made.compound || made.op != BinaryOp::add)
+    } else if (!made.compound || made.op != BinaryOp::add) {
         return false;
+    }
     return literal(*value) == 1;
 }
 
@@ -81,17 +85,19 @@ public:
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::let)
+        if (slot->kind == StmtKind::let) {
             begin(as<Let>(*slot));
-        else if (slot->kind == StmtKind::assign)
+        } else if (slot->kind == StmtKind::assign) {
             assign(as<Assign>(*slot));
+        }
         for_each_child(*slot, *this);
     }
 
     void visit(Expr*& slot) override
     {
-        for (Expr const* argument : changed_arguments(*slot))
+        for (Expr const* argument : changed_arguments(*slot)) {
             others_.insert(variable(*argument));
+        }
         for_each_child(*slot, *this);
     }
 
@@ -107,19 +113,22 @@ private:
     void begin(Let const& made)
     {
         Local const* local = made.local;
-        if (made.pattern && made.pattern->kind == PatternKind::binding)
+        if (made.pattern && made.pattern->kind == PatternKind::binding) {
             local = as<BindingPattern>(*made.pattern).local;
+        }
         bool const fits = local && !local->shared_cell && !local->reference && !local->has_alias &&
                           made.value && is_integer(local->type) && integer_bits(local->type) == 64;
-        if (fits && literal(*made.value))
+        if (fits && literal(*made.value)) {
             begun_.insert(local);
+        }
     }
 
     void assign(Assign const& made)
     {
         Local const* const local = variable(*made.target);
-        if (local && !adds_one(made, local) && (made.compound || !literal(*made.value)))
+        if (local && !adds_one(made, local) && (made.compound || !literal(*made.value))) {
             others_.insert(local);
+        }
     }
 
     std::set<Local const*> begun_;  // variables that change in any other way
@@ -150,32 +159,38 @@ bool IntegerFacts::counts(Assign const& assignment) const
 
 void IntegerFacts::learn(Expr const& condition, bool holds)
 {
-    if (condition.kind == ExprKind::unary && as<Unary>(condition).op == UnaryOp::not_)
+    if (condition.kind == ExprKind::unary && as<Unary>(condition).op == UnaryOp::not_) {
         return learn(*as<Unary>(condition).operand, !holds);
+    }
     if (condition.kind == (holds ? ExprKind::and_ : ExprKind::or_)) {
         learn(*as<Logical>(condition).left, holds);
         return learn(*as<Logical>(condition).right, holds);
     }
-    if (condition.kind == ExprKind::binary)
+    if (condition.kind == ExprKind::binary) {
         learn_order(as<Binary>(condition), holds);
+    }
 }
 
 void IntegerFacts::learn_order(Binary const& test, bool holds)
 {
     Local const* local = constant(*test.left);
-    if (!local || test.op < BinaryOp::less || test.op > BinaryOp::greater_equal)
+    if (!local || test.op < BinaryOp::less || test.op > BinaryOp::greater_equal) {
         return;
+    }
     BinaryOp const op = holds ? test.op : opposite(test.op);
     Fact fact;
     fact.local = local;
     auto const bound = literal(*test.right);
-    if (op == BinaryOp::greater && bound)
+    if (op == BinaryOp::greater && bound) {
         fact.low = *bound + 1;
-    if (op == BinaryOp::greater_equal && bound)
+    }
+    if (op == BinaryOp::greater_equal && bound) {
         fact.low = *bound;
+    }
     fact.not_largest = op == BinaryOp::less || (op == BinaryOp::less_equal && bound);
-    if (op == BinaryOp::less)
+    if (op == BinaryOp::less) {
         fact.below = constant(*test.right);
+    }
     facts_.push_back(fact);
 }
 
@@ -192,16 +207,19 @@ void IntegerFacts::learn(Local const& counter, RangeValue const& range)
 void IntegerFacts::learn(Stmt const& statement)
 {
     if (statement.kind == StmtKind::let) {
-        if (Expr const* value = as<Let>(statement).value)
+        if (Expr const* value = as<Let>(statement).value) {
             learn_products(*value);
+        }
     } else if (statement.kind == StmtKind::expression) {
         Expr const& value = *as<ExprStmt>(statement).value;
-        if (value.kind != ExprKind::if_)
+        if (value.kind != ExprKind::if_) {
             return;
+        }
         auto const& choice = as<If>(value);
         bool const leaves = choice.then->type && choice.then->type->kind == TypeKind::never;
-        if (leaves && !choice.otherwise && !choice.pattern)
+        if (leaves && !choice.otherwise && !choice.pattern) {
             learn(*choice.condition, false);
+        }
     }
 }
 /// Records each `n * n` in the parts of the expression that are always evaluated.
@@ -212,8 +230,9 @@ void IntegerFacts::learn_products(Expr const& expression)
     case ExprKind::repeat:
         return learn_products(*as<Repeat>(expression).count);
     case ExprKind::call:
-        for (Expr const* argument : as<Call>(expression).arguments)
+        for (Expr const* argument : as<Call>(expression).arguments) {
             learn_products(*argument);
+        }
         return;
     case ExprKind::binary: {
         auto const& made = as<Binary>(expression);
@@ -234,13 +253,15 @@ void IntegerFacts::learn_products(Expr const& expression)
 
 std::optional<std::int64_t> IntegerFacts::low(Expr const& expression) const
 {
-    if (auto const value = literal(expression))
+    if (auto const value = literal(expression)) {
         return value;
+    }
     Local const* local = constant(expression);
     std::optional<std::int64_t> known;
     for (Fact const& fact : facts_) {
-        if (local && fact.local == local && fact.low)
+        if (local && fact.local == local && fact.low) {
             known = known ? std::max(*known, *fact.low) : *fact.low;
+        }
     }
     return known;
 }
@@ -258,19 +279,22 @@ bool IntegerFacts::counts_below(Expr const& number, Local const* bound) const
 /// `x * n` (or `n * x`) where 0 <= x < n and `n * n` fits; then `side` is n.
 bool IntegerFacts::is_product(Expr const& expression, Local const*& side) const
 {
-    if (expression.kind != ExprKind::binary)
+    if (expression.kind != ExprKind::binary) {
         return false;
+    }
     auto const& made = as<Binary>(expression);
-    if (made.op != BinaryOp::multiply)
+    if (made.op != BinaryOp::multiply) {
         return false;
+    }
     for (auto const& [number, bound] :
          {std::pair{made.left, made.right}, std::pair{made.right, made.left}}) {
         side = constant(*bound);
         bool const fits = side && std::any_of(facts_.begin(), facts_.end(), [&](Fact const& fact) {
                               return fact.local == side && fact.square;
                           });
-        if (fits && counts_below(*number, side))
+        if (fits && counts_below(*number, side)) {
             return true;
+        }
     }
     return false;
 }
@@ -283,19 +307,22 @@ bool IntegerFacts::exact(Binary const& operation) const
     bool const counter = is_counter(*operation.left) && amount;
     switch (operation.op) {
     case BinaryOp::subtract: {
-        if (counter && is_signed_integer(operation.left->type))
+        if (counter && is_signed_integer(operation.left->type)) {
             return true;
+        }
         auto const least = low(*operation.left);
         return local && amount && least && *least >= 0 &&
                (is_signed_integer(local->type) || *least >= *amount);
     }
     case BinaryOp::add:
-        if (counter)
+        if (counter) {
             return true;
-        if (local && amount && *amount == 1)
+        }
+        if (local && amount && *amount == 1) {
             return std::any_of(facts_.begin(), facts_.end(), [&](Fact const& fact) {
                 return fact.local == local && fact.not_largest;
             });
+        }
         return is_product(*operation.left, side) && counts_below(*operation.right, side);
     case BinaryOp::multiply:
         return is_product(operation, side);

@@ -66,21 +66,24 @@ public:
         std::size_t const outer = open_statement();
         bool const loop = slot->kind == StmtKind::while_ || slot->kind == StmtKind::for_;
         loops_ += loop ? 1 : 0;
-        if (slot->kind == StmtKind::defer)
+        if (slot->kind == StmtKind::defer) {
             ++captured_;
+        }
         for_each_child(*slot, *this);
-        if (slot->kind == StmtKind::defer)
+        if (slot->kind == StmtKind::defer) {
             --captured_;
+        }
         loops_ -= loop ? 1 : 0;
         statement_ = outer;
     }
 
     void bind(Local& local) override
     {
-        if (loops_ > 0)
+        if (loops_ > 0) {
             loops_at_[&local] = loops_;
-        else
+        } else {
             loops_at_.erase(&local);
+        }
     }
 
     std::vector<Expr const*> last()
@@ -91,10 +94,12 @@ public:
         std::vector<Expr const*> found;
         for (std::size_t begin = 0, end = 0; begin < uses_.size(); begin = end) {
             Local const* const local = uses_[begin].local;
-            while (end < uses_.size() && uses_[end].local == local)
+            while (end < uses_.size() && uses_[end].local == local) {
                 ++end;
-            if (!pinned_.contains(local))
+            }
+            if (!pinned_.contains(local)) {
                 add_last({uses_.data() + begin, end - begin}, found);
+            }
         }
         std::sort(found.begin(), found.end(), std::less<>{});
         return found;
@@ -110,8 +115,9 @@ private:
 
     void use(LocalRef const& reference)
     {
-        if (captured_ > 0 || reference.local->has_alias)
+        if (captured_ > 0 || reference.local->has_alias) {
             pinned_.insert(reference.local);
+        }
         uses_.push_back({reference.local, &reference, branch_, statement_, loops_});
     }
 
@@ -129,11 +135,13 @@ private:
     {
         int const branching = branchings_++;
         visit(expression.condition);
-        if (expression.pattern)
+        if (expression.pattern) {
             visit(expression.pattern);
+        }
         branch(branching, 0, expression.then);
-        if (expression.otherwise)
+        if (expression.otherwise) {
             branch(branching, 1, expression.otherwise);
+        }
     }
 
     void visit_match(Match& expression)
@@ -143,18 +151,21 @@ private:
         int alternative = 0;
         for (MatchArm& arm : expression.arms) {
             visit(arm.pattern);
-            if (arm.guard)
+            if (arm.guard) {
                 visit(arm.guard);
+            }
             branch(branching, alternative++, arm.body);
         }
     }
 
     void visit_block(Block& expression)
     {
-        for (Stmt*& statement : expression.statements)
+        for (Stmt*& statement : expression.statements) {
             visit(statement);
-        if (!expression.value)
+        }
+        if (!expression.value) {
             return;
+        }
         std::size_t const outer = open_statement();
         visit(expression.value);
         statement_ = outer;
@@ -163,19 +174,23 @@ private:
     /// Returns whether the uses are in different branches of the same `if` or `match`.
     bool exclusive(LocalUse const& a, LocalUse const& b) const
     {
-        for (std::size_t i = a.branch; i != nothing; i = branches_[i].outer)
-            for (std::size_t j = b.branch; j != nothing; j = branches_[j].outer)
+        for (std::size_t i = a.branch; i != nothing; i = branches_[i].outer) {
+            for (std::size_t j = b.branch; j != nothing; j = branches_[j].outer) {
                 if (branches_[i].branching == branches_[j].branching &&
-                    branches_[i].alternative != branches_[j].alternative)
+                    branches_[i].alternative != branches_[j].alternative) {
                     return true;
+                }
+            }
+        }
         return false;
     }
 
     bool is_around(std::size_t outer, std::size_t inner) const
     {
         // An enclosing statement has a smaller index than the statements inside it.
-        while (inner != nothing && inner > outer)
+        while (inner != nothing && inner > outer) {
             inner = statements_[inner].outer;
+        }
         return inner == outer;
     }
 
@@ -189,19 +204,23 @@ private:
     {
         auto const declared = loops_at_.find(uses[0].local);
         int const loops = declared == loops_at_.end() ? 0 : declared->second;
-        for (std::size_t i = 0; i < uses.size(); ++i)
-            if (uses[i].loops == loops && is_last(uses, i))
+        for (std::size_t i = 0; i < uses.size(); ++i) {
+            if (uses[i].loops == loops && is_last(uses, i)) {
                 found.push_back(uses[i].expression);
+            }
+        }
     }
 
     bool is_last(std::span<LocalUse const> uses, std::size_t at) const
     {
         LocalUse const& use = uses[at];
         for (std::size_t i = 0; i < uses.size(); ++i) {
-            if (i == at || exclusive(use, uses[i]))
+            if (i == at || exclusive(use, uses[i])) {
                 continue;
-            if (i > at || same_statement(use, uses[i]))
+            }
+            if (i > at || same_statement(use, uses[i])) {
                 return false;
+            }
         }
         return true;
     }

@@ -23,10 +23,12 @@ std::string hex(std::uint64_t value)
 
 std::string character(std::uint64_t code)
 {
-    if (code == '\'' || code == '\\')
+    if (code == '\'' || code == '\\') {
         return fmt::format("U'\\{}'", static_cast<char>(code));
-    if (code >= 0x20 && code < 0x7f)
+    }
+    if (code >= 0x20 && code < 0x7f) {
         return fmt::format("U'{}'", static_cast<char>(code));
+    }
     return "char32_t{" + hex(code) + "}";
 }
 
@@ -42,10 +44,12 @@ std::string digits_of(Integer const& literal)
         return "static_cast<" + type + ">((janus::u128{" + hex(literal.high) + "} << 64) | " +
                hex(literal.low) + ")";
     }
-    if (!negative)
+    if (!negative) {
         return std::to_string(literal.low) + (literal.low >> 63 != 0 ? "U" : "");
-    if (literal.low == std::uint64_t{1} << 63)
+    }
+    if (literal.low == std::uint64_t{1} << 63) {
         return "std::numeric_limits<std::int64_t>::min()";
+    }
     return std::to_string(static_cast<std::int64_t>(literal.low));
 }
 
@@ -53,16 +57,20 @@ std::string digits_of(Integer const& literal)
 
 cpp::Expr integer_literal(ModuleContext const& module, Integer const& literal, bool typed)
 {
-    if (literal.type->kind == TypeKind::character)
+    if (literal.type->kind == TypeKind::character) {
         return cpp::name(character(literal.low));
+    }
     std::string digits = digits_of(literal);
-    if (is_float(literal.type))
+    if (is_float(literal.type)) {
         return cpp::name(digits + (literal.type->kind == TypeKind::f32 ? ".0F" : ".0"));
-    if (literal.type->kind == TypeKind::parameter) // T: Numeric
+    }
+    if (literal.type->kind == TypeKind::parameter) { // T: Numeric
         return cpp::call(fmt::format("static_cast<{}>", module.spell(literal.type)),
                          {cpp::name(std::move(digits))});
-    if (!typed || !is_integer(literal.type))
+    }
+    if (!typed || !is_integer(literal.type)) {
         return cpp::literal(std::move(digits), cpp::Literal::number);
+    }
     // Literals that do not fit in a narrower type were refused by the checker.
     return cpp::construct(module.spell(literal.type), {cpp::name(std::move(digits))});
 }
@@ -73,10 +81,11 @@ cpp::Expr floating_literal(double value, TypeRef type)
     std::array<char, 64> digits{};
     auto const end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
     std::string text(digits.data(), end);
-    if (std::isinf(value))
+    if (std::isinf(value)) {
         text = "std::numeric_limits<double>::infinity()";
-    else if (text.find_first_of(".e") == std::string::npos)
+    } else if (text.find_first_of(".e") == std::string::npos) {
         text += ".0";
+    }
     return cpp::name(single ? text + "F" : text);
 }
 
@@ -130,12 +139,15 @@ cpp::Expr text_literal(std::string_view text, bool bytes, bool typed)
         }
         literal += "\"";
     }
-    if (nul || bytes)
+    if (nul || bytes) {
         literal = fmt::format("std::string_view({}, {})", literal, text.size());
-    if (bytes)
+    }
+    if (bytes) {
         return cpp::name(fmt::format("janus::Bytes({})", literal));
-    if (typed)
+    }
+    if (typed) {
         return cpp::name(fmt::format("janus::String({})", literal));
+    }
     return cpp::literal(std::move(literal), cpp::Literal::text);
 }
 

@@ -15,14 +15,16 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::local)
+        if (slot->kind == ExprKind::local) {
             use(as<LocalRef>(*slot).local);
+        }
         Function const* const named = slot->kind == ExprKind::call ? as<Call>(*slot).function
                                       : slot->kind == ExprKind::function_reference
                                           ? as<FunctionRef>(*slot).function
                                           : nullptr;
-        if (named && named->kind == FunctionKind::actor_method)
+        if (named && named->kind == FunctionKind::actor_method) {
             found.actor_functions = true;
+        }
         if (slot->kind == ExprKind::intrinsic) {
             Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
             bool const caches = which == Intrinsic::cache_get || which == Intrinsic::cache_put ||
@@ -39,8 +41,9 @@ public:
 private:
     void use(Local const* local)
     {
-        if (!found.uses(local))
+        if (!found.uses(local)) {
             found.used.push_back(local);
+        }
     }
 };
 

@@ -41,8 +41,9 @@ cpp::Function forward(ModuleContext& module, Function const& method, std::string
 /// to one that is rewritten from `<=>`.
 std::vector<std::string> ordering_operators(TypeRef type)
 {
-    if (type->kind == TypeKind::variants && type->variants->payload_free)
+    if (type->kind == TypeKind::variants && type->variants->payload_free) {
         return {"<=>", "<", ">", "<=", ">="};
+    }
     return {"<=>"};
 }
 
@@ -55,15 +56,17 @@ std::vector<cpp::Function> lower_operations(ModuleContext& module, Impl const& i
                          std::string const& operation = {}) {
         cpp::Expr value;
         cpp::Function made = forward(module, method, std::move(result), std::move(name), value);
-        if (!operation.empty())
+        if (!operation.empty()) {
             value = cpp::binary(operation, std::move(value), cpp::name("0"));
+        }
         made.body.push_back(cpp::jump("return", std::move(value)));
         all.push_back(std::move(made));
     };
     for (Function const* method : impl.methods) {
         if (method->name == "compare") {
-            for (std::string const& one : ordering_operators(impl.type))
+            for (std::string const& one : ordering_operators(impl.type)) {
                 add(*method, one == "<=>" ? "std::strong_ordering" : "bool", "operator" + one, one);
+            }
         } else if (method->name == "eq") {
             bool const has_fields =
                 impl.type->kind == TypeKind::structure ||

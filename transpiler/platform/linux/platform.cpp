@@ -64,8 +64,9 @@ void prefer_huge_pages(void* block)
     thread_local std::uintptr_t advised_end = 0;
     auto const first = reinterpret_cast<std::uintptr_t>(block);
     auto const end = reinterpret_cast<std::uintptr_t>(::sbrk(0));
-    if (end <= advised_end || first >= end)
+    if (end <= advised_end || first >= end) {
         return;
+    }
     advised_end = end;
     std::uintptr_t const begin = first - first % huge_page;
     ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_HUGEPAGE);

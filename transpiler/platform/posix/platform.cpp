@@ -19,18 +19,21 @@ namespace fs = std::filesystem;
 fs::path find_own_executable()
 {
     Dl_info program{};
-    if (::dladdr(reinterpret_cast<void*>(&find_own_executable), &program) == 0)
+    if (::dladdr(reinterpret_cast<void*>(&find_own_executable), &program) == 0) {
         return {};
+    }
     fs::path const name = program.dli_fname;
     std::error_code error;
-    if (name.has_parent_path())
+    if (name.has_parent_path()) {
         return fs::canonical(name, error);
+    }
     char const* const path = std::getenv("PATH");
     std::istringstream folders{path ? path : ""};
     for (std::string folder; std::getline(folders, folder, ':');) {
         fs::path const candidate = folder / name;
-        if (fs::is_regular_file(candidate, error) && ::access(candidate.c_str(), X_OK) == 0)
+        if (fs::is_regular_file(candidate, error) && ::access(candidate.c_str(), X_OK) == 0) {
             return fs::canonical(candidate, error);
+        }
     }
     return {};
 }
@@ -53,8 +56,9 @@ fs::path path_of_descriptor(int descriptor)
 int open_anonymous_file()
 {
     std::FILE* const file = std::tmpfile();
-    if (!file)
+    if (!file) {
         return -1;
+    }
     int const descriptor = ::dup(::fileno(file));
     std::fclose(file);
     return descriptor;

@@ -30,14 +30,18 @@ bool is_callable(Symbol const& symbol)
 Names methods_without_declaration(Environment const& environment, TypeRef type)
 {
     Builtins const& known = environment.builtins;
-    if (type->kind != TypeKind::structure)
+    if (type->kind != TypeKind::structure) {
         return {};
-    if (type->structure == known.actor_ref)
+    }
+    if (type->structure == known.actor_ref) {
         return {"send", "try_send", "ask", "send_after", "deactivate"};
-    if (type->structure == known.reply)
+    }
+    if (type->structure == known.reply) {
         return {"send", "fail", "ok"};
-    if (type->structure == known.nursery)
+    }
+    if (type->structure == known.nursery) {
         return {"spawn"};
+    }
     return {};
 }
 
@@ -72,22 +76,28 @@ Names value_names(ModuleScope const& scope, std::string_view wanted)
     Names names =
         names_where(scope, [&](Symbol const& symbol) { return like_type || !symbol.is_type(); });
     names.insert(names.end(), {"true", "false", "null", "cluster"});
-    if (like_type)
+    if (like_type) {
         names.insert(names.end(), {"None", "Error"});
-    for (std::string_view const path : library_paths())
+    }
+    for (std::string_view const path : library_paths()) {
         names.push_back(library_of(path));
+    }
     return names;
 }
 
 Names member_names(Environment& environment, TypeRef type)
 {
     Names names = methods_without_declaration(environment, type);
-    if (type->kind == TypeKind::structure)
-        for (Field const& field : type->structure->fields)
+    if (type->kind == TypeKind::structure) {
+        for (Field const& field : type->structure->fields) {
             names.push_back(field.name);
-    for (Function const* method : methods_of(environment, type, {}))
-        if (!method->is_static)
+        }
+    }
+    for (Function const* method : methods_of(environment, type, {})) {
+        if (!method->is_static) {
             names.push_back(method->name);
+        }
+    }
     names.push_back("to_string");
     return names;
 }
@@ -97,24 +107,27 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
 {
     auto const* named = ast::get_if<ast::NamedType>(&written);
     ast::Name const name = named ? named->path.back() : ast::Name{};
-    if (name && scope.is_poisoned(name.text))
+    if (name && scope.is_poisoned(name.text)) {
         return;
+    }
     bool const unknown = name && !scope.find(name.text);
     Diagnostic report{Code::S0003, written.span,
                       unknown ? fmt::format("undefined trait `{}`", name.text)
                               : std::string(problem)};
-    if (unknown)
+    if (unknown) {
         suggest_nearest(report, name.text, names_where(scope, [](Symbol const& symbol) {
                             return symbol.kind == SymbolKind::trait;
                         }));
+    }
     environment.report(std::move(report));
 }
 
 Names parameter_names(std::vector<Local*> const& parameters)
 {
     Names names;
-    for (Local const* parameter : parameters)
+    for (Local const* parameter : parameters) {
         names.push_back(parameter->name);
+    }
     return names;
 }
 

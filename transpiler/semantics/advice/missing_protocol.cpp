@@ -14,8 +14,9 @@ namespace {
 ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
 {
     auto const* path = ast::get_if<ast::PathPattern>(arm.pattern);
-    if (!path)
+    if (!path) {
         return {};
+    }
     ast::Name const name = path->path.back();
     bool const sure = path->leading_dot || path->positional || path->named;
     return sure || (begins_like_type(name.text) && !scope.find(name.text)) ? name : ast::Name{};
@@ -23,11 +24,15 @@ ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
 
 ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
 {
-    for (ast::ActorMember const& member : actor.members)
-        if (member.receive)
-            for (ast::ReceiveArm const& arm : member.receive->arms)
-                if (ast::Name const name = named_case(scope, arm))
+    for (ast::ActorMember const& member : actor.members) {
+        if (member.receive) {
+            for (ast::ReceiveArm const& arm : member.receive->arms) {
+                if (ast::Name const name = named_case(scope, arm)) {
                     return name;
+                }
+            }
+        }
+    }
     return {};
 }
 
@@ -35,8 +40,9 @@ ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
 std::string_view protocol_with(ModuleScope const& scope, std::string_view name)
 {
     Names const found = names_where(scope, [name](Symbol const& symbol) {
-        if (symbol.kind != SymbolKind::variants || symbol.variants->kind != VariantsKind::message)
+        if (symbol.kind != SymbolKind::variants || symbol.variants->kind != VariantsKind::message) {
             return false;
+        }
         auto const& cases = symbol.variants->cases;
         return std::any_of(cases.begin(), cases.end(),
                            [name](Case const& one) { return one.name == name; });
@@ -50,18 +56,20 @@ bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
                              ast::Actor const& actor)
 {
     ast::Name const name = first_case(scope, actor);
-    if (!name)
+    if (!name) {
         return false;
+    }
     std::string_view const protocol = protocol_with(scope, name.text);
     Diagnostic problem{Code::S2002, actor.name.span,
                        fmt::format("`{}` does not declare a message type", actor.name.text)};
     problem.at(name.span, "the type of this case is unknown");
-    if (protocol.empty())
+    if (protocol.empty()) {
         problem.suggest(
             fmt::format("declare `message {0}Msg {{ {1}, … }}`, and write `implements {0}Msg` here",
                         actor.name.text, name.text));
-    else
+    } else {
         problem.suggest(fmt::format("write `implements {}` here", protocol));
+    }
     environment.report(std::move(problem));
     return true;
 }

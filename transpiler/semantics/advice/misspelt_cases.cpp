@@ -8,14 +8,18 @@ namespace janus::semantics {
 
 Names case_names(TypeRef type)
 {
-    if (type->kind == TypeKind::option)
+    if (type->kind == TypeKind::option) {
         return {"Some", "None"};
-    if (type->kind == TypeKind::result)
+    }
+    if (type->kind == TypeKind::result) {
         return {"Ok", "Err"};
+    }
     Names names;
-    if (type->kind == TypeKind::variants)
-        for (Case const& case_ : type->variants->cases)
+    if (type->kind == TypeKind::variants) {
+        for (Case const& case_ : type->variants->cases) {
             names.push_back(case_.name);
+        }
+    }
     return names;
 }
 
@@ -41,11 +45,12 @@ void warn_of_mistaken_variable(Environment& environment, PatternVariable const& 
 {
     Local const& local = *variable.local;
     if (local.used || local.type->kind == TypeKind::error ||
-        variable.scope->is_poisoned(local.name))
+        variable.scope->is_poisoned(local.name)) {
         return;
+    }
     if (std::optional<Span> const hidden = hidden_value(variable)) {
         // A `let (A, B) = …` of a module declares the names that it seems to hide.
-        if (*hidden != local.span)
+        if (*hidden != local.span) {
             environment.report(
                 Diagnostic{
                     Code::W0013, local.span,
@@ -54,6 +59,7 @@ void warn_of_mistaken_variable(Environment& environment, PatternVariable const& 
                     .at(*hidden, "it is not compared with this declaration")
                     .suggest(
                         fmt::format("compare in a guard: `value when value == {}`", local.name)));
+        }
         return;
     }
     Diagnostic problem{
@@ -61,10 +67,12 @@ void warn_of_mistaken_variable(Environment& environment, PatternVariable const& 
         fmt::format("`{}` is not a case or a constant, so it matches every value", local.name)};
     bool const resembles_case = local.type->kind == TypeKind::variants &&
                                 suggest_nearest(problem, local.name, case_names(local.type));
-    if (!resembles_case)
+    if (!resembles_case) {
         problem.suggest("correct the name, or write `_` to match every value");
-    if (resembles_case || begins_like_type(local.name))
+    }
+    if (resembles_case || begins_like_type(local.name)) {
         environment.report(std::move(problem));
+    }
 }
 
 } // namespace janus::semantics

@@ -8,10 +8,12 @@ namespace janus::semantics {
 
 std::string_view option_word(ast::Expr const* value)
 {
-    if (auto const* name = ast::get_if<ast::NameExpr>(value))
+    if (auto const* name = ast::get_if<ast::NameExpr>(value)) {
         return name->name.text;
-    if (value && value->kind == ast::ExprKind::enum_literal)
+    }
+    if (value && value->kind == ast::ExprKind::enum_literal) {
         return ast::as<ast::Literal>(*value).path[0].text;
+    }
     return {};
 }
 
@@ -38,15 +40,17 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value)
         auto const unit = std::find_if(units.begin(), units.end(), [member](Unit const& one) {
             return one.name == member->name.text;
         });
-        if (unit == units.end())
+        if (unit == units.end()) {
             return std::nullopt;
+        }
         factor = unit->milliseconds;
         value = member->base;
     }
     constexpr std::uint64_t max_value = std::numeric_limits<std::int64_t>::max();
     auto const* number = ast::get_if<ast::IntLiteral>(value);
-    if (!number || number->high != 0 || number->low > max_value / factor)
+    if (!number || number->high != 0 || number->low > max_value / factor) {
         return std::nullopt;
+    }
     return static_cast<std::int64_t>(number->low * factor);
 }
 

@@ -42,8 +42,9 @@ bool may_have_impls(TypeRef type)
 
 bool is_printing(Expr const& node)
 {
-    if (node.kind != ExprKind::intrinsic)
+    if (node.kind != ExprKind::intrinsic) {
         return node.kind == ExprKind::interpolation;
+    }
     Intrinsic const which = as<IntrinsicCall>(node).intrinsic;
     return (which >= Intrinsic::print && which <= Intrinsic::log) || which == Intrinsic::to_text;
 }
@@ -81,23 +82,28 @@ private:
 void Recorder::add(Path const& path, Access::Kind kind)
 {
     found.places.insert({path, kind});
-    if (std::optional<Path> rest = path.after_view())
+    if (std::optional<Path> rest = path.after_view()) {
         found.places.insert({std::move(*rest), kind});
-    if (path.local && path.local->view_of && path.has(PathStep::Kind::view))
+    }
+    if (path.local && path.local->view_of && path.has(PathStep::Kind::view)) {
         add_through(*path.local->view_of, path.steps, kind);
+    }
 }
 
 void Recorder::add_through(Expr const& argument, Steps steps, Access::Kind kind)
 {
     bool const enters_view = !steps.empty() && steps.front().kind == PathStep::Kind::view;
     Expr const* const viewed = enters_view ? viewed_by(argument) : nullptr;
-    if (viewed && (viewed->type->kind == TypeKind::slice || viewed->type->kind == TypeKind::dyn))
+    if (viewed && (viewed->type->kind == TypeKind::slice || viewed->type->kind == TypeKind::dyn)) {
         return add_through(*viewed, steps, kind);
+    }
     std::optional<Path> path = path_of(viewed ? *viewed : argument);
-    if (!path && enters_view && !viewed)
+    if (!path && enters_view && !viewed) {
         path = Path{nullptr, nullptr, argument.type, {}};
-    if (!path)
+    }
+    if (!path) {
         return;
+    }
     if (viewed && argument.type->kind == TypeKind::slice) {
         bool const is_array = viewed->type->kind == TypeKind::array;
         path->steps.push_back(
@@ -112,17 +118,19 @@ void Recorder::add_assignment(Assign const& assignment)
     Expr const* target = assignment.target;
     // `map[key] = value` may add an entry, which moves the others.
     if (!assignment.compound && target->kind == ExprKind::index &&
-        as<Index>(*target).base->type->arguments.size() == 2)
+        as<Index>(*target).base->type->arguments.size() == 2) {
         target = as<Index>(*target).base;
+    }
     add_through(*target, {}, Access::Kind::write);
 }
 
 void Recorder::add_callback(Expr const& function)
 {
-    if (Function const* const known = named_function(function))
+    if (Function const* const known = named_function(function)) {
         found.add(accesses_beyond_parameters(*known));
-    else
+    } else {
         found.calls_values = true;
+    }
 }
 
 void Recorder::add_argument(Expr const& call, Expr const& argument)
@@ -134,11 +142,13 @@ void Recorder::add_argument(Expr const& call, Expr const& argument)
     if (callee && at < callee->parameters.size()) {
         Local const* const parameter = callee->parameters[at];
         for (auto const& [path, kind] : callee->accesses.places) {
-            if (path.local != parameter)
+            if (path.local != parameter) {
                 continue;
+            }
             std::vector<PathStep> steps = path.steps;
-            if (parameter->self && argument.type->kind == TypeKind::dyn)
+            if (parameter->self && argument.type->kind == TypeKind::dyn) {
                 steps.insert(steps.begin(), {PathStep::Kind::view, path.type});
+            }
             add_through(argument, steps, kind);
         }
     } else if (at == 0 && call.kind == ExprKind::call && as<Call>(call).function->mutates_self &&
@@ -152,11 +162,14 @@ void Recorder::add_argument(Expr const& call, Expr const& argument)
                             is_slice ? argument.type->arguments[0] : argument.type};
         add_through(argument, {&part, 1}, Access::Kind::write);
     }
-    if (std::ranges::count(changed_arguments(call), &argument) == 0)
+    if (std::ranges::count(changed_arguments(call), &argument) == 0) {
         return;
+    }
     // Looking an element up for writing may move it, even if the callee then leaves it alone.
-    if (auto const path = path_of(argument); path && (!callee || path->has(PathStep::Kind::shared)))
+    if (auto const path = path_of(argument);
+        path && (!callee || path->has(PathStep::Kind::shared))) {
         add(*path, Access::Kind::write);
+    }
 }
 
 void Recorder::add_library_call(Call const& call)
@@ -168,8 +181,9 @@ void Recorder::add_library_call(Call const& call)
     found.waits = found.waits || callee.cpp_name == "janus::grain_save";
     for (std::size_t at = 0; at < call.arguments.size(); ++at) {
         Expr const& argument = *call.arguments[at];
-        if (takes_callback(callee, at))
+        if (takes_callback(callee, at)) {
             add_callback(argument);
+        }
         found.calls_values = found.calls_values || holds_callbacks(argument.type);
         found.calls_impls = found.calls_impls || may_have_impls(argument.type);
     }
@@ -179,16 +193,20 @@ void Recorder::add_library_call(Call const& call)
 void Recorder::add_call(Expr const& call)
 {
     Function const* const callee = known_callee(call);
-    if (!callee && call.kind == ExprKind::call)
+    if (!callee && call.kind == ExprKind::call) {
         return add_library_call(as<Call>(call));
-    if (callee)
+    }
+    if (callee) {
         found.add(accesses_beyond_parameters(*callee));
-    else
+    } else {
         found.calls_values = true;
+    }
     // These are among `Program::of_function_values`, but here diagnostics can rely on them.
-    for (Expr const* argument : arguments_of(call))
-        if ((!callee || callee->accesses.calls_values) && named_function(*argument))
+    for (Expr const* argument : arguments_of(call)) {
+        if ((!callee || callee->accesses.calls_values) && named_function(*argument)) {
             add_callback(*argument);
+        }
+    }
 }
 
 void Recorder::add_operation(Expr const& operation, Expr const* except)
@@ -196,9 +214,11 @@ void Recorder::add_operation(Expr const& operation, Expr const* except)
     found.waits = found.waits || waits(operation);
     if (operation.kind == ExprKind::call || operation.kind == ExprKind::call_value) {
         add_call(operation);
-        for (Expr const* argument : arguments_of(operation))
-            if (argument != except)
+        for (Expr const* argument : arguments_of(operation)) {
+            if (argument != except) {
                 add_argument(operation, *argument);
+            }
+        }
     } else if (operation.kind == ExprKind::binary) {
         found.calls_impls = found.calls_impls || may_have_impls(as<Binary>(operation).left->type);
     } else if (operation.kind == ExprKind::index) {
@@ -232,13 +252,15 @@ void AccessCollector::visit_indices(Expr const& place)
 {
     Expr const* part = &place;
     for (; Expr const* const whole = whole_of(*part); part = whole) {
-        if (part->kind != ExprKind::index)
+        if (part->kind != ExprKind::index) {
             continue;
+        }
         read(*as<Index>(*part).index, Access::Kind::copy);
         recorder.add_operation(*part, nullptr);
     }
-    if (part->kind != ExprKind::local && part->kind != ExprKind::global)
+    if (part->kind != ExprKind::local && part->kind != ExprKind::global) {
         read(const_cast<Expr&>(*part), Access::Kind::copy);
+    }
 }
 
 void AccessCollector::read(Expr& value, Access::Kind kind)
@@ -249,12 +271,13 @@ void AccessCollector::read(Expr& value, Access::Kind kind)
     }
     Access::Kind const outer =
         std::exchange(operands_, is_printing(value) ? Access::Kind::look : Access::Kind::copy);
-    if (value.kind == ExprKind::closure)
+    if (value.kind == ExprKind::closure) {
         visit_closure(as<Closure>(value));
-    else if (value.kind == ExprKind::call)
+    } else if (value.kind == ExprKind::call) {
         visit_call(as<Call>(value));
-    else
+    } else {
         for_each_child(value, *this);
+    }
     operands_ = outer;
     recorder.add_operation(value, nullptr);
 }
@@ -271,11 +294,12 @@ void AccessCollector::visit_closure(Closure const& closure)
     Accesses const later = accesses_beyond_parameters(*closure.function);
     for (Access const& access : later.places) {
         Local* const local = access.path.local;
-        if (local && local->self)
+        if (local && local->self) {
             recorder.add({local, nullptr, local->type, {}},
                          closure.borrows_self ? Access::Kind::count : Access::Kind::copy);
-        else if (local && local->reference)
+        } else if (local && local->reference) {
             recorder.add(access.path, access.kind);
+        }
     }
 }
 
@@ -316,9 +340,11 @@ void AccessCollector::visit(Stmt*& slot)
     }
     if (slot->kind == StmtKind::let) {
         auto const& let = as<Let>(*slot);
-        if (!let.value && let.local)
-            for (Expr* value : defaults_in_zero(let.local->type))
+        if (!let.value && let.local) {
+            for (Expr* value : defaults_in_zero(let.local->type)) {
                 read(*value, Access::Kind::copy);
+            }
+        }
     } else if (slot->kind == StmtKind::while_) {
         found.waits = found.waits || as<While>(*slot).may_yield;
     } else if (slot->kind == StmtKind::for_) {
@@ -338,13 +364,15 @@ Path shortened(Path path)
     auto const repeats = [&](PathStep const& step) {
         return step.field && std::count(std::as_const(path.steps).data(), &step, step) != 0;
     };
-    while (length < std::min(path.steps.size(), max_steps) && !repeats(path.steps[length]))
+    while (length < std::min(path.steps.size(), max_steps) && !repeats(path.steps[length])) {
         ++length;
+    }
     bool const loses_view = path.has(PathStep::Kind::view, length);
     path.steps.resize(length);
     // The path must still say that it leaves the variable's own storage.
-    if (loses_view && !path.has(PathStep::Kind::view))
+    if (loses_view && !path.has(PathStep::Kind::view)) {
         path.steps.push_back({PathStep::Kind::view, path.type_after(length)});
+    }
     return path;
 }
 
@@ -400,8 +428,9 @@ Accesses accesses_of_body(Function const& function)
         bool const is_own_copy = local && !local->reference && !local->self &&
                                  !access.path.has(PathStep::Kind::view) &&
                                  std::ranges::count(function.parameters, local) != 0;
-        if (!is_own_copy && !collector.bound.contains(local))
+        if (!is_own_copy && !collector.bound.contains(local)) {
             noticed.places.insert({shortened(access.path), access.kind});
+        }
     }
     return noticed;
 }
@@ -418,18 +447,22 @@ Accesses accesses_beyond_parameters(Function const& function)
 bool writes_through(Function const& function, std::size_t parameter)
 {
     return parameter < function.parameters.size() &&
-           std::ranges::any_of(function.accesses.places, [&](Access const& access) {
-               return access.kind == Access::Kind::write &&
-                      access.path.local == function.parameters[parameter];
-           });
+           std::ranges::any_of(
+               function.accesses.places,
+               [&](Access const& access) {
+                   return access.kind == Access::Kind::write &&
+                          access.path.local == function.parameters[parameter];
+               });
 }
 
 std::vector<Local*> written_locals(Accesses const& accesses)
 {
     std::vector<Local*> locals;
-    for (auto const& [path, kind] : accesses.places)
-        if (kind == Access::Kind::write && path.local && !path.has(PathStep::Kind::view))
+    for (auto const& [path, kind] : accesses.places) {
+        if (kind == Access::Kind::write && path.local && !path.has(PathStep::Kind::view)) {
             locals.push_back(path.local);
+        }
+    }
     return locals;
 }
 

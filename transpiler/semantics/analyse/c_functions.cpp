@@ -20,15 +20,18 @@ void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnos
                     "declare it in a header, `use cpp \"file.hpp\"`, and name it: `= \"name\"`"));
     };
     for (Function const& function : program.functions) {
-        if (!is_undeclared_c_function(function))
+        if (!is_undeclared_c_function(function)) {
             continue;
+        }
         for (Local const* const parameter : function.parameters) {
             bool const is_text = is_library_type(parameter->type, {"String"});
-            if (!is_scalar(parameter->type) && (!is_text || parameter->reference))
+            if (!is_scalar(parameter->type) && (!is_text || parameter->reference)) {
                 refuse(parameter->type, parameter->span, parameter->reference ? "borrow" : "take");
+            }
         }
-        if (!is_scalar(function.result) && function.result->kind > TypeKind::never)
+        if (!is_scalar(function.result) && function.result->kind > TypeKind::never) {
             refuse(function.result, function.span, "return");
+        }
     }
 }
 

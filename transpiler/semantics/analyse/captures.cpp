@@ -26,8 +26,9 @@ public:
     void visit(Stmt*& slot) override;
     void bind(Local& local) override
     {
-        if (!frames_.empty())
+        if (!frames_.empty()) {
             owners_[&local] = frames_.size();
+        }
     }
     using Visitor::visit;
 
@@ -73,36 +74,44 @@ private:
 void CaptureFinder::use(Local& local)
 {
     if (frames_.empty() || local.kind == LocalKind::state ||
-        local.kind == LocalKind::actor_parameter)
+        local.kind == LocalKind::actor_parameter) {
         return;
+    }
     auto owner = owners_.find(&local); // not found if it is declared outside all closures
     std::size_t depth = owner == owners_.end() ? 0 : owner->second;
     for (std::size_t i = frames_.size(); i > depth; --i) {
         Frame& frame = frames_[i - 1];
-        if (frame.itself == &local)
+        if (frame.itself == &local) {
             return;
+        }
         captured_.insert(&local);
         auto& captures = frame.captures;
-        if (std::find(captures.begin(), captures.end(), &local) == captures.end())
+        if (std::find(captures.begin(), captures.end(), &local) == captures.end()) {
             captures.push_back(&local);
+        }
     }
 }
 
 void CaptureFinder::change(Local* local)
 {
-    if (!local)
+    if (!local) {
         return;
+    }
     changed_.insert(local);
-    for (Frame& frame : frames_)
+    for (Frame& frame : frames_) {
         frame.changes_self = frame.changes_self || local->self;
+    }
 }
 
 void CaptureFinder::change_through_views(Expr const& call)
 {
-    for (Expr const* argument : arguments_of(call))
-        if (argument->type->kind == TypeKind::slice || argument->type->kind == TypeKind::dyn)
-            for (Local* local : written_locals(accesses_through(call, *argument)))
+    for (Expr const* argument : arguments_of(call)) {
+        if (argument->type->kind == TypeKind::slice || argument->type->kind == TypeKind::dyn) {
+            for (Local* local : written_locals(accesses_through(call, *argument))) {
                 change(local);
+            }
+        }
+    }
 }
 
 void CaptureFinder::visit_closure(Closure& closure)
@@ -129,8 +138,9 @@ void CaptureFinder::visit_argument(Call& call, std::size_t at)
         borrowed_ = is_borrowed(call, at);
         holder_ = known ? callee.parameters[at] : nullptr;
     } else if (argument->kind == ExprKind::local && (known || is_borrowed(call, at))) {
-        if (known)
+        if (known) {
             passed_.emplace_back(as<LocalRef>(*argument).local, callee.parameters[at]);
+        }
         return use(*as<LocalRef>(*argument).local);
     }
     visit(argument);
@@ -138,8 +148,9 @@ void CaptureFinder::visit_argument(Call& call, std::size_t at)
 
 void CaptureFinder::visit(Expr*& slot)
 {
-    for (Expr const* argument : changed_arguments(*slot))
+    for (Expr const* argument : changed_arguments(*slot)) {
         change(changed_local(*argument));
+    }
     change_through_views(*slot);
     switch (slot->kind) {
     case ExprKind::local:
@@ -148,11 +159,13 @@ void CaptureFinder::visit(Expr*& slot)
         return;
     case ExprKind::call_value: {
         auto& called = as<CallValue>(*slot);
-        if (called.callee->kind != ExprKind::local)
+        if (called.callee->kind != ExprKind::local) {
             break;
+        }
         use(*as<LocalRef>(*called.callee).local);
-        for (Expr*& argument : called.arguments)
+        for (Expr*& argument : called.arguments) {
             visit(argument);
+        }
         return;
     }
     case ExprKind::closure:
@@ -160,8 +173,9 @@ void CaptureFinder::visit(Expr*& slot)
         return;
     case ExprKind::call: {
         auto const& call = as<Call>(*slot);
-        for (std::size_t at = 0; at < call.arguments.size(); ++at)
+        for (std::size_t at = 0; at < call.arguments.size(); ++at) {
             visit_argument(as<Call>(*slot), at);
+        }
         return;
     }
     default:
@@ -172,9 +186,11 @@ void CaptureFinder::visit(Expr*& slot)
 
 void CaptureFinder::visit(Stmt*& slot)
 {
-    if (slot->kind == StmtKind::assign)
-        for (Local* local : written_locals(accesses_during(as<Assign>(*slot))))
+    if (slot->kind == StmtKind::assign) {
+        for (Local* local : written_locals(accesses_during(as<Assign>(*slot)))) {
             change(local);
+        }
+    }
     if (slot->kind == StmtKind::let) {
         auto const& let = as<Let>(*slot);
         holder_ = let.value && let.value->kind == ExprKind::closure ? let.local : nullptr;
@@ -184,9 +200,10 @@ void CaptureFinder::visit(Stmt*& slot)
 
 void CaptureFinder::mark_shared_cells()
 {
-    for (Local* local : captured_)
+    for (Local* local : captured_) {
         local->shared_cell = !local->self && !local->reference &&
                              (changed_.contains(local) || (local->has_alias && local->mutable_));
+    }
 }
 
 /// A function is kept if a kept closure uses it, or if it is passed to a parameter that is kept.
@@ -194,12 +211,14 @@ void CaptureFinder::find_kept()
 {
     for (bool more = true; more;) {
         more = false;
-        for (auto const& [argument, parameter] : passed_)
+        for (auto const& [argument, parameter] : passed_) {
             more = (kept_.contains(parameter) && kept_.insert(argument).second) || more;
+        }
         for (auto made = made_.rbegin(); made != made_.rend(); ++made) {
             Closure& closure = *made->closure;
-            if (closure.kept || made->borrowed || (made->holder && !kept_.contains(made->holder)))
+            if (closure.kept || made->borrowed || (made->holder && !kept_.contains(made->holder))) {
                 continue;
+            }
             closure.kept = true;
             more = true;
             kept_.insert(closure.captures.begin(), closure.captures.end());
@@ -215,14 +234,16 @@ void CaptureFinder::borrow_self()
         auto const& captures = made.closure->captures;
         auto const self = std::find_if(captures.begin(), captures.end(),
                                        [](Local const* local) { return local->self; });
-        if (self == captures.end())
+        if (self == captures.end()) {
             continue;
-        if (made.closure->kept && made.changes_self)
+        }
+        if (made.closure->kept && made.changes_self) {
             diagnostics_.add(
                 diagnostics::Diagnostic{diagnostics::Code::S6001, made.closure->span,
                                         "this closure changes `self`"}
                     .note("the closure may outlive the value that the method is called on")
                     .suggest("change a `var` in the closure, and copy it into `self` afterwards"));
+        }
         made.closure->borrows_self = !made.closure->kept && changed_.contains(*self);
     }
 }
@@ -231,10 +252,10 @@ void CaptureFinder::borrow_self()
 void CaptureFinder::refuse_kept_references()
 {
     std::unordered_set<Local const*> reported;
-    for (Made const& made : made_)
-        for (Local const* local : made.closure->captures)
+    for (Made const& made : made_) {
+        for (Local const* local : made.closure->captures) {
             if (local->reference && (made.closure->kept || local->stands_for) &&
-                reported.insert(local).second)
+                reported.insert(local).second) {
                 diagnostics_.add(
                     diagnostics::Diagnostic{
                         diagnostics::Code::S6001, local->span,
@@ -243,6 +264,9 @@ void CaptureFinder::refuse_kept_references()
                         .note("the closure may outlive the borrowed value")
                         .suggest("copy the value into a `var`, use the `var` in the closure, "
                                  "and write it back"));
+            }
+        }
+    }
 }
 
 } // namespace
@@ -250,12 +274,14 @@ void CaptureFinder::refuse_kept_references()
 bool is_borrowed(Call const& call, std::size_t at)
 {
     Function const& callee = *call.function;
-    if (callee.kind != FunctionKind::builtin || at >= callee.parameters.size())
+    if (callee.kind != FunctionKind::builtin || at >= callee.parameters.size()) {
         return false;
+    }
     std::string_view const role = callee.parameters[at]->name;
     if (callee.name == "on_cancel" || callee.name == "monitor" || role == "accept" ||
-        role == "produce")
+        role == "produce") {
         return false;
+    }
     TypeRef const taken = callee.parameters[at]->type;
     TypeRef const given = callee.result;
     bool const is_lazy = given && is_iterator(given);

@@ -17,29 +17,36 @@ Diagnostic lost_error(DroppedValue const& dropped)
     auto const warning = [&](std::string message, std::string help) {
         return Diagnostic{Code::W0008, value.span, std::move(message)}.suggest(std::move(help));
     };
-    if (dropped.place == DropPlace::binding)
+    if (dropped.place == DropPlace::binding) {
         return warning(
             fmt::format("`{}` may hold an error, but it is never used", dropped.local->name),
             "handle the error, or write `_ = …` to ignore it");
-    if (dropped.place == DropPlace::with_step)
+    }
+    if (dropped.place == DropPlace::with_step) {
         return warning("the error of this step is ignored, because the `with` has no `else`",
                        "add `else |e| …` to the `with`");
-    if (dropped.place == DropPlace::closing)
+    }
+    if (dropped.place == DropPlace::closing) {
         return warning("the error of closing this resource is ignored",
                        "bind it with `let`, and close it with `defer … catch |e| …`");
-    if (is_error_type(value.type))
+    }
+    if (is_error_type(value.type)) {
         return warning("this error is dropped", "write `fail` before it to fail with it");
-    if (value.kind == ExprKind::spawn_task)
+    }
+    if (value.kind == ExprKind::spawn_task) {
         return warning("the error of this task is ignored", "keep the task and `await` it");
-    if (value.type->kind != TypeKind::result)
+    }
+    if (value.type->kind != TypeKind::result) {
         return warning(
             fmt::format("this `{}` may contain an error, which is ignored", to_string(value.type)),
             "take the value apart and handle the error, or write `_ = …` to ignore it");
+    }
     // `d.ask(.Open) catch …` with a `Reply[T ! E]` handles the error of the ask, but not the `E`.
-    if (value.kind == ExprKind::catch_ || value.kind == ExprKind::propagate)
+    if (value.kind == ExprKind::catch_ || value.kind == ExprKind::propagate) {
         return warning(
             "the result of this expression may also be an error, which is ignored",
             "handle both errors: `match … { Ok(Ok(v)) => …, Ok(Err(e)) => …, Err(e) => … }`");
+    }
     return warning("the error of this call is ignored",
                    "handle it with `catch`, or pass it on with `?`");
 }
@@ -65,12 +72,14 @@ void warn_of_dropped_values(Environment& environment)
     bool const is_complete = !environment.diagnostics.has_errors();
     for (DroppedValue const& dropped : environment.dropped_values) {
         Expr& value = *dropped.value;
-        if (!is_dropped(dropped))
+        if (!is_dropped(dropped)) {
             continue;
+        }
         if (may_hold_error(environment.builtins, lost_type(value))) {
             Diagnostic problem = lost_error(dropped);
-            if (environment.options.strict)
+            if (environment.options.strict) {
                 problem.severity = diagnostics::Severity::error;
+            }
             environment.report(std::move(problem));
         } else if (is_complete && dropped.place == DropPlace::statement &&
                    !may_have_effects(environment.builtins, value)) {

@@ -28,8 +28,9 @@ std::string_view variable_name(Path const& path)
 std::optional<Path> nested_list(Expr const& slice)
 {
     Expr const* const list = slice.type->kind == TypeKind::slice ? viewed_by(slice) : nullptr;
-    if (!list || list->type->kind != TypeKind::structure || !is_changeable(*list))
+    if (!list || list->type->kind != TypeKind::structure || !is_changeable(*list)) {
         return std::nullopt;
+    }
     std::optional<Path> path = path_of(*list);
     return path->has(PathStep::Kind::shared) ? path : std::nullopt;
 }
@@ -56,16 +57,19 @@ private:
 void ExclusivityCheck::visit(Expr*& slot)
 {
     check_arguments(*slot);
-    if (slot->kind == ExprKind::block)
-        for (std::size_t at = 0; at < as<Block>(*slot).statements.size(); ++at)
+    if (slot->kind == ExprKind::block) {
+        for (std::size_t at = 0; at < as<Block>(*slot).statements.size(); ++at) {
             check_scope(as<Block>(*slot), at);
-    if (std::optional<Path> const list = nested_list(*slot); list && !scoped_.contains(slot))
+        }
+    }
+    if (std::optional<Path> const list = nested_list(*slot); list && !scoped_.contains(slot)) {
         diagnostics_.add(
             Diagnostic{Code::S3011, slot->span,
                        fmt::format("this view into an element of `{}` cannot be stored",
                                    variable_name(*list))}
                 .note("copies of the collection would see what is written through the view")
                 .suggest("bind the view with `let` or pass it to a function, or keep a `[T]`"));
+    }
     for_each_child(*slot, *this);
 }
 
@@ -73,8 +77,9 @@ void ExclusivityCheck::check_arguments(Expr const& call)
 {
     for (Expr const* argument : arguments_of(call)) {
         scoped_.insert(argument);
-        if (Expr const* const place = lent_place(call, *argument))
+        if (Expr const* const place = lent_place(call, *argument)) {
             check_loan(call, *argument, *path_of(*place));
+        }
     }
 }
 
@@ -83,60 +88,68 @@ void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path c
     Accesses const others = accesses_during(call, &argument);
     Function const* const callee = call.kind == ExprKind::call ? as<Call>(call).function : nullptr;
     if (callee && callee->kind == FunctionKind::builtin) {
-        if (takes_callbacks(*callee) && visibly_accesses(others, path, Access::Kind::write))
+        if (takes_callbacks(*callee) && visibly_accesses(others, path, Access::Kind::write)) {
             diagnostics_.add(
                 Diagnostic{Code::S3010, call.span,
                            fmt::format("`{}` is changing `{}`, and so does the function it calls",
                                        callee->name, variable_name(path))}
                     .suggest("make one change after the other"));
+        }
         return;
     }
     if (!visibly_accesses(others, path, Access::Kind::look) &&
-        !visibly_accesses(others, path, Access::Kind::copy))
+        !visibly_accesses(others, path, Access::Kind::copy)) {
         return;
+    }
     Lending const lending = lending_of(program_, call, argument);
     bool const is_apart = lending == Lending::copied
                               ? visible_disturbance(others, path) || viewed_by(argument)
                               : visible_disturbance(others, path).moves;
     if (lending != Lending::direct && is_apart &&
-        visibly_accesses(accesses_through(call, argument), path, Access::Kind::write))
+        visibly_accesses(accesses_through(call, argument), path, Access::Kind::write)) {
         diagnostics_.add(
             Diagnostic{Code::W0020, argument.span,
                        fmt::format("the call reads `{}` while this part of it is borrowed",
                                    variable_name(path))}
                 .note("such a read may not see what the call has written to this part")
                 .suggest("pass the position or key, and let the function use the variable"));
+    }
 }
 
 /// Checks a `let` that refers to a place against the accesses in the rest of its block.
 void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
 {
-    if (block.statements[statement]->kind != StmtKind::let)
+    if (block.statements[statement]->kind != StmtKind::let) {
         return;
+    }
     auto const& let = as<Let>(*block.statements[statement]);
-    if (!let.local || !let.value)
+    if (!let.local || !let.value) {
         return;
+    }
     scoped_.insert(let.value);
     std::optional<Path> const path =
         let.local->reference ? path_of(*let.value) : nested_list(*let.value);
-    if (!path || path->is_fixed())
+    if (!path || path->is_fixed()) {
         return;
+    }
     Accesses rest = block.value ? accesses_of(*block.value) : Accesses{};
-    for (Stmt* later : block.statements.subspan(statement + 1))
+    for (Stmt* later : block.statements.subspan(statement + 1)) {
         rest.add(accesses_of(*later));
+    }
     Disturbance const found = disturbance(program_, rest, *path);
     // A slice keeps its own elements alive, so only copies matter to it.
     let.local->is_disturbed =
         let.local->reference ? bool(found) : found.shares && is_pinnable(*path);
     Disturbance const seen = visible_disturbance(rest, *path);
     if (!let.local->reference && seen.shares && (seen.moves || !is_pinnable(*path)) &&
-        visibly_accesses(rest, *path, Access::Kind::write))
+        visibly_accesses(rest, *path, Access::Kind::write)) {
         diagnostics_.add(
             Diagnostic{Code::S3011, let.value->span,
                        fmt::format("`{}` is copied and changed while `{}` views an element of it",
                                    variable_name(*path), let.local->name)}
                 .note("the copy would see what is written through the view")
                 .suggest("borrow the element with `&mut`, or put the view into an inner block"));
+    }
 }
 
 /// The library calls `eq`, `compare` and `hash` in the middle of changing a collection.
@@ -144,12 +157,14 @@ void check_built_in_impl(Program const& program, Function const& method,
                          diagnostics::Diagnostics& diagnostics)
 {
     Accesses accesses = accesses_beyond_parameters(method);
-    if (accesses.calls_values)
+    if (accesses.calls_values) {
         accesses.add(program.of_function_values);
+    }
     for (auto const& [path, kind] : accesses.places) {
         if (kind != Access::Kind::write || !may_contain(path.type, method.owner) ||
-            path.type->kind == TypeKind::parameter)
+            path.type->kind == TypeKind::parameter) {
             continue;
+        }
         return diagnostics.add(
             Diagnostic{Code::S3012, method.span,
                        fmt::format("`{}` may change `{}`, which holds values of the type `{}`",
@@ -164,10 +179,12 @@ void check_exclusivity(Program& program, diagnostics::Diagnostics& diagnostics)
 {
     ExclusivityCheck check{program, diagnostics};
     for_each_root(program, check);
-    for (Function const& function : program.functions)
+    for (Function const& function : program.functions) {
         if (function.implements && is_built_in(*function.implements) && function.body &&
-            function.name != "to_string")
+            function.name != "to_string") {
             check_built_in_impl(program, function, diagnostics);
+        }
+    }
 }
 
 } // namespace janus::semantics

@@ -25,24 +25,29 @@ public:
     {
         Function const* const named =
             slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot);
-        if (named && current_)
+        if (named && current_) {
             dependents[named].push_back(current_);
-        if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference)
+        }
+        if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference) {
             values.emplace(slot->type, named);
-        if (slot->kind == ExprKind::call_value)
+        }
+        if (slot->kind == ExprKind::call_value) {
             value_calls.push_back(&as<CallValue>(*slot));
-        if (Expr const* const viewed = viewed_by(*slot))
+        }
+        if (Expr const* const viewed = viewed_by(*slot)) {
             views.push_back({slot->type, viewed});
+        }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
         auto const* const let = slot->kind == StmtKind::let ? &as<Let>(*slot) : nullptr;
-        if (let && let->local && let->value && let->local->reference)
+        if (let && let->local && let->value && let->local->reference) {
             views.push_back({let->local->type, let->value, true});
-        else if (let && let->local && !let->local->mutable_ &&
-                 let->local->type->kind == TypeKind::slice)
+        } else if (let && let->local && !let->local->mutable_ &&
+                   let->local->type->kind == TypeKind::slice) {
             let->local->view_of = let->value;
+        }
         for_each_child(*slot, *this);
     }
     void visit_function(Function& function) override
@@ -50,8 +55,9 @@ public:
         Function* const outer = std::exchange(current_, &function);
         Visitor::visit_function(function);
         current_ = outer;
-        if (function.body)
+        if (function.body) {
             functions.push_back(&function);
+        }
     }
 
     struct View {
@@ -80,8 +86,9 @@ Accesses accesses_of_trait_method(Function const& method, std::vector<Function c
         for (Access access : own->accesses.places) {
             auto const at = static_cast<std::size_t>(
                 std::ranges::find(own->parameters, access.path.local) - own->parameters.begin());
-            if (at < own->parameters.size() && at < method.parameters.size())
+            if (at < own->parameters.size() && at < method.parameters.size()) {
                 access.path.local = method.parameters[at];
+            }
             merged.places.insert(std::move(access));
         }
     }
@@ -92,19 +99,23 @@ Accesses accesses_of_trait_method(Function const& method, std::vector<Function c
 Implementations link_trait_methods(Program& program, DependencyFinder& graph)
 {
     std::unordered_multimap<TypeRef, Impl const*> impls; // by the trait's `Self`
-    for (Impl const& impl : program.impls)
-        if (impl.trait)
+    for (Impl const& impl : program.impls) {
+        if (impl.trait) {
             impls.emplace(impl.trait->self, &impl);
+        }
+    }
     Implementations found;
     for (Function& method : program.functions) {
-        if (!method.owner || method.owner->kind != TypeKind::parameter)
+        if (!method.owner || method.owner->kind != TypeKind::parameter) {
             continue;
+        }
         // A library does not know the implementations in the programs that use it.
         method.accesses.calls_values = method.module && !program.is_whole();
         for (auto [impl, end] = impls.equal_range(method.owner); impl != end; ++impl) {
             for (Function const* own : impl->second->methods) {
-                if (!own || own->name != method.name)
+                if (!own || own->name != method.name) {
                     continue;
+                }
                 found[&method].push_back(own);
                 graph.dependents[own].push_back(&method);
             }
@@ -126,8 +137,9 @@ bool mark_written_arguments(Program& program, DependencyFinder const& graph)
                 return writes_through(*value.second, at);
             };
             if ((kind == TypeKind::slice || kind == TypeKind::dyn) &&
-                std::any_of(first, end, writes))
+                std::any_of(first, end, writes)) {
                 written.push_back(at);
+            }
         }
         if (written.size() != call->written_through.size()) {
             call->written_through = program.arena->list(written);
@@ -146,14 +158,18 @@ void summarise(DependencyFinder& graph, Implementations& implementations)
         open.pop_front();
         queued.erase(function);
         Accesses now = accesses_of_trait_method(*function, implementations[function]);
-        if (function->body)
+        if (function->body) {
             now.add(accesses_of_body(*function));
-        if (now == function->accesses)
+        }
+        if (now == function->accesses) {
             continue;
+        }
         function->accesses = std::move(now);
-        for (Function* dependent : graph.dependents[function])
-            if (queued.insert(dependent).second)
+        for (Function* dependent : graph.dependents[function]) {
+            if (queued.insert(dependent).second) {
                 open.push_back(dependent);
+            }
+        }
     }
 }
 
@@ -178,22 +194,25 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::call || slot->kind == ExprKind::call_value)
+        if (slot->kind == ExprKind::call || slot->kind == ExprKind::call_value) {
             mark(accesses_during(*slot));
+        }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign)
+        if (slot->kind == StmtKind::assign) {
             mark(accesses_during(as<Assign>(*slot)));
+        }
         for_each_child(*slot, *this);
     }
 
 private:
     static void mark(Accesses const& accesses)
     {
-        for (Local* local : written_locals(accesses))
+        for (Local* local : written_locals(accesses)) {
             local->assigned = true;
+        }
     }
 };
 
@@ -205,15 +224,18 @@ public:
     {
         if (slot->kind == ExprKind::call) {
             auto const& call = as<Call>(*slot);
-            for (std::size_t at = 0; at < call.arguments.size(); ++at)
-                if (is_borrowed(call, at))
+            for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+                if (is_borrowed(call, at)) {
                     only_for_library_.insert(call.arguments[at]);
+                }
+            }
         }
         bool const makes_value =
             slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference;
-        if (makes_value && !only_for_library_.contains(slot))
+        if (makes_value && !only_for_library_.contains(slot)) {
             add(*named_function(*slot),
                 slot->kind == ExprKind::closure && as<Closure>(*slot).borrows_self);
+        }
         for_each_child(*slot, *this);
     }
 
@@ -234,9 +256,12 @@ private:
         });
         found.add(own);
         has_waiting = has_waiting || function.suspends;
-        for (Access const& access : own.places)
-            if (Local* const local = access.path.local; local && !local->self && function.suspends)
+        for (Access const& access : own.places) {
+            if (Local* const local = access.path.local;
+                local && !local->self && function.suspends) {
                 of_makers.places.insert({{local, nullptr, local->type, {}}, Access::Kind::write});
+            }
+        }
     }
 
     std::unordered_set<Expr const*> only_for_library_;
@@ -253,14 +278,18 @@ void add_concurrent(Actor& actor, Accesses& concurrent)
     } roots;
     for_each_root(actor, roots);
     // Reentrant arms and hooks may run while a handler is suspended.
-    for (Access const& access : roots.found.places)
-        if (!access.path.local || access.path.local->kind == LocalKind::state)
+    for (Access const& access : roots.found.places) {
+        if (!access.path.local || access.path.local->kind == LocalKind::state) {
             concurrent.places.insert(access);
+        }
+    }
     concurrent.resets_actor = concurrent.resets_actor || roots.found.resets_actor;
     // A grain commits before it waits. That gives its collections journals, and may move them.
-    for (Local* state : actor.state_locals)
-        if (actor.grain)
+    for (Local* state : actor.state_locals) {
+        if (actor.grain) {
             concurrent.places.insert({{state, nullptr, state->type, {}}, Access::Kind::write});
+        }
+    }
 }
 
 } // namespace
@@ -270,24 +299,27 @@ void find_function_accesses(Program& program)
     DependencyFinder graph;
     for_each_root(program, graph);
     Implementations implementations = link_trait_methods(program, graph);
-    do
+    do {
         summarise(graph, implementations);
-    while (mark_written_arguments(program, graph));
-    for (Trait& trait : program.traits)
+    } while (mark_written_arguments(program, graph));
+    for (Trait& trait : program.traits) {
         trait.changes_objects = std::ranges::any_of(dynamic_methods(trait), changes_object);
+    }
     for (auto const& [type, viewed, is_reference] : graph.views) {
         std::optional<Path> const path = path_of(*viewed);
         bool const can_write =
             is_reference || type->kind != TypeKind::dyn || type->trait->changes_objects;
         if (path && path->local && can_write && !path->has(PathStep::Kind::view) &&
             (is_reference ||
-             (viewed->type->kind != TypeKind::slice && viewed->type->kind != TypeKind::dyn)))
+             (viewed->type->kind != TypeKind::slice && viewed->type->kind != TypeKind::dyn))) {
             path->local->has_alias = true;
+        }
     }
     for (Function* function : graph.functions) {
         bool const is_impl = function->owner && function->owner->kind != TypeKind::parameter;
-        if (is_impl && function->kind == FunctionKind::method && writes_self(*function))
+        if (is_impl && function->kind == FunctionKind::method && writes_self(*function)) {
             function->mutates_self = true;
+        }
     }
     WriteMarker marker;
     for_each_root(program, marker);
@@ -298,25 +330,34 @@ void find_indirect_accesses(Program& program)
     FunctionValueFinder values;
     for_each_root(program, values);
     program.of_function_values = std::move(values.found);
-    for (Function const& function : program.functions)
-        if (function.implements && is_built_in(*function.implements))
+    for (Function const& function : program.functions) {
+        if (function.implements && is_built_in(*function.implements)) {
             program.of_impls.add(accesses_beyond_parameters(function));
-    if (program.of_impls.calls_values)
+        }
+    }
+    if (program.of_impls.calls_values) {
         program.of_impls.add(program.of_function_values);
+    }
     program.of_function_values.add(program.of_impls);
     program.during_waits = program.of_function_values;
     program.during_waits.add(values.of_makers);
-    for (Function const& function : program.functions)
-        for (Access const& access : function.accesses.places)
-            if (access.path.global || (!access.path.local && values.has_waiting))
+    for (Function const& function : program.functions) {
+        for (Access const& access : function.accesses.places) {
+            if (access.path.global || (!access.path.local && values.has_waiting)) {
                 program.during_waits.places.insert(access);
+            }
+        }
+    }
     // A task may refer into a local through a slice or a trait object.
-    for (Local const& local : program.locals)
-        if (local.has_alias && values.has_waiting)
+    for (Local const& local : program.locals) {
+        if (local.has_alias && values.has_waiting) {
             program.during_waits.places.insert(
                 {{nullptr, nullptr, local.type, {}}, Access::Kind::write});
-    for (Actor& actor : program.actors)
+        }
+    }
+    for (Actor& actor : program.actors) {
         add_concurrent(actor, program.during_waits);
+    }
 }
 
 } // namespace janus::semantics

@@ -20,7 +20,7 @@ public:
         Function const* const method =
             slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
         if (method && method->kind == FunctionKind::method && method->module &&
-            !sees(module_, *method->module))
+            !sees(module_, *method->module)) {
             diagnostics_.add(
                 diagnostics::Diagnostic{
                     diagnostics::Code::S4004, slot->span,
@@ -28,6 +28,7 @@ public:
                                 method->name, method->module->path, module_.path)}
                     .suggest("import that module, or move the `impl` to one that is imported")
                     .at(method->span, "declared here"));
+        }
         for_each_child(*slot, *this);
     }
 
@@ -40,18 +41,23 @@ private:
 
 void check_imported_methods(Program& program, diagnostics::Diagnostics& diagnostics)
 {
-    if (program.modules.size() == 1)
+    if (program.modules.size() == 1) {
         return;
-    for (Function& function : program.functions)
-        if (function.module && function.kind != FunctionKind::closure)
+    }
+    for (Function& function : program.functions) {
+        if (function.module && function.kind != FunctionKind::closure) {
             ImportedMethods{*function.module, diagnostics}.visit_function(function);
+        }
+    }
     for (Actor& actor : program.actors) {
         ImportedMethods check{*actor.module, diagnostics};
         for_each_root(actor, check);
     }
-    for (Global& global : program.globals)
-        if (global.module && global.initial)
+    for (Global& global : program.globals) {
+        if (global.module && global.initial) {
             ImportedMethods{*global.module, diagnostics}.visit(global.initial);
+        }
+    }
 }
 
 } // namespace janus::semantics

@@ -28,8 +28,9 @@ struct ConcurrentCode {
     /// Returns whether this code can access the variable of the place.
     bool reaches(ChangedPlace const& place) const
     {
-        if (!task || place.global || place.local->kind == LocalKind::state)
+        if (!task || place.global || place.local->kind == LocalKind::state) {
             return true;
+        }
         auto const& captures = task->captures;
         return place.local->self ||
                std::find(captures.begin(), captures.end(), place.local) != captures.end();
@@ -49,8 +50,9 @@ public:
         bool const starts = slot->kind == ExprKind::spawn_task && inner_nurseries_ == 0 &&
                             (as<SpawnTask>(*slot).nursery != nullptr) == in_nursery_ &&
                             as<SpawnTask>(*slot).closure->kind == ExprKind::closure;
-        if (starts)
+        if (starts) {
             return start(as<SpawnTask>(*slot));
+        }
         int& depth = slot->kind == ExprKind::closure ? loop_depth_ : inner_nurseries_;
         bool const enters = slot->kind == ExprKind::closure || slot->kind == ExprKind::nursery;
         depth += enters ? 1 : 0;
@@ -66,14 +68,16 @@ public:
     }
     void bind(Local& local) override
     {
-        if (loop_depth_ > 0)
+        if (loop_depth_ > 0) {
             fresh_.insert(&local);
+        }
     }
 
     std::vector<ConcurrentCode> finish()
     {
-        if (!branches_.empty())
+        if (!branches_.empty()) {
             branches_.push_back({nullptr, std::move(found), false, {}});
+        }
         return std::move(branches_);
     }
 
@@ -85,8 +89,9 @@ private:
             visit(slot);
         }
         // A change before the first task began cannot be lost.
-        if (branches_.empty() && loop_depth_ == 0)
+        if (branches_.empty() && loop_depth_ == 0) {
             found = {};
+        }
         ChangeCollector task{functions_};
         auto const& closure = as<Closure>(*spawn.closure);
         task.visit(closure.function->body);
@@ -133,21 +138,24 @@ public:
     LostUpdates(Program& program, diagnostics::Diagnostics& diagnostics)
         : functions_(changes_of_functions(program)), diagnostics_(diagnostics)
     {
-        for (auto const& [function, changes] : functions_)
+        for (auto const& [function, changes] : functions_) {
             note_globals(changes);
+        }
     }
 
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::nursery)
+        if (slot->kind == ExprKind::nursery) {
             look_at(as<NurseryBlock>(*slot).body, true);
+        }
         for_each_child(*slot, *this);
     }
     void visit_function(Function& function) override
     {
-        if (function.body)
+        if (function.body) {
             look_at(function.body, false);
+        }
         Visitor::visit_function(function);
     }
 
@@ -189,58 +197,73 @@ void LostUpdates::visit(Actor& actor)
     auto const add_tasks = [&](Expr*& code) {
         TaskCollector collector{functions_, false};
         collector.visit(code);
-        for (ConcurrentCode& branch : collector.finish())
+        for (ConcurrentCode& branch : collector.finish()) {
             if (branch.task) {
                 branch.many = true;
                 branches.push_back(std::move(branch));
             }
+        }
     };
     auto const add = [&](Expr*& code, bool reentrant) {
-        if (!code)
+        if (!code) {
             return;
+        }
         add_tasks(code);
         ChangeCollector collector{functions_};
         collector.visit(code);
-        if (reentrant)
+        if (reentrant) {
             by_reentrant.insert(collector.found.places.begin(), collector.found.places.end());
+        }
         branches.front().changes.merge(std::move(collector.found));
     };
-    for (Arm& arm : actor.arms)
+    for (Arm& arm : actor.arms) {
         add(arm.body, arm.reentrant);
-    for (Hook& hook : actor.hooks)
+    }
+    for (Hook& hook : actor.hooks) {
         add(hook.body, false);
+    }
     add(actor.message_body, false);
     add(actor.after_body, false);
-    for (Function* function : actor.functions)
-        if (function->body)
+    for (Function* function : actor.functions) {
+        if (function->body) {
             add_tasks(function->body);
+        }
+    }
     compare(branches);
     for (auto const& [where, update] : branches.front().changes.waiting) {
         Local const* const local = where.first.local;
         bool const shared = !local || local->kind == LocalKind::state;
-        if (shared && is_among(by_reentrant, where.first))
+        if (shared && is_among(by_reentrant, where.first)) {
             warn_of_update(update, "`@reentrant` arms");
+        }
     }
-    for (ChangedPlace const& place : branches.front().changes.places)
-        if (place.global)
+    for (ChangedPlace const& place : branches.front().changes.places) {
+        if (place.global) {
             by_actors_.insert(place);
+        }
+    }
     note_globals(branches.front().changes);
 }
 
 void LostUpdates::report()
 {
-    for (auto const& [where, update] : of_globals_.waiting)
-        if (is_among(by_actors_, where.first))
+    for (auto const& [where, update] : of_globals_.waiting) {
+        if (is_among(by_actors_, where.first)) {
             warn_of_update(update, "actors");
-    for (auto& [place, problem] : lost_)
+        }
+    }
+    for (auto& [place, problem] : lost_) {
         diagnostics_.add(std::move(problem));
+    }
 }
 
 void LostUpdates::note_globals(Changes const& changes)
 {
-    for (auto const& [where, update] : changes.waiting)
-        if (where.first.global)
+    for (auto const& [where, update] : changes.waiting) {
+        if (where.first.global) {
             of_globals_.waiting.emplace(where, update);
+        }
+    }
 }
 
 void LostUpdates::look_at(Expr*& code, bool in_nursery)
@@ -255,15 +278,17 @@ void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
     for (ConcurrentCode const& branch : branches) {
         for (auto const& [where, update] : branch.changes.waiting) {
             ChangedPlace const& place = where.first;
-            if (!branch.reaches(place))
+            if (!branch.reaches(place)) {
                 continue;
+            }
             auto const changes_it = [&](ConcurrentCode const& other) {
                 return &other != &branch && other.reaches(place) &&
                        is_among(other.changes.places, place);
             };
             bool const many = branch.many && !branch.fresh.contains(place.local);
-            if (many || std::any_of(branches.begin(), branches.end(), changes_it))
+            if (many || std::any_of(branches.begin(), branches.end(), changes_it)) {
                 warn_of_update(update, "other tasks");
+            }
         }
     }
 }
@@ -274,8 +299,9 @@ void warn_of_lost_updates(Program& program, diagnostics::Diagnostics& diagnostic
 {
     LostUpdates check{program, diagnostics};
     for_each_root(program, check);
-    for (Actor& actor : program.actors)
+    for (Actor& actor : program.actors) {
         check.visit(actor);
+    }
     check.report();
 }
 

@@ -25,8 +25,9 @@ namespace {
 /// stored: in a branch of an `if` or `match`, or in an option. Null if there is none.
 Expr const* copied_object(Expr const* value, bool is_converted = false)
 {
-    if (!value)
+    if (!value) {
         return nullptr;
+    }
     switch (value->kind) {
     case ExprKind::convert: {
         auto const& conversion = as<Convert>(*value);
@@ -41,9 +42,11 @@ Expr const* copied_object(Expr const* value, bool is_converted = false)
         return found ? found : copied_object(as<If>(*value).otherwise, is_converted);
     }
     case ExprKind::match:
-        for (MatchArm const& arm : as<Match>(*value).arms)
-            if (Expr const* const found = copied_object(arm.body, is_converted))
+        for (MatchArm const& arm : as<Match>(*value).arms) {
+            if (Expr const* const found = copied_object(arm.body, is_converted)) {
                 return found;
+            }
+        }
         return nullptr;
     default:
         return is_converted && value->type->kind != TypeKind::dyn && path_of(*value) ? value
@@ -68,24 +71,28 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::return_)
+        if (slot->kind == ExprKind::return_) {
             check(as<Jump>(*slot).value);
-        if (slot->kind != ExprKind::closure)
+        }
+        if (slot->kind != ExprKind::closure) {
             for_each_child(*slot, *this);
+        }
     }
 
 private:
     void check(Expr const* value)
     {
-        while (value && value->kind == ExprKind::block)
+        while (value && value->kind == ExprKind::block) {
             value = as<Block>(*value).value;
+        }
         Expr const* const viewed = value ? viewed_by(*value) : nullptr;
         bool const views_copy =
             viewed && viewed->type->kind != TypeKind::slice && !is_changeable(*viewed);
         Expr const* const copied = views_copy ? viewed : copied_object(value);
         std::optional<Path> const path = copied ? path_of(*copied) : std::nullopt;
-        if (path && (!path->local || path->local->kind != LocalKind::variable))
+        if (path && (!path->local || path->local->kind != LocalKind::variable)) {
             found_ = copied;
+        }
     }
 
     Expr const* found_ = nullptr;
@@ -160,8 +167,9 @@ void LostWriteFinder::report(Span span, std::string message, std::string_view he
                              Local const* local)
 {
     Diagnostic problem{Code::S0004, span, std::move(message)};
-    if (local && !local->name.empty())
+    if (local && !local->name.empty()) {
         problem.at(local->span, fmt::format("`{}` declared here", local->name));
+    }
     diagnostics_.add(std::move(problem.suggest(std::string(help))));
 }
 
@@ -174,17 +182,20 @@ constexpr std::string_view help_for_binding =
 bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_view)
 {
     if (path.global) {
-        if (path.global->mutable_ || path.global->deferred)
+        if (path.global->mutable_ || path.global->deferred) {
             return false;
+        }
         report(span, fmt::format("this would change a copy of `{}`", path.global->name),
                "declare it with `var`", nullptr);
         return true;
     }
     Local const* const local = path.local;
-    if (copies_.contains(local))
+    if (copies_.contains(local)) {
         own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
-    if (local->mutable_)
+    }
+    if (local->mutable_) {
         return false;
+    }
     if (local->name.empty()) {
         report(span, "this would change a copy that is dropped", help_for_binding, nullptr);
         return true;
@@ -196,20 +207,22 @@ bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_v
     bool const is_element = std::ranges::any_of(path.steps, [](PathStep const& step) {
         return !step.field && step.kind != PathStep::Kind::removable;
     });
-    if (origin == Origin::let && is_element && local->kind != LocalKind::actor_parameter)
+    if (origin == Origin::let && is_element && local->kind != LocalKind::actor_parameter) {
         return false;
+    }
     bool const has_own_copy =
         origin == Origin::pattern || (origin == Origin::parameter && !local->shared_cell);
     if (has_own_copy && is_element && !(is_through_view && origin == Origin::parameter)) {
         own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
         return false;
     }
-    if (origin == Origin::let)
+    if (origin == Origin::let) {
         report(span, fmt::format("this changes `{}`, which is immutable", local->name),
                "declare it with `var`", local);
-    else
+    } else {
         report(span, fmt::format("this would change only the copy `{}`", local->name),
                local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding, local);
+    }
     return true;
 }
 
@@ -218,8 +231,9 @@ void LostWriteFinder::check_writes(Accesses const& accesses, Span span, bool is_
     for (auto const& [path, kind] : accesses.places) {
         bool const writes_variable = kind == Access::Kind::write && (path.local || path.global) &&
                                      !path.has(PathStep::Kind::view);
-        if (writes_variable && check_write(path, span, is_through_view))
+        if (writes_variable && check_write(path, span, is_through_view)) {
             return;
+        }
     }
 }
 
@@ -227,44 +241,50 @@ void LostWriteFinder::check_call(Expr const& call)
 {
     std::vector<Expr*> const changed = changed_arguments(call);
     for (Expr const* argument : arguments_of(call)) {
-        if (call.kind != ExprKind::call || as<Call>(call).function->kind != FunctionKind::builtin)
+        if (call.kind != ExprKind::call || as<Call>(call).function->kind != FunctionKind::builtin) {
             lent_.insert(argument);
+        }
         if (std::ranges::count(changed, argument) != 0) {
             std::optional<Path> const path = path_of(*argument);
-            if (!path)
+            if (!path) {
                 report(call.span, "this would change a copy that is dropped",
                        "put the value into a `var` first", nullptr);
-            else
+            } else {
                 check_writes({{{*path, Access::Kind::write}}}, argument->span, false);
+            }
         } else if (argument->type->kind == TypeKind::slice ||
                    argument->type->kind == TypeKind::dyn) {
             Accesses const accesses = accesses_through(call, *argument);
             check_writes(accesses, argument->span, true);
             if (argument->kind == ExprKind::call && call.type->kind == TypeKind::void_ &&
-                std::ranges::count(accesses.places, Access::Kind::write, &Access::kind) != 0)
+                std::ranges::count(accesses.places, Access::Kind::write, &Access::kind) != 0) {
                 check_returned_copy(as<Call>(*argument));
+            }
         }
     }
 }
 
 void LostWriteFinder::check_returned_copy(Call const& getter)
 {
-    if (Expr const* const copied = ReturnedCopy::of(*getter.function))
+    if (Expr const* const copied = ReturnedCopy::of(*getter.function)) {
         diagnostics_.add(Diagnostic{
             Code::S0004, getter.span,
             fmt::format("this would change the copy that `{}` returns", getter.function->name)}
                              .at(copied->span, "copied here")
                              .suggest("change the original through its own name"));
+    }
 }
 
 void LostWriteFinder::check_copied_objects(Call const& call)
 {
     Function const& callee = *call.function;
-    for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size(); ++at)
+    for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size(); ++at) {
         if (Expr const* const copied = copied_object(call.arguments[at]);
-            copied && writes_through(callee, at))
+            copied && writes_through(callee, at)) {
             report(copied->span, fmt::format("`{}` would change a copy of this value", callee.name),
                    "pass the variable itself to a parameter of the type `&dyn`", nullptr);
+        }
+    }
 }
 
 void LostWriteFinder::visit(Expr*& slot)
@@ -273,11 +293,13 @@ void LostWriteFinder::visit(Expr*& slot)
         std::uint32_t& last = last_reads_[as<LocalRef>(*slot).local];
         last = is_deferred_ ? UINT32_MAX : std::max(last, slot->span.begin + 1);
     }
-    if (slot->kind == ExprKind::call_value)
+    if (slot->kind == ExprKind::call_value) {
         check_call(*slot);
-    if (slot->kind == ExprKind::convert && as<Convert>(*slot).shares && !lent_.contains(slot))
+    }
+    if (slot->kind == ExprKind::convert && as<Convert>(*slot).shares && !lent_.contains(slot)) {
         report(slot->span, "a stored `&dyn` is a copy, so changing it would not change this value",
                "remove `&mut`", nullptr);
+    }
     Local const* const outer = assigned_;
     if (slot->kind == ExprKind::call) {
         auto const& call = as<Call>(*slot);
@@ -286,13 +308,16 @@ void LostWriteFinder::visit(Expr*& slot)
         // The length does not show a write to an element.
         if (call.function->kind == FunctionKind::builtin && call.function->name == "len" &&
             call.arguments[0]->kind == ExprKind::local &&
-            !copies_.contains(as<LocalRef>(*call.arguments[0]).local))
+            !copies_.contains(as<LocalRef>(*call.arguments[0]).local)) {
             return;
-        for (Expr const* argument : changed_arguments(call))
+        }
+        for (Expr const* argument : changed_arguments(call)) {
             assigned_ = changed_local(*argument);
+        }
         // A call whose result is used counts as a read, because the result may reveal the write.
-        if (call.type->kind != TypeKind::void_)
+        if (call.type->kind != TypeKind::void_) {
             assigned_ = outer;
+        }
     }
     for_each_child(*slot, *this);
     assigned_ = outer;
@@ -306,21 +331,24 @@ void LostWriteFinder::visit(Stmt*& slot)
         auto const& assignment = as<Assign>(*slot);
         if (std::optional<Path> const path = path_of(*assignment.target)) {
             bool const is_through_view = path->has(PathStep::Kind::view);
-            if (path->steps.empty())
+            if (path->steps.empty()) {
                 copies_.erase(path->local);
+            }
             Span const target = assignment.target->span;
-            if (is_through_view)
+            if (is_through_view) {
                 check_writes(accesses_during(assignment), target, true);
-            else
+            } else {
                 check_writes(Accesses{{{*path, Access::Kind::write}}}, target, false);
+            }
         }
         assigned_ = changed_local(*assignment.target);
     } else if (slot->kind == StmtKind::let && as<Let>(*slot).local) {
         auto const& [local, value] = std::pair{as<Let>(*slot).local, as<Let>(*slot).value};
         origins_.emplace(local, Origin::let);
         if (value && !local->name.empty() && !local->reference && !local->shared_cell &&
-            !local->has_alias && is_copy_of_place(*value))
+            !local->has_alias && is_copy_of_place(*value)) {
             copies_.insert(local);
+        }
     } else if (slot->kind == StmtKind::let && as<Let>(*slot).pattern) {
         Origin const outer = std::exchange(origin_, Origin::let);
         for_each_child(*as<Let>(*slot).pattern, *this);
@@ -330,8 +358,9 @@ void LostWriteFinder::visit(Stmt*& slot)
         for_each_child(*as<For>(*slot).pattern, *this);
         origin_ = outer;
     }
-    if (!outer_loop_ && (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_))
+    if (!outer_loop_ && (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_)) {
         outer_loop_ = slot->span.begin;
+    }
     bool const outer_deferred =
         std::exchange(is_deferred_, is_deferred_ || slot->kind == StmtKind::defer);
     for_each_child(*slot, *this);
@@ -342,29 +371,32 @@ void LostWriteFinder::visit(Stmt*& slot)
 
 void LostWriteFinder::visit_function(Function& function)
 {
-    for (Local const* parameter : function.parameters)
+    for (Local const* parameter : function.parameters) {
         origins_.emplace(parameter, function.kind == FunctionKind::closure
                                         ? Origin::closure_parameter
                                         : Origin::parameter);
+    }
     Visitor::visit_function(function);
 }
 
 void LostWriteFinder::report_unread()
 {
     for (auto const& [local, span, noticed_from] : own_writes_) {
-        if (last_reads_[local] > noticed_from)
+        if (last_reads_[local] > noticed_from) {
             continue;
+        }
         std::string message = fmt::format(
             "this changes only the copy `{}`, which is not read afterwards", local->name);
-        if (origins_[local] != Origin::let)
+        if (origins_[local] != Origin::let) {
             report(span, std::move(message),
                    local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding,
                    local);
-        else if (copies_.erase(local) != 0)
+        } else if (copies_.erase(local) != 0) {
             diagnostics_.add(Diagnostic{Code::W0026, span, std::move(message)}
                                  .at(local->span, fmt::format("`{}` is copied here", local->name))
                                  .suggest("write it back, or refer to the original with `&mut`, or "
                                           "with a view such as `let part: []T = list[a..<b]`"));
+        }
     }
 }
 

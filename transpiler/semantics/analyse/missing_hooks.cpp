@@ -20,13 +20,16 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::call)
+        if (slot->kind == ExprKind::call) {
             used.insert(as<Call>(*slot).function->name);
-        if (slot->kind == ExprKind::function_reference)
+        }
+        if (slot->kind == ExprKind::function_reference) {
             used.insert(as<FunctionRef>(*slot).function->name);
+        }
         if (slot->kind == ExprKind::intrinsic && !reminder &&
-            as<IntrinsicCall>(*slot).intrinsic == Intrinsic::remind)
+            as<IntrinsicCall>(*slot).intrinsic == Intrinsic::remind) {
             reminder = slot->span;
+        }
         for_each_child(*slot, *this);
     }
 
@@ -36,9 +39,11 @@ public:
 
 bool is_hook_name(std::string_view name)
 {
-    for (auto kind = 0; kind <= static_cast<int>(ast::HookKind::on_reminder); ++kind)
-        if (name == ast::to_string(static_cast<ast::HookKind>(kind)))
+    for (auto kind = 0; kind <= static_cast<int>(ast::HookKind::on_reminder); ++kind) {
+        if (name == ast::to_string(static_cast<ast::HookKind>(kind))) {
             return true;
+        }
+    }
     return false;
 }
 
@@ -49,10 +54,11 @@ void warn_of_missing_hooks(Program& program, diagnostics::Diagnostics& diagnosti
     for (Actor& actor : program.actors) {
         HookEvidence evidence;
         for_each_root(actor, evidence);
-        for (Function* function : actor.functions)
+        for (Function* function : actor.functions) {
             evidence.visit_function(*function);
-        for (Function const* function : actor.functions)
-            if (is_hook_name(function->name) && !evidence.used.contains(function->name))
+        }
+        for (Function const* function : actor.functions) {
+            if (is_hook_name(function->name) && !evidence.used.contains(function->name)) {
                 diagnostics.add(
                     Diagnostic{Code::W0017, function->span,
                                fmt::format("`func {}` is an ordinary function, so the runtime "
@@ -60,13 +66,16 @@ void warn_of_missing_hooks(Program& program, diagnostics::Diagnostics& diagnosti
                                            function->name)}
                         .suggest(fmt::format("remove `func` to make it a hook: `{} do … end`",
                                              function->name)));
-        if (evidence.reminder && !actor.has_hook(ast::HookKind::on_reminder))
+            }
+        }
+        if (evidence.reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
             diagnostics.add(
                 Diagnostic{Code::W0016, *evidence.reminder,
                            fmt::format("this reminder never fires, because `{}` has no "
                                        "`on_reminder` hook",
                                        actor.name)}
                     .suggest("add `on_reminder(name, scheduled_at) do … end` to the grain"));
+        }
     }
 }
 

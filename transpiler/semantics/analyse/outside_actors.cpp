@@ -18,11 +18,12 @@ public:
         if (slot->kind == ExprKind::call) {
             Function const& called = *as<Call>(*slot).function;
             if (called.cpp_name == "janus::monitor" || called.cpp_name == "janus::link" ||
-                called.cpp_name == "janus::trap_exits")
+                called.cpp_name == "janus::trap_exits") {
                 diagnostics_.add(diagnostics::Diagnostic{
                     diagnostics::Code::S2001, slot->span,
                     fmt::format("`{}` can only be used inside an actor", called.name)}
                                      .suggest("call it in an actor that has an `on_down` hook"));
+            }
         }
         for_each_child(*slot, *this);
     }
@@ -37,11 +38,14 @@ void check_outside_actors(Program& program, diagnostics::Diagnostics& diagnostic
 {
     ActorsOnly check{diagnostics};
     for (Module& module : program.module_storage) {
-        if (module.main && module.main->body)
+        if (module.main && module.main->body) {
             check.visit(module.main->body);
-        for (Test& test : module.tests)
-            if (test.function->body)
+        }
+        for (Test& test : module.tests) {
+            if (test.function->body) {
                 check.visit(test.function->body);
+            }
+        }
     }
 }
 

@@ -61,8 +61,9 @@ bool overlaps_at(Access const& access, std::size_t from, Path const& place, std:
     for (; from < steps.size() && common.end < place.steps.size(); ++from, ++common.end) {
         PathStep const& step = place.steps[common.end];
         common.diverges = steps[from].field != step.field || steps[from].position != step.position;
-        if (common.diverges)
+        if (common.diverges) {
             break;
+        }
     }
     bool const leaves_place = !common.diverges && access.path.has(PathStep::Kind::view, from);
     return !leaves_place && test(place, common);
@@ -71,29 +72,37 @@ bool overlaps_at(Access const& access, std::size_t from, Path const& place, std:
 bool overlaps(Access const& access, Path const& place, OverlapTest const& test)
 {
     Path const& path = access.path;
-    if (is_same_variable(path, place))
+    if (is_same_variable(path, place)) {
         return overlaps_at(access, 0, place, 0, test);
+    }
     // The part of a path after a view is also recorded as a separate path, which is tested instead.
-    if (path.has(PathStep::Kind::view))
+    if (path.has(PathStep::Kind::view)) {
         return false;
+    }
     std::size_t const length = place.steps.size();
     if (may_point_into(place, path)) {
-        for (std::size_t at = 0; at < path.steps.size(); ++at)
+        for (std::size_t at = 0; at < path.steps.size(); ++at) {
             if (may_be_same(path.type_after(at), place.type) &&
-                overlaps_at(access, at, place, 0, test))
+                overlaps_at(access, at, place, 0, test)) {
                 return true;
+            }
+        }
         if (test(place, {access.kind}) &&
-            may_contain(path.type_after(path.steps.size()), place.type))
+            may_contain(path.type_after(path.steps.size()), place.type)) {
             return true;
+        }
     }
     if (may_point_into(path, place)) {
-        for (std::size_t at = 0; at < length; ++at)
+        for (std::size_t at = 0; at < length; ++at) {
             if (may_be_same(place.type_after(at), path.type) &&
-                overlaps_at(access, 0, place, at, test))
+                overlaps_at(access, 0, place, at, test)) {
                 return true;
+            }
+        }
         if (test(place, {access.kind, length, length}) &&
-            may_contain(place.type_after(length), path.type))
+            may_contain(place.type_after(length), path.type)) {
             return true;
+        }
     }
     return false;
 }
@@ -101,25 +110,31 @@ bool overlaps(Access const& access, Path const& place, OverlapTest const& test)
 bool any_overlaps(Program const& program, Accesses const& code, Path const& place,
                   OverlapTest const& test)
 {
-    if (std::optional<Path> const rest = place.after_view())
-        if (any_overlaps(program, code, *rest, test))
+    if (std::optional<Path> const rest = place.after_view()) {
+        if (any_overlaps(program, code, *rest, test)) {
             return true;
+        }
+    }
     auto const overlaps_any_of = [&](Accesses const& accesses) {
         bool const is_state = place.local && place.local->kind > LocalKind::parameter;
         if (accesses.resets_actor && (is_state || begins_at_reference(place)) &&
-            test(place, {Access::Kind::write}))
+            test(place, {Access::Kind::write})) {
             return true;
+        }
         return std::ranges::any_of(accesses.places,
                                    [&](Access const& one) { return overlaps(one, place, test); });
     };
-    if (overlaps_any_of(code))
+    if (overlaps_any_of(code)) {
         return true;
-    if (!is_non_local(place) && !(place.local && place.local->has_alias))
+    }
+    if (!is_non_local(place) && !(place.local && place.local->has_alias)) {
         return false;
+    }
     // A program that uses this library may access its variables and anything that it passes in.
     if ((code.calls_values || code.waits) && !program.is_whole() &&
-        (place.global || begins_at_reference(place)) && test(place, {Access::Kind::write}))
+        (place.global || begins_at_reference(place)) && test(place, {Access::Kind::write})) {
         return true;
+    }
     return (code.waits && overlaps_any_of(program.during_waits)) ||
            (code.calls_values && overlaps_any_of(program.of_function_values)) ||
            (code.calls_impls && overlaps_any_of(program.of_impls));
@@ -171,8 +186,9 @@ std::vector<Expr const*> sources_of(Expr const& value)
         return {as<Block>(value).value};
     case ExprKind::match: {
         std::vector<Expr const*> bodies;
-        for (MatchArm const& arm : as<Match>(value).arms)
+        for (MatchArm const& arm : as<Match>(value).arms) {
             bodies.push_back(arm.body);
+        }
         return bodies;
     }
     case ExprKind::propagate:
@@ -203,8 +219,9 @@ std::vector<Expr const*> sources_of(Expr const& value)
 
 bool may_change(Program const& program, Accesses const& code, Expr const& value)
 {
-    if (std::optional<Path> const path = path_of(value))
+    if (std::optional<Path> const path = path_of(value)) {
         return any_overlaps(program, code, *path, changes_place);
+    }
     return std::ranges::any_of(sources_of(value), [&](Expr const* source) {
         return source && may_change(program, code, *source);
     });
@@ -212,16 +229,18 @@ bool may_change(Program const& program, Accesses const& code, Expr const& value)
 
 bool may_change_elements(Program const& program, Accesses const& code, Expr const& slice)
 {
-    if (slice.type->kind != TypeKind::slice)
+    if (slice.type->kind != TypeKind::slice) {
         return false;
+    }
     PathStep const element{PathStep::Kind::removable, slice.type->arguments[0]};
     return any_overlaps(program, code, {nullptr, nullptr, slice.type, {element}}, changes_place);
 }
 
 Disturbance disturbance(Program const& program, Accesses const& code, Path const& place)
 {
-    if (place.is_fixed())
+    if (place.is_fixed()) {
         return {};
+    }
     return {any_overlaps(program, code, place, moves_place),
             any_overlaps(program, code, place, shares_place)};
 }
@@ -243,13 +262,15 @@ bool is_pinnable(Path const& place)
 {
     for (std::size_t at = place.steps.size(); at-- > 0;) {
         PathStep::Kind const kind = place.steps[at].kind;
-        if (kind == PathStep::Kind::view)
+        if (kind == PathStep::Kind::view) {
             return true;
+        }
         TypeRef const whole = place.type_after(at);
         bool const is_list =
             whole->kind == TypeKind::structure && whole->structure->cpp_name == "janus::List";
-        if (kind != PathStep::Kind::fixed && !is_list)
+        if (kind != PathStep::Kind::fixed && !is_list) {
             return false;
+        }
     }
     return true;
 }
@@ -257,20 +278,24 @@ bool is_pinnable(Path const& place)
 bool is_changeable(Expr const& place)
 {
     std::optional<Path> const path = path_of(place);
-    if (!path || path->has(PathStep::Kind::view))
+    if (!path || path->has(PathStep::Kind::view)) {
         return path.has_value();
-    if (path->global)
+    }
+    if (path->global) {
         return path->global->mutable_ || path->global->deferred;
+    }
     return path->local->assigned || (path->local->mutable_ && !path->local->self);
 }
 
 Expr const* lent_place(Expr const& call, Expr const& argument)
 {
-    if (std::ranges::count(changed_arguments(call), &argument) != 0)
+    if (std::ranges::count(changed_arguments(call), &argument) != 0) {
         return path_of(argument) ? &argument : nullptr;
+    }
     Expr const* place = viewed_by(argument);
-    while (place && viewed_by(*place))
+    while (place && viewed_by(*place)) {
         place = viewed_by(*place);
+    }
     bool const is_handle =
         place && (place->type->kind == TypeKind::slice || place->type->kind == TypeKind::dyn);
     return place && !is_handle && is_changeable(*place) ? place : nullptr;
@@ -289,10 +314,12 @@ Lending lending_of(Program const& program, Expr const& call, Expr const& argumen
         (&place != &argument && place.type->kind == TypeKind::array &&
          argument.type->kind == TypeKind::slice) ||
         (&place != &argument && has_waiting_methods(argument.type));
-    if (is_exclusive && any_overlaps(program, others, path, uses_place))
+    if (is_exclusive && any_overlaps(program, others, path, uses_place)) {
         return Lending::copied;
-    if (!disturbance(program, others, path))
+    }
+    if (!disturbance(program, others, path)) {
         return Lending::direct;
+    }
     return is_pinnable(path) ? Lending::pinned : Lending::copied;
 }
 

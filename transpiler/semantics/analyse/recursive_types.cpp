@@ -67,18 +67,21 @@ void Containment::add_nodes(Program& program)
         nodes_.push_back(std::move(node));
     };
     for (Struct& structure : program.structs) {
-        if (structure.builtin)
+        if (structure.builtin) {
             continue;
+        }
         Node node{&structure, nullptr, &structure.generics, {}};
-        for (Field& field : structure.fields)
+        for (Field& field : structure.fields) {
             node.fields.push_back(&field);
+        }
         add(std::move(node));
     }
     for (Variants& variants : program.variants) {
         Node node{&variants, &variants, &variants.generics, {}};
         for (Case& case_ : variants.cases) {
-            for (Field& field : case_.fields)
+            for (Field& field : case_.fields) {
                 node.fields.push_back(&field);
+            }
         }
         add(std::move(node));
     }
@@ -96,8 +99,9 @@ void Containment::contents(TypeRef type, Found const& found, Parameter const& pa
     case TypeKind::tuple:
     case TypeKind::array:
     case TypeKind::unique:
-        for (TypeRef held : held_types(type))
+        for (TypeRef held : held_types(type)) {
             contents(held, found, parameter);
+        }
         return;
     case TypeKind::structure:
     case TypeKind::variants:
@@ -109,20 +113,21 @@ void Containment::contents(TypeRef type, Found const& found, Parameter const& pa
                                ? static_cast<Entity const*>(type->structure)
                                : type->variants;
     auto index = indices_.find(entity);
-    if (index == indices_.end()) // The prelude's containers store their elements elsewhere.
+    if (index == indices_.end()) { // The prelude's containers store their elements elsewhere.
         return;
+    }
     found(index->second);
     for (std::size_t i = 0; i < type->arguments.size(); ++i) {
-        if (held_.contains({index->second, i}))
+        if (held_.contains({index->second, i})) {
             contents(type->arguments[i], found, parameter);
+        }
     }
 }
 
 std::set<std::size_t> Containment::contents(TypeRef type) const
 {
     std::set<std::size_t> nodes;
-    contents(
-        type, [&](std::size_t node) { nodes.insert(node); }, [](TypeRef) {});
+    contents(type, [&](std::size_t node) { nodes.insert(node); }, [](TypeRef) {});
     return nodes;
 }
 
@@ -132,14 +137,17 @@ std::vector<std::set<std::size_t>> Containment::users() const
     std::vector<std::set<std::size_t>> users(nodes_.size());
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         std::vector<TypeRef> open;
-        for (Field const* field : nodes_[i].fields)
-            if (field->type)
+        for (Field const* field : nodes_[i].fields) {
+            if (field->type) {
                 open.push_back(field->type);
+            }
+        }
         while (!open.empty()) {
             TypeRef const type = open.back();
             open.pop_back();
-            for (std::size_t named : contents(type))
+            for (std::size_t named : contents(type)) {
                 users[named].insert(i);
+            }
             auto const& inner = type->arguments;
             open.insert(open.end(), inner.begin(), inner.end());
         }
@@ -153,8 +161,9 @@ void Containment::find_held_parameters()
 {
     std::vector<std::set<std::size_t>> const users = this->users();
     std::vector<std::size_t> open;
-    for (std::size_t i = 0; i < nodes_.size(); ++i)
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
         open.push_back(i);
+    }
     while (!open.empty()) {
         std::size_t const node = open.back();
         open.pop_back();
@@ -162,17 +171,19 @@ void Containment::find_held_parameters()
         auto hold = [&](TypeRef parameter) {
             auto const& generics = *nodes_[node].generics;
             for (std::size_t position = 0; position < generics.size(); ++position) {
-                if (generics[position].type == parameter)
+                if (generics[position].type == parameter) {
                     held_.insert({node, position});
+                }
             }
         };
         for (Field const* field : nodes_[node].fields) {
-            if (field->type)
-                contents(
-                    field->type, [](std::size_t) {}, hold);
+            if (field->type) {
+                contents(field->type, [](std::size_t) {}, hold);
+            }
         }
-        if (held_.size() != before)
+        if (held_.size() != before) {
             open.insert(open.end(), users[node].begin(), users[node].end());
+        }
     }
 }
 
@@ -180,10 +191,12 @@ void Containment::find_held_parameters()
 void Containment::find_components()
 {
     std::vector<std::size_t> all;
-    for (std::size_t i = 0; i < nodes_.size(); ++i)
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
         all.push_back(i);
-    for (Node& node : nodes_)
+    }
+    for (Node& node : nodes_) {
         node.component = 0;
+    }
     members_.assign(1, all);
     find_cycles(all);
 }
@@ -193,19 +206,22 @@ void Containment::find_cycles(std::vector<std::size_t> const& among)
 {
     std::size_t const whole = among.empty() ? 0 : nodes_[among.front()].component;
     std::map<std::size_t, std::size_t> place;
-    for (std::size_t at = 0; at < among.size(); ++at)
+    for (std::size_t at = 0; at < among.size(); ++at) {
         place[among[at]] = at;
+    }
     Edges edges(among.size());
     for (std::size_t at = 0; at < among.size(); ++at) {
         Node& node = nodes_[among[at]];
         node.contains_itself = false;
         for (Field const* field : node.fields) {
-            if (!field->type || field->boxed)
+            if (!field->type || field->boxed) {
                 continue;
+            }
             for (std::size_t inner : contents(field->type)) {
                 node.contains_itself = node.contains_itself || inner == among[at];
-                if (nodes_[inner].component == whole)
+                if (nodes_[inner].component == whole) {
                     edges[at].push_back(place.at(inner));
+                }
             }
         }
     }
@@ -214,23 +230,26 @@ void Containment::find_cycles(std::vector<std::size_t> const& among)
     std::size_t const first = members_.size();
     for (std::size_t at = 0; at < among.size(); ++at) {
         std::size_t const component = first + found[at];
-        if (component >= members_.size())
+        if (component >= members_.size()) {
             members_.resize(component + 1);
+        }
         nodes_[among[at]].component = component;
         members_[component].push_back(among[at]);
     }
     for (std::size_t component = first; component < members_.size(); ++component) {
         if (members_[component].size() > 1) {
-            for (std::size_t member : members_[component])
+            for (std::size_t member : members_[component]) {
                 nodes_[member].contains_itself = true;
+            }
         }
     }
 }
 
 bool Containment::leads_back(Field const& field, std::size_t owner) const
 {
-    if (!field.type || field.boxed)
+    if (!field.type || field.boxed) {
         return false;
+    }
     auto direct = contents(field.type);
     return std::any_of(direct.begin(), direct.end(), [&](std::size_t node) {
         return nodes_[node].component == nodes_[owner].component;
@@ -243,12 +262,14 @@ bool Containment::box(std::size_t index)
     Node& node = nodes_[index];
     bool changed = false;
     for (Field* field : node.fields) {
-        if (!leads_back(*field, index))
+        if (!leads_back(*field, index)) {
             continue;
-        if (node.variants)
+        }
+        if (node.variants) {
             node.variants->recursive = true;
-        else if (field->type->kind != TypeKind::option)
+        } else if (field->type->kind != TypeKind::option) {
             continue; // Only an optional field can end the recursion of a struct.
+        }
         field->boxed = changed = true;
     }
     return changed;
@@ -278,8 +299,9 @@ void Containment::report_modules(std::vector<std::size_t> const& members)
         auto const other = std::find_if(
             members.begin() + static_cast<std::ptrdiff_t>(at) + 1, members.end(),
             [&](std::size_t far) { return nodes_[far].entity->module != node.entity->module; });
-        if (other == members.end())
+        if (other == members.end()) {
             continue;
+        }
         Node const& far = nodes_[*other];
         diagnostics_.add(
             Diagnostic{
@@ -300,21 +322,25 @@ void Containment::run()
             std::all_of(members.begin(), members.end(), [&](std::size_t member) {
                 return nodes_[member].entity->module == nodes_[members.front()].entity->module;
             });
-        if (!of_one_module)
+        if (!of_one_module) {
             report_modules(members);
+        }
     }
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-        if (nodes_[i].variants)
+        if (nodes_[i].variants) {
             box(i);
+        }
     }
     find_components(); // The remaining cycles consist of structs only.
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-        if (!nodes_[i].variants && nodes_[i].contains_itself && box(i))
+        if (!nodes_[i].variants && nodes_[i].contains_itself && box(i)) {
             find_cycles(std::vector<std::size_t>{members_[nodes_[i].component]});
+        }
     }
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-        if (nodes_[i].contains_itself)
+        if (nodes_[i].contains_itself) {
             report(i);
+        }
     }
 }
 

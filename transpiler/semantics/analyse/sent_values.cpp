@@ -33,8 +33,9 @@ public:
     {
         switch (slot->kind) {
         case ExprKind::local:
-            if (exclusive_.contains(as<LocalRef>(*slot).local))
+            if (exclusive_.contains(as<LocalRef>(*slot).local)) {
                 found = slot;
+            }
             return;
         case ExprKind::convert:
         case ExprKind::construct:
@@ -47,17 +48,20 @@ public:
             for_each_child(*slot, *this);
             return;
         case ExprKind::block:
-            if (as<Block>(*slot).value)
+            if (as<Block>(*slot).value) {
                 visit(as<Block>(*slot).value);
+            }
             return;
         case ExprKind::if_:
             visit(as<If>(*slot).then);
-            if (as<If>(*slot).otherwise)
+            if (as<If>(*slot).otherwise) {
                 visit(as<If>(*slot).otherwise);
+            }
             return;
         case ExprKind::match:
-            for (MatchArm& arm : as<Match>(*slot).arms)
+            for (MatchArm& arm : as<Match>(*slot).arms) {
                 visit(arm.body);
+            }
             return;
         default:
             return;
@@ -75,39 +79,51 @@ public:
     SentValues(Program& program, diagnostics::Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {
-        for (Actor const& actor : program.actors)
-            for (std::size_t at = 0; at < actor.state.size(); ++at)
-                if (actor.state[at].tag == MemoryTag::local_exclusive)
+        for (Actor const& actor : program.actors) {
+            for (std::size_t at = 0; at < actor.state.size(); ++at) {
+                if (actor.state[at].tag == MemoryTag::local_exclusive) {
                     exclusive_.insert(actor.state_locals[at]);
+                }
+            }
+        }
     }
 
     void run()
     {
-        if (!exclusive_.empty())
-            for (Actor const& actor : program_.actors)
-                for (Function* function : actor.functions)
-                    if (function->body && function->body->type->kind != TypeKind::void_)
+        if (!exclusive_.empty()) {
+            for (Actor const& actor : program_.actors) {
+                for (Function* function : actor.functions) {
+                    if (function->body && function->body->type->kind != TypeKind::void_) {
                         reject_escape(function->body, "returned");
+                    }
+                }
+            }
+        }
         for_each_root(program_, *this);
     }
 
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::intrinsic)
+        if (slot->kind == ExprKind::intrinsic) {
             intrinsic(as<IntrinsicCall>(*slot));
-        if (slot->kind == ExprKind::call)
+        }
+        if (slot->kind == ExprKind::call) {
             call(as<Call>(*slot));
-        if (slot->kind == ExprKind::return_ && as<Jump>(*slot).value)
+        }
+        if (slot->kind == ExprKind::return_ && as<Jump>(*slot).value) {
             reject_escape(as<Jump>(*slot).value, "returned");
+        }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::let && as<Let>(*slot).value)
+        if (slot->kind == StmtKind::let && as<Let>(*slot).value) {
             reject_escape(as<Let>(*slot).value, "copied");
-        if (slot->kind == StmtKind::assign)
+        }
+        if (slot->kind == StmtKind::assign) {
             reject_escape(as<Assign>(*slot).value, "copied");
+        }
         for_each_child(*slot, *this);
     }
 
@@ -124,9 +140,11 @@ private:
         case Intrinsic::send_after:
         case Intrinsic::ask:
         case Intrinsic::start_supervisor:
-            for (Expr* argument : call.arguments)
-                if (argument)
+            for (Expr* argument : call.arguments) {
+                if (argument) {
                     reject_escape(argument, "sent", true);
+                }
+            }
             return;
         default:
             return;
@@ -138,27 +156,32 @@ private:
         Function const& function = *call.function;
         bool const sends = is_runtime_method(function, "Reply", "send") ||
                            is_runtime_method(function, "Channel", "send");
-        if (!sends && !(function.kind == FunctionKind::builtin && function.mutates_self))
+        if (!sends && !(function.kind == FunctionKind::builtin && function.mutates_self)) {
             return;
-        for (std::size_t at = 1; at < call.arguments.size(); ++at)
+        }
+        for (std::size_t at = 1; at < call.arguments.size(); ++at) {
             reject_escape(call.arguments[at], sends ? "sent" : "copied", sends);
+        }
     }
 
     /// Reports if `value` contains an exclusive field. `what` is the verb for the message. Numbers
     /// and booleans are reported only if `numbers` is set, because they may be copied but not sent.
     void reject_escape(Expr* value, std::string_view what, bool numbers = false)
     {
-        if (exclusive_.empty())
+        if (exclusive_.empty()) {
             return;
+        }
         WholeField search{exclusive_};
         search.visit(value);
-        if (!search.found)
+        if (!search.found) {
             return;
+        }
         Local const& field = *as<LocalRef>(*search.found).local;
         bool const number = is_integer(field.type) || field.type->kind == TypeKind::boolean ||
                             field.type->kind == TypeKind::f64 || field.type->kind == TypeKind::f32;
-        if (number && !numbers)
+        if (number && !numbers) {
             return;
+        }
         diagnostics_.add(
             Diagnostic{Code::S3002, search.found->span,
                        fmt::format("`{}` is Local.Exclusive and cannot be {}", field.name, what)}

@@ -18,12 +18,14 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::closure)
+        if (slot->kind == ExprKind::closure) {
             return;
+        }
         if (ChangedPlace const place = changed_place(*slot)) {
             for (Expr const* part = slot; part; part = around(*part)) {
-                if (part->kind != ExprKind::index)
+                if (part->kind != ExprKind::index) {
                     continue;
+                }
                 Expr* index = as<Index>(*part).index;
                 visit(index);
             }
@@ -68,8 +70,9 @@ bool waits_between(Assign& assign, ChangedPlace const& place)
     // `total += channel.recv()?` reads `total` after the wait, because no code in the operand could
     // change it.
     RunsCode code;
-    if (assign.compound)
+    if (assign.compound) {
         code.visit(assign.value);
+    }
     ReadThenWait order{place, code.found};
     order.visit(assign.value);
     return order.found;
@@ -84,13 +87,15 @@ constexpr std::size_t max_field_depth = 4;
 ChangedPlace seen_by_caller(ChangedPlace place, Call const& call)
 {
     bool const outside = place.global || place.local->kind == LocalKind::state;
-    if (outside)
+    if (outside) {
         return place;
+    }
     auto const& parameters = call.function->parameters;
     auto const found = std::find(parameters.begin(), parameters.end(), place.local);
     auto const at = static_cast<std::size_t>(found - parameters.begin());
-    if (at >= call.arguments.size() || !(place.local->reference || place.local->self))
+    if (at >= call.arguments.size() || !(place.local->reference || place.local->self)) {
         return {};
+    }
     ChangedPlace whole = changed_place(*call.arguments[at]);
     if (whole) {
         whole.fields.insert(whole.fields.end(), place.fields.begin(), place.fields.end());
@@ -105,17 +110,19 @@ ChangedPlace changed_place(Expr const& place)
 {
     ChangedPlace made;
     Expr const& root = changed_root(place);
-    if (root.kind == ExprKind::local)
+    if (root.kind == ExprKind::local) {
         made.local = as<LocalRef>(root).local;
-    else if (root.kind == ExprKind::global)
+    } else if (root.kind == ExprKind::global) {
         made.global = as<GlobalRef>(root).global;
-    else
+    } else {
         return made;
+    }
     for (Expr const* part = &place; part != &root; part = around(*part)) {
-        if (part->kind == ExprKind::field)
+        if (part->kind == ExprKind::field) {
             made.fields.push_back(as<FieldAccess>(*part).field);
-        else
+        } else {
             made.fields.clear();
+        }
     }
     std::reverse(made.fields.begin(), made.fields.end());
     return made;
@@ -145,51 +152,64 @@ void ChangeCollector::call(Call& call)
 {
     if (auto const known = functions_.find(call.function); known != functions_.end()) {
         called.insert(call.function);
-        for (ChangedPlace const& place : known->second.places)
-            if (ChangedPlace const outside = seen_by_caller(place, call))
+        for (ChangedPlace const& place : known->second.places) {
+            if (ChangedPlace const outside = seen_by_caller(place, call)) {
                 found.places.insert(outside);
-        for (auto const& [where, update] : known->second.waiting)
-            if (ChangedPlace const outside = seen_by_caller(where.first, call))
+            }
+        }
+        for (auto const& [where, update] : known->second.waiting) {
+            if (ChangedPlace const outside = seen_by_caller(where.first, call)) {
                 found.add(outside, update);
+            }
+        }
         return;
     }
-    if (!call.function->mutates_self || call.arguments.empty())
+    if (!call.function->mutates_self || call.arguments.empty()) {
         return;
+    }
     ChangedPlace const place = changed_place(*call.arguments[0]);
-    if (!place)
+    if (!place) {
         return;
+    }
     found.places.insert(place);
     ReadThenWait order{place, false};
-    for (Expr*& argument : call.arguments.subspan(1))
+    for (Expr*& argument : call.arguments.subspan(1)) {
         order.visit(argument);
-    if (order.found)
+    }
+    if (order.found) {
         found.add(place, {call.span, call.arguments[0], std::nullopt});
+    }
 }
 
 void ChangeCollector::visit(Expr*& slot)
 {
     Function* const nested =
         slot->kind == ExprKind::local ? as<LocalRef>(*slot).local->function : nullptr;
-    if (nested && nested->body && nested_.insert(nested).second)
+    if (nested && nested->body && nested_.insert(nested).second) {
         visit_function(*nested);
+    }
     for_each_child(*slot, *this);
-    if (slot->kind == ExprKind::call)
+    if (slot->kind == ExprKind::call) {
         call(as<Call>(*slot));
+    }
 }
 
 void ChangeCollector::visit(Stmt*& slot)
 {
     for_each_child(*slot, *this);
-    if (slot->kind != StmtKind::assign)
+    if (slot->kind != StmtKind::assign) {
         return;
+    }
     auto& assign = as<Assign>(*slot);
     ChangedPlace const place = changed_place(*assign.target);
-    if (!place)
+    if (!place) {
         return;
+    }
     found.places.insert(place);
-    if (waits_between(assign, place))
+    if (waits_between(assign, place)) {
         found.add(place, {assign.span, assign.target,
                           assign.compound ? std::optional(assign.op) : std::nullopt});
+    }
 }
 
 /// Returns the changes without those to the function's own local variables.
@@ -212,11 +232,12 @@ FunctionChanges changes_of_functions(Program& program)
 {
     FunctionChanges known;
     std::vector<Function*> open;
-    for (Function& function : program.functions)
+    for (Function& function : program.functions) {
         if (function.body && function.kind != FunctionKind::closure) {
             known[&function];
             open.push_back(&function);
         }
+    }
     std::map<Function const*, std::set<Function*>> callers;
     // Whenever the changes of a function grow, its callers are analysed again.
     while (!open.empty()) {
@@ -224,15 +245,17 @@ FunctionChanges changes_of_functions(Program& program)
         open.pop_back();
         ChangeCollector collector{known};
         collector.visit(function->body);
-        for (Function const* callee : collector.called)
+        for (Function const* callee : collector.called) {
             callers[callee].insert(function);
+        }
         Changes now = outside(collector.found);
         Changes& before = known[function];
         bool const grows = now.places.size() != before.places.size() ||
                            now.waiting.size() != before.waiting.size();
         before = std::move(now);
-        if (grows)
+        if (grows) {
             open.insert(open.end(), callers[function].begin(), callers[function].end());
+        }
     }
     return known;
 }

@@ -28,10 +28,12 @@ bool may_alias_variables(Program& program, TypeRef type)
             kind == TypeKind::dyn || is_library_type(part.type, {"Iter"}) ||
             (kind == TypeKind::parameter && !is_any_number(part.type) && !program.is_whole());
         for (auto [found, end] = program.type_arguments.equal_range(part.type); found != end;
-             ++found)
+             ++found) {
             leads = leads || may_alias_variables(program, found->second);
-        if (leads)
+        }
+        if (leads) {
             return RejectPart{};
+        }
         return is_library_type(part.type, {"ActorRef"}) ? PartVerdict{AcceptPart{}} : InspectPart{};
     };
     return find_rejected_part(program.types, type, rule).has_value();
@@ -45,8 +47,9 @@ public:
     {
         found = found || slot->kind == ExprKind::call || slot->kind == ExprKind::call_value ||
                 (slot->kind == ExprKind::closure && !as<Closure>(*slot).captures.empty());
-        if (slot->kind != ExprKind::closure)
+        if (slot->kind != ExprKind::closure) {
             for_each_child(*slot, *this);
+        }
     }
 
     bool found = false;
@@ -99,29 +102,36 @@ void SharedVariables::find_globals()
     for (Global& global : program_.globals) {
         MadeByCode made;
         if (!global.mutable_ && global.initial && global.type &&
-            may_alias_variables(program_, global.type))
+            may_alias_variables(program_, global.type)) {
             made.visit(global.initial);
-        if (global.mutable_ || made.found || (global.type && shares_storage(program_, global.type)))
+        }
+        if (global.mutable_ || made.found ||
+            (global.type && shares_storage(program_, global.type))) {
             globals_.insert(&global);
+        }
     }
 }
 
 void SharedVariables::record_call(Call& call)
 {
     if (call.function->cpp_name == "janus::http_prelude::serve" ||
-        is_runtime_method(*call.function, "HttpServer", "serve"))
+        is_runtime_method(*call.function, "HttpServer", "serve")) {
         servers_.push_back(&call);
-    for (std::size_t at = 0; at < call.arguments.size(); ++at)
-        if (is_borrowed(call, at))
+    }
+    for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+        if (is_borrowed(call, at)) {
             borrowed_.insert(call.arguments[at]);
+        }
+    }
 }
 
 void SharedVariables::visit(Expr*& slot)
 {
     switch (slot->kind) {
     case ExprKind::global:
-        if (globals_.contains(as<GlobalRef>(*slot).global))
+        if (globals_.contains(as<GlobalRef>(*slot).global)) {
             worklist_.push_back(here_);
+        }
         break;
     case ExprKind::call:
         link(as<Call>(*slot).function);
@@ -129,12 +139,14 @@ void SharedVariables::visit(Expr*& slot)
         break;
     case ExprKind::function_reference:
         link(as<FunctionRef>(*slot).function);
-        if (!borrowed_.contains(slot))
+        if (!borrowed_.contains(slot)) {
             references_.push_back(&as<FunctionRef>(*slot));
+        }
         break;
     case ExprKind::intrinsic:
-        if (Actor const* actor = as<IntrinsicCall>(*slot).actor)
+        if (Actor const* actor = as<IntrinsicCall>(*slot).actor) {
             link(&actor->state);
+        }
         break;
     case ExprKind::spawn_task:
         tasks_.push_back(&as<SpawnTask>(*slot));
@@ -151,22 +163,26 @@ void SharedVariables::visit(Expr*& slot)
 /// Visits the defaults of the fields of `T`, which `var x: T` evaluates.
 void SharedVariables::visit_zero(TypeRef type)
 {
-    for (Expr* value : defaults_in_zero(type))
-        if (defaults_.emplace(here_, value).second)
+    for (Expr* value : defaults_in_zero(type)) {
+        if (defaults_.emplace(here_, value).second) {
             visit(value);
+        }
+    }
 }
 
 void SharedVariables::visit(Stmt*& slot)
 {
-    if (slot->kind == StmtKind::let && !as<Let>(*slot).value && as<Let>(*slot).local)
+    if (slot->kind == StmtKind::let && !as<Let>(*slot).value && as<Let>(*slot).local) {
         visit_zero(as<Let>(*slot).local->type);
+    }
     for_each_child(*slot, *this);
 }
 
 void SharedVariables::visit_function(Function& function)
 {
-    if (here_)
+    if (here_) {
         link(&function);
+    }
     Piece const outer = std::exchange(here_, &function);
     Visitor::visit_function(function);
     here_ = outer;
@@ -174,28 +190,38 @@ void SharedVariables::visit_function(Function& function)
 
 void SharedVariables::collect()
 {
-    for (Function& function : program_.functions)
-        if (function.kind != FunctionKind::closure)
+    for (Function& function : program_.functions) {
+        if (function.kind != FunctionKind::closure) {
             visit_function(function);
+        }
+    }
     for (Actor& actor : program_.actors) {
         here_ = &actor.state; // The code that spawns the actor computes the initial state.
-        for (Field& field : actor.state)
-            if (field.initial)
+        for (Field& field : actor.state) {
+            if (field.initial) {
                 visit(field.initial);
-            else
+            } else {
                 visit_zero(field.type);
+            }
+        }
         here_ = &actor;
         for_each_root(actor, *this);
     }
     here_ = nullptr;
-    for (Impl const& impl : program_.impls)
-        for (std::size_t at = 0; impl.trait && at < impl.methods.size(); ++at)
-            if (impl.methods[at] && at < impl.trait->methods.size())
+    for (Impl const& impl : program_.impls) {
+        for (std::size_t at = 0; impl.trait && at < impl.methods.size(); ++at) {
+            if (impl.methods[at] && at < impl.trait->methods.size()) {
                 calls_.emplace_back(impl.methods[at], impl.trait->methods[at]);
-    for (Trait const& trait : program_.traits)
-        for (Function const* const method : trait.methods)
-            if (method->changing_form)
+            }
+        }
+    }
+    for (Trait const& trait : program_.traits) {
+        for (Function const* const method : trait.methods) {
+            if (method->changing_form) {
                 calls_.emplace_back(method, method->changing_form);
+            }
+        }
+    }
 }
 
 void SharedVariables::spread()
@@ -204,11 +230,13 @@ void SharedVariables::spread()
     while (!worklist_.empty()) {
         Piece const user = worklist_.back();
         worklist_.pop_back();
-        if (!users_.insert(user).second)
+        if (!users_.insert(user).second) {
             continue;
+        }
         auto caller = std::lower_bound(calls_.begin(), calls_.end(), std::pair{user, Piece()});
-        for (; caller != calls_.end() && caller->first == user; ++caller)
+        for (; caller != calls_.end() && caller->first == user; ++caller) {
             worklist_.push_back(caller->second);
+        }
     }
 }
 
@@ -224,13 +252,16 @@ bool SharedVariables::is_shared(Closure const& closure) const
 
 bool SharedVariables::may_run_anywhere(Expr const& function) const
 {
-    if (function.kind == ExprKind::convert)
+    if (function.kind == ExprKind::convert) {
         return may_run_anywhere(*as<Convert>(function).operand);
-    if (function.kind == ExprKind::function_reference)
+    }
+    if (function.kind == ExprKind::function_reference) {
         return as<FunctionRef>(function).function->kind == FunctionKind::free &&
                !users_.contains(as<FunctionRef>(function).function);
-    if (function.kind != ExprKind::closure)
+    }
+    if (function.kind != ExprKind::closure) {
         return false;
+    }
     auto const& closure = as<Closure>(function);
     return !is_shared(closure) && !closure.borrows_self &&
            std::none_of(
@@ -240,26 +271,33 @@ bool SharedVariables::may_run_anywhere(Expr const& function) const
 
 void SharedVariables::decide()
 {
-    for (Actor& actor : program_.actors)
+    for (Actor& actor : program_.actors) {
         actor.shares_variables = users_.contains(&actor);
-    for (Function& function : program_.functions)
+    }
+    for (Function& function : program_.functions) {
         function.uses_variables = users_.contains(&function);
+    }
     std::unordered_set<Expr const*> tasks;
-    for (SpawnTask* task : tasks_)
+    for (SpawnTask* task : tasks_) {
         tasks.insert(task->closure);
+    }
     std::unordered_set<Expr const*> sharing;
     for (Closure* closure : closures_) {
-        if (!tasks.contains(closure))
+        if (!tasks.contains(closure)) {
             closure->confined = closure->kept && is_shared(*closure);
-        else if (!may_run_anywhere(*closure))
+        } else if (!may_run_anywhere(*closure)) {
             sharing.insert(closure);
+        }
     }
-    for (SpawnTask* task : tasks_)
+    for (SpawnTask* task : tasks_) {
         task->shares = sharing.contains(task->closure);
-    for (Call* server : servers_)
+    }
+    for (Call* server : servers_) {
         server->in_parallel = may_run_anywhere(*server->arguments[1]);
-    for (FunctionRef* reference : references_)
+    }
+    for (FunctionRef* reference : references_) {
         reference->confined = users_.contains(reference->function) || reference->function->actor;
+    }
 }
 
 void SharedVariables::run()

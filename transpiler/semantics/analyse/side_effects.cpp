@@ -33,27 +33,32 @@ public:
     void visit(Expr*& slot) override
     {
         // Making a closure runs nothing.
-        if (found_ || slot->kind == ExprKind::closure)
+        if (found_ || slot->kind == ExprKind::closure) {
             return;
+        }
         found_ = is_effect(*slot);
         for_each_child(*slot, *this);
     }
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign && !is_own(*as<Assign>(*slot).target))
+        if (slot->kind == StmtKind::assign && !is_own(*as<Assign>(*slot).target)) {
             found_ = true;
+        }
         // A loop over a channel or an iterator consumes it.
-        if (slot->kind == StmtKind::for_ && is_handle(as<For>(*slot).iterable->type))
+        if (slot->kind == StmtKind::for_ && is_handle(as<For>(*slot).iterable->type)) {
             found_ = true;
-        if (!found_)
+        }
+        if (!found_) {
             for_each_child(*slot, *this);
+        }
     }
 
     void bind(Local& local) override
     {
-        if (local.mutable_ && !local.reference)
+        if (local.mutable_ && !local.reference) {
             own_variables_.insert(&local);
+        }
     }
 
 private:
@@ -83,18 +88,22 @@ private:
     bool is_effect(Call const& call)
     {
         Function& function = *call.function;
-        if (function.kind != FunctionKind::builtin)
+        if (function.kind != FunctionKind::builtin) {
             return is_dispatched(call) || !follow(function);
+        }
         bool const computes = function.owner ? is_value_method(function) : is_computation(function);
         // Creating an iterator runs nothing. Inside a callee it counts, because the caller may
         // consume the iterator.
         if (!inside_callee_ && is_iterator(call.type) &&
-            (computes || (function.owner && is_iterator(function.owner))))
+            (computes || (function.owner && is_iterator(function.owner)))) {
             return false;
-        if (!computes)
+        }
+        if (!computes) {
             return true;
-        if (function.mutates_self && !is_own(*call.arguments[0]))
+        }
+        if (function.mutates_self && !is_own(*call.arguments[0])) {
             return true;
+        }
         return std::ranges::any_of(call.arguments, [this](Expr* argument) {
             return is_iterator(argument->type) ||
                    (argument->type->kind == TypeKind::function && !follow_callback(*argument));
@@ -105,10 +114,12 @@ private:
     /// another implementation may have one.
     static bool is_dispatched(Call const& call)
     {
-        if (call.function->implements)
+        if (call.function->implements) {
             return true;
-        if (call.function->kind != FunctionKind::method)
+        }
+        if (call.function->kind != FunctionKind::method) {
             return false;
+        }
         TypeRef const owner =
             call.function->is_static ? call.static_owner : call.arguments[0]->type;
         return !owner || owner->kind == TypeKind::dyn || owner->kind == TypeKind::parameter;
@@ -117,24 +128,28 @@ private:
     /// Queues the body of a function. Returns false if it has none.
     bool follow(Function& function)
     {
-        if (function.body && seen_.insert(&function).second)
+        if (function.body && seen_.insert(&function).second) {
             callees_.push_back(&function);
+        }
         return function.body != nullptr;
     }
 
     bool follow_callback(Expr& callback)
     {
-        if (callback.kind == ExprKind::function_reference)
+        if (callback.kind == ExprKind::function_reference) {
             return follow(*as<FunctionRef>(callback).function);
+        }
         return callback.kind == ExprKind::closure && follow(*as<Closure>(callback).function);
     }
 
     /// Returns whether a write to the place stays inside the code that is searched.
     bool is_own(Expr const& place) const
     {
-        for (Expr const* part = &place; part; part = around(*part))
-            if (part->type->kind == TypeKind::slice)
+        for (Expr const* part = &place; part; part = around(*part)) {
+            if (part->type->kind == TypeKind::slice) {
                 return false;
+            }
+        }
         return own_variables_.contains(changed_local(place));
     }
 

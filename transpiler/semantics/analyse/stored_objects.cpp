@@ -21,8 +21,9 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->type && slot->type->kind == TypeKind::dyn && slot->type->trait->changes_objects)
+        if (slot->type && slot->type->kind == TypeKind::dyn && slot->type->trait->changes_objects) {
             add(*slot->type->trait);
+        }
         for_each_child(*slot, *this);
     }
 
@@ -31,9 +32,11 @@ public:
 private:
     void add(Trait const& trait)
     {
-        if (trait.changes_objects && found.insert(&trait).second)
-            for (TypeRef const super : trait.supertraits)
+        if (trait.changes_objects && found.insert(&trait).second) {
+            for (TypeRef const super : trait.supertraits) {
                 add(*super->trait);
+            }
+        }
     }
 };
 
@@ -56,59 +59,67 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::call)
+        if (slot->kind == ExprKind::call) {
             visit_call(as<Call>(*slot));
-        else if (slot->kind == ExprKind::construct)
+        } else if (slot->kind == ExprKind::construct) {
             store_all(as<Construct>(*slot).fields);
-        else if (slot->kind == ExprKind::construct_case)
+        } else if (slot->kind == ExprKind::construct_case) {
             store_all(as<ConstructCase>(*slot).fields);
-        else if (slot->kind == ExprKind::tuple || slot->kind == ExprKind::list)
+        } else if (slot->kind == ExprKind::tuple || slot->kind == ExprKind::list) {
             store_all(as<Many>(*slot).elements);
-        else if (slot->kind == ExprKind::map)
+        } else if (slot->kind == ExprKind::map) {
             store_all(as<MapLiteral>(*slot).entries);
-        else if (slot->kind == ExprKind::convert &&
-                 as<Convert>(*slot).conversion == Conversion::dynamic && !viewed_by(*slot))
+        } else if (slot->kind == ExprKind::convert &&
+                   as<Convert>(*slot).conversion == Conversion::dynamic && !viewed_by(*slot)) {
             store(as<Convert>(*slot).operand);
+        }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign)
+        if (slot->kind == StmtKind::assign) {
             store(as<Assign>(*slot).value);
-        else if (slot->kind == StmtKind::let)
+        } else if (slot->kind == StmtKind::let) {
             visit_let(as<Let>(*slot));
+        }
         for_each_child(*slot, *this);
     }
 
     void store(Expr* value)
     {
         // The parts of a literal, and the operand of a new trait object, are stored themselves.
-        if (!value || is_literal_of_parts(*value) || !holds_objects(value->type))
+        if (!value || is_literal_of_parts(*value) || !holds_objects(value->type)) {
             return;
+        }
         // The copy is made where the operand was evaluated, before later operands can change it.
-        if (std::optional<Path> const path = path_of(*value); path && held_.contains(path->local))
+        if (std::optional<Path> const path = path_of(*value); path && held_.contains(path->local)) {
             store(held_.at(path->local));
-        if (value->kind != ExprKind::convert)
+        }
+        if (value->kind != ExprKind::convert) {
             value->copies_objects = true;
-        else if (as<Convert>(*value).conversion != Conversion::dynamic)
+        } else if (as<Convert>(*value).conversion != Conversion::dynamic) {
             store(as<Convert>(*value).operand);
+        }
     }
 
 private:
     void visit_let(Let const& let)
     {
-        if (let.local && let.local->reference)
+        if (let.local && let.local->reference) {
             return;
-        if (let.local && let.local->name.empty())
+        }
+        if (let.local && let.local->name.empty()) {
             held_[let.local] = let.value;
-        else
+        } else {
             store(let.value);
+        }
     }
 
     void store_all(std::span<Expr* const> values)
     {
-        for (Expr* value : values)
+        for (Expr* value : values) {
             store(value);
+        }
     }
 
     /// The library, and a module that is translated on its own, do not know that the value they
@@ -117,16 +128,18 @@ private:
     {
         Function const& callee = *call.function;
         if (!callee.mutates_self && !is_runtime_method(callee, "Channel", "send") &&
-            !std::ranges::any_of(callee.parameters, &Local::reference))
+            !std::ranges::any_of(callee.parameters, &Local::reference)) {
             return;
+        }
         for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size();
              ++at) {
             Local const& parameter = *callee.parameters[at];
             bool const is_generic = any_part(parameter.type, [](TypeRef part) {
                 return part->kind == TypeKind::parameter && part->bounds.empty();
             });
-            if (is_generic && !parameter.self && !parameter.reference)
+            if (is_generic && !parameter.self && !parameter.reference) {
                 store(call.arguments[at]);
+            }
         }
     }
 
@@ -153,17 +166,21 @@ private:
 
 void find_stored_objects(Program& program)
 {
-    if (std::ranges::none_of(program.traits, &Trait::changes_objects))
+    if (std::ranges::none_of(program.traits, &Trait::changes_objects)) {
         return;
+    }
     ChangeableTraitFinder traits;
     for_each_root(program, traits);
     StoreFinder finder{program, std::move(traits.found)};
     for_each_root(program, finder);
-    for (Global& global : program.globals)
+    for (Global& global : program.globals) {
         finder.store(global.initial);
-    for (Actor& actor : program.actors)
-        for (Field& field : actor.state)
+    }
+    for (Actor& actor : program.actors) {
+        for (Field& field : actor.state) {
             finder.store(field.initial);
+        }
+    }
 }
 
 } // namespace janus::semantics

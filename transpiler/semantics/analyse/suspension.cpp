@@ -73,14 +73,17 @@ private:
 /// Marks the unit as suspending. Each function enters the work list at most once.
 void Solver::suspend(WaitUnit& unit, WaitSite const& cause)
 {
-    if (unit.cause)
+    if (unit.cause) {
         return;
+    }
     unit.cause = &cause;
-    if (!unit.suspends)
+    if (!unit.suspends) {
         return;
+    }
     *unit.suspends = true;
-    if (unit.function)
+    if (unit.function) {
         worklist_.push_back(unit.function);
+    }
 }
 
 void Solver::propagate_to_callers()
@@ -89,8 +92,9 @@ void Solver::propagate_to_callers()
         Function const* function = worklist_.back();
         worklist_.pop_back();
         auto [begin, end] = callers_.equal_range(function);
-        for (auto caller = begin; caller != end; ++caller)
+        for (auto caller = begin; caller != end; ++caller) {
             suspend(*caller->second.first, *caller->second.second);
+        }
     }
 }
 
@@ -101,14 +105,17 @@ void Solver::keep_plain(Function const* function)
     while (!found.empty()) {
         Function const* next = found.back();
         found.pop_back();
-        if (next->suspends || !plain_.insert(next).second)
+        if (next->suspends || !plain_.insert(next).second) {
             continue;
+        }
         auto const body = bodies_.find(next);
-        if (body == bodies_.end())
+        if (body == bodies_.end()) {
             continue;
+        }
         for (WaitSite const& site : body->second->sites) {
-            if (site.callee)
+            if (site.callee) {
                 found.push_back(site.callee);
+            }
         }
     }
 }
@@ -118,57 +125,67 @@ void Solver::keep_plain(Function const* function)
 void Solver::find_plain()
 {
     for (WaitUnit const& unit : sites_.units) {
-        if (unit.suspends)
+        if (unit.suspends) {
             continue;
+        }
         for (WaitSite const& site : unit.sites) {
-            if (site.callee)
+            if (site.callee) {
                 keep_plain(site.callee);
+            }
         }
     }
     for (FunctionValue const& value : sites_.values) {
-        if (is_used_as_plain(value))
+        if (is_used_as_plain(value)) {
             keep_plain(value.function);
+        }
     }
 }
 
 void Solver::let_loops_yield()
 {
     for (WaitUnit& unit : sites_.units) {
-        if (!unit.suspends || plain_.contains(unit.function))
+        if (!unit.suspends || plain_.contains(unit.function)) {
             continue;
+        }
         for (WaitSite const& site : unit.sites) {
-            if (site.may_yield)
+            if (site.may_yield) {
                 suspend(unit, site);
+            }
         }
     }
     propagate_to_callers();
     for (WaitUnit const& unit : sites_.units) {
-        if (unit.cause && unit.suspends)
+        if (unit.cause && unit.suspends) {
             count(unit);
+        }
     }
 }
 
 void Solver::count(WaitUnit const& unit)
 {
     for (WaitSite const& site : unit.sites) {
-        if (site.may_yield)
+        if (site.may_yield) {
             *site.may_yield = true;
+        }
         bool const calls = site.callee && site.callee->suspends;
-        if (calls && unit.may_yield && unit.function)
+        if (calls && unit.may_yield && unit.function) {
             unit.function->counts_calls = true;
+        }
     }
 }
 
 void Solver::solve()
 {
     for (WaitUnit& unit : sites_.units) {
-        if (unit.function)
+        if (unit.function) {
             bodies_[unit.function] = &unit;
+        }
         for (WaitSite const& site : unit.sites) {
-            if (waits(site))
+            if (waits(site)) {
                 suspend(unit, site);
-            else if (site.callee)
+            } else if (site.callee) {
                 callers_.emplace(site.callee, std::pair{&unit, &site});
+            }
         }
     }
     propagate_to_callers();
@@ -181,8 +198,9 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
 {
     TypeRef const wanted = call.function->parameters[at]->type;
     Expr const& given = *call.arguments[at];
-    if (!wanted || wanted->kind != TypeKind::function || wanted->flag)
+    if (!wanted || wanted->kind != TypeKind::function || wanted->flag) {
         return false;
+    }
     Function const* function = named_function(given);
     return function ? function->suspends
                     : given.type && given.type->kind == TypeKind::function && given.type->flag;
@@ -200,20 +218,24 @@ bool Solver::redirect(HigherOrderCall const& site, WaitingVariants& variants)
         any = any || waiting[at];
     }
     Function* version = any ? variants.find(*call.function, waiting, site.user) : nullptr;
-    if (!version)
+    if (!version) {
         return false;
+    }
     call.function = version;
-    for (std::size_t at = 0; at < waiting.size(); ++at)
-        if (waiting[at])
+    for (std::size_t at = 0; at < waiting.size(); ++at) {
+        if (waiting[at]) {
             call.arguments[at]->type = with_flag(call.arguments[at]->type, true);
+        }
+    }
     return true;
 }
 
 bool Solver::redirect(WaitingVariants& variants)
 {
     bool changed = false;
-    for (HigherOrderCall const& site : sites_.higher_order_calls)
+    for (HigherOrderCall const& site : sites_.higher_order_calls) {
         changed = redirect(site, variants) || changed;
+    }
     return changed;
 }
 
@@ -222,15 +244,19 @@ void Solver::finish()
     find_plain();
     let_loops_yield();
     for (WaitUnit const& unit : sites_.units) {
-        if (unit.cause && !unit.suspends)
+        if (unit.cause && !unit.suspends) {
             report(unit);
+        }
     }
-    for (FunctionValue const& value : sites_.values)
+    for (FunctionValue const& value : sites_.values) {
         settle(value);
-    for (HigherOrderCall const& site : sites_.higher_order_calls)
+    }
+    for (HigherOrderCall const& site : sites_.higher_order_calls) {
         report(site);
-    for (LocalRef* call : sites_.nested_calls)
+    }
+    for (LocalRef* call : sites_.nested_calls) {
         call->type = with_flag(call->type, call->local->function->suspends);
+    }
 }
 
 /// Adds labels that follow the chain of calls to the operation that actually waits.
@@ -239,8 +265,9 @@ void Solver::explain(Diagnostic& problem, Function const* callee) const
     constexpr int max_chain_length = 4;
     for (int i = 0; callee && i < max_chain_length; ++i) {
         auto body = bodies_.find(callee);
-        if (body == bodies_.end() || !body->second->cause)
+        if (body == bodies_.end() || !body->second->cause) {
             return;
+        }
         WaitSite const& cause = *body->second->cause;
         std::string name = callee->name.empty() ? "the closure" : quoted(callee->name);
         problem.at(cause.span, fmt::format("{} waits because of {}", name, cause.what));
@@ -251,8 +278,9 @@ void Solver::explain(Diagnostic& problem, Function const* callee) const
 void Solver::report(WaitUnit const& unit)
 {
     for (WaitSite const& site : unit.sites) {
-        if (!waits(site))
+        if (!waits(site)) {
             continue;
+        }
         Diagnostic problem{Code::S0012, site.span,
                            fmt::format("{} cannot wait, but {} does", unit.place, site.what)};
         explain(problem, site.callee);
@@ -263,8 +291,9 @@ void Solver::report(WaitUnit const& unit)
 TypeRef Solver::with_flag(TypeRef function_type, bool suspends)
 {
     if (!function_type || function_type->kind != TypeKind::function ||
-        function_type->flag == suspends)
+        function_type->flag == suspends) {
         return function_type;
+    }
     auto parts = function_type->arguments;
     return program_.types.composite(TypeKind::function, {parts.begin(), parts.end()}, suspends);
 }
@@ -275,14 +304,16 @@ void Solver::settle(FunctionValue const& value)
     Expr& node = **value.slot;
     bool suspends = value.function->suspends;
     if (value.owner || value.called) {
-        if (value.owner)
+        if (value.owner) {
             value.owner->type = with_flag(value.owner->type, suspends);
+        }
         node.type = with_flag(node.type, suspends);
         return;
     }
     bool expected = node.type && node.type->flag;
-    if (suspends == expected)
+    if (suspends == expected) {
         return;
+    }
     TypeRef type = with_flag(node.type, suspends);
     if (!suspends) {
         auto* wrapped = program_.arena->make<Convert>();
@@ -323,16 +354,17 @@ void Solver::report(FunctionValue const& value)
     }
     bool const kept = value.passed_to &&
                       (value.passed_to->name == "on_cancel" || value.passed_to->name == "monitor");
-    if (kept)
+    if (kept) {
         problem.suggest(
             "use an operation that does not wait: `try_send`, or a message to an actor");
-    else if (value.passed_to && !value.passed_to->body)
+    } else if (value.passed_to && !value.passed_to->body) {
         problem.suggest("write a `for` loop instead");
-    else if (value.passed_to)
+    } else if (value.passed_to) {
         problem.suggest(fmt::format("give the parameter of `{}` the type {}", value.passed_to->name,
                                     async_type));
-    else
+    } else {
         problem.suggest(fmt::format("give the variable or field the type {}", async_type));
+    }
     diagnostics_.add(std::move(problem));
 }
 
@@ -343,8 +375,9 @@ void Solver::report(HigherOrderCall const& site)
     for (std::size_t at = 0; at < call.arguments.size() && at < call.function->parameters.size();
          ++at) {
         Expr const& given = *call.arguments[at];
-        if (named_function(given) || !waits_unexpectedly(call, at))
+        if (named_function(given) || !waits_unexpectedly(call, at)) {
             continue;
+        }
         diagnostics_.add(Diagnostic{Code::S0012, given.span,
                                     fmt::format("`{}` passed to `{}` cannot wait",
                                                 to_string(given.type), call.function->name)}
@@ -361,8 +394,9 @@ void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
         WaitSites sites = collect_wait_sites(program);
         Solver solver{program, sites, diagnostics};
         solver.solve();
-        if (!variants || !solver.redirect(*variants))
+        if (!variants || !solver.redirect(*variants)) {
             return solver.finish();
+        }
     }
 }
 

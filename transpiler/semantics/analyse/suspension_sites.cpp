@@ -8,12 +8,15 @@ namespace janus::semantics {
 
 void WaitSiteCollector::collect_function(Function& function)
 {
-    if (function.kind != FunctionKind::closure)
+    if (function.kind != FunctionKind::closure) {
         module_ = function.module;
-    for (Expr*& value : function.defaults)
+    }
+    for (Expr*& value : function.defaults) {
         collect_forbidden(value, "a default value", "pass the value at the call");
-    if (!function.body)
+    }
+    if (!function.body) {
         return;
+    }
     WaitUnit unit;
     unit.function = &function;
     bool const of_actor = function.kind == FunctionKind::actor_method && !function.supervisor;
@@ -45,13 +48,16 @@ void WaitSiteCollector::collect_hook(Hook& hook)
 void WaitSiteCollector::collect_actor(Actor& actor)
 {
     module_ = actor.module;
-    for (Field& field : actor.state)
+    for (Field& field : actor.state) {
         collect_forbidden(field.initial, "the initial value of a state field",
                           "set the field in `on_start`");
-    for (Hook& hook : actor.hooks)
+    }
+    for (Hook& hook : actor.hooks) {
         collect_hook(hook);
-    for (Migration& migration : actor.migrations)
+    }
+    for (Migration& migration : actor.migrations) {
         collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
+    }
     auto handler = [&](Expr*& body, bool& suspends) {
         WaitUnit unit;
         unit.suspends = &suspends;
@@ -75,14 +81,16 @@ void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
     };
     option(supervisor.max_restarts);
     option(supervisor.max_seconds);
-    for (Expr*& part : supervisor.backoff)
+    for (Expr*& part : supervisor.backoff) {
         option(part);
+    }
     option(supervisor.backoff_jitter);
     option(supervisor.backoff_reset_ms);
     for (ChildSpec& child : supervisor.children) {
-        for (Expr*& argument : child.arguments)
+        for (Expr*& argument : child.arguments) {
             collect_forbidden(argument, "an argument of a supervisor's child",
                               "pass the value as a parameter of the supervisor");
+        }
         option(child.shutdown_ms);
         option(child.start_timeout_ms);
     }
@@ -99,12 +107,14 @@ void WaitSiteCollector::find_trait_methods(Program& program)
         }
     }
     for (Impl& impl : program.impls) {
-        if (!impl.trait)
+        if (!impl.trait) {
             continue;
+        }
         for (std::size_t i = 0; i < impl.methods.size() && i < impl.trait->methods.size(); ++i) {
             Function* declared = impl.trait->methods[i];
-            if (!impl.methods[i])
+            if (!impl.methods[i]) {
                 continue;
+            }
             trait_methods_.emplace(impl.methods[i], declared);
             impl.methods[i]->suspends = impl.methods[i]->suspends || declared->async;
         }
@@ -115,27 +125,34 @@ void WaitSiteCollector::collect(Program& program)
 {
     find_trait_methods(program);
     for (Struct& structure : program.structs) {
-        for (Field& field : structure.fields)
+        for (Field& field : structure.fields) {
             collect_forbidden(field.initial, "a default value", "set the field explicitly");
+        }
     }
     for (Variants& variants : program.variants) {
         for (Case& case_ : variants.cases) {
-            for (Field& field : case_.fields)
+            for (Field& field : case_.fields) {
                 collect_forbidden(field.initial, "a default value", "set the field explicitly");
+            }
         }
     }
-    for (Global& global : program.globals)
+    for (Global& global : program.globals) {
         collect_forbidden(global.initial, "a module-level initialiser", "compute it in `main`");
-    for (Function& function : program.functions) {
-        if (function.kind == FunctionKind::extern_ && function.blocking)
-            function.suspends = true;
-        if (function.kind != FunctionKind::closure)
-            collect_function(function);
     }
-    for (Actor& actor : program.actors)
+    for (Function& function : program.functions) {
+        if (function.kind == FunctionKind::extern_ && function.blocking) {
+            function.suspends = true;
+        }
+        if (function.kind != FunctionKind::closure) {
+            collect_function(function);
+        }
+    }
+    for (Actor& actor : program.actors) {
         collect_actor(actor);
-    for (Supervisor& supervisor : program.supervisors)
+    }
+    for (Supervisor& supervisor : program.supervisors) {
         collect_supervisor(supervisor);
+    }
 }
 
 WaitSites collect_wait_sites(Program& program)

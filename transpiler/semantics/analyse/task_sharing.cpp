@@ -26,8 +26,9 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (span.empty() && slot->kind == ExprKind::local && as<LocalRef>(*slot).local == local_)
+        if (span.empty() && slot->kind == ExprKind::local && as<LocalRef>(*slot).local == local_) {
             span = slot->span;
+        }
         for_each_child(*slot, *this);
     }
     using Visitor::visit;
@@ -48,8 +49,9 @@ public:
         Function const* called = slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
         if ((local &&
              (local->kind == LocalKind::state || local->kind == LocalKind::actor_parameter)) ||
-            (called && called->kind == FunctionKind::actor_method))
+            (called && called->kind == FunctionKind::actor_method)) {
             found = true;
+        }
         for_each_child(*slot, *this);
     }
 
@@ -65,17 +67,20 @@ public:
     {
         if (slot->kind == ExprKind::call) {
             auto const& call = as<Call>(*slot);
-            if (call.function->mutates_self && !call.arguments.empty())
+            if (call.function->mutates_self && !call.arguments.empty()) {
                 changes(*call.arguments[0], slot->span);
-            if (call.function->body && seen_.insert(call.function).second)
+            }
+            if (call.function->body && seen_.insert(call.function).second) {
                 visit(call.function->body);
+            }
         }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign)
+        if (slot->kind == StmtKind::assign) {
             changes(*as<Assign>(*slot).target, slot->span);
+        }
         for_each_child(*slot, *this);
     }
 
@@ -85,8 +90,9 @@ private:
     void changes(Expr const& place, Span span)
     {
         Expr const& root = changed_root(place);
-        if (root.kind == ExprKind::global)
+        if (root.kind == ExprKind::global) {
             found.emplace(as<GlobalRef>(root).global, span);
+        }
     }
 
     std::set<Function const*> seen_;
@@ -102,25 +108,31 @@ public:
     void visit(Expr*& slot) override
     {
         if (slot->kind == ExprKind::spawn_task &&
-            as<SpawnTask>(*slot).closure->kind == ExprKind::closure)
+            as<SpawnTask>(*slot).closure->kind == ExprKind::closure) {
             check(as<Closure>(*as<SpawnTask>(*slot).closure));
-        if (slot->kind == ExprKind::spawn_task)
+        }
+        if (slot->kind == ExprKind::spawn_task) {
             writes_.visit(as<SpawnTask>(*slot).closure);
-        if (slot->kind == ExprKind::intrinsic)
+        }
+        if (slot->kind == ExprKind::intrinsic) {
             sent(as<IntrinsicCall>(*slot));
-        if (slot->kind == ExprKind::call)
+        }
+        if (slot->kind == ExprKind::call) {
             refuse_part_of_option(as<Call>(*slot));
+        }
         if (slot->kind == ExprKind::call &&
-            is_runtime_method(*as<Call>(*slot).function, "Reply", "send"))
+            is_runtime_method(*as<Call>(*slot).function, "Reply", "send")) {
             SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
+        }
         for_each_child(*slot, *this);
     }
     void visit(Stmt*& slot) override
     {
         if (slot->kind == StmtKind::let) {
             auto const& let = as<Let>(*slot);
-            if (let.local && let.value && let.value->kind == ExprKind::closure)
+            if (let.local && let.value && let.value->kind == ExprKind::closure) {
                 closures_[let.local] = &as<Closure>(*let.value);
+            }
         }
         for_each_child(*slot, *this);
     }
@@ -135,18 +147,21 @@ private:
             return borrows(*call.function, at) || (at == 0 && call.function->mutates_self);
         };
         for (std::size_t part = 0; part < call.arguments.size(); ++part) {
-            if (!is_borrowed(part) || !is_inside_option(*call.arguments[part]))
+            if (!is_borrowed(part) || !is_inside_option(*call.arguments[part])) {
                 continue;
+            }
             Local const* const local = changed_local(*call.arguments[part]);
-            for (std::size_t whole = 0; whole < call.arguments.size(); ++whole)
+            for (std::size_t whole = 0; whole < call.arguments.size(); ++whole) {
                 if (local && is_borrowed(whole) && local == changed_local(*call.arguments[whole]) &&
-                    !is_inside_option(*call.arguments[whole]))
+                    !is_inside_option(*call.arguments[whole])) {
                     diagnostics_.add(
                         Diagnostic{
                             Code::P0014, call.arguments[part]->span,
                             fmt::format("this reference becomes invalid if `{}` sets `{}` to null",
                                         call.function->name, local->name)}
                             .at(call.arguments[whole]->span, "the whole option is borrowed here"));
+                }
+            }
         }
     }
 
@@ -159,9 +174,11 @@ private:
         case Intrinsic::send_after:
         case Intrinsic::ask:
         case Intrinsic::spawn_actor:
-            for (Expr*& argument : call.arguments)
-                if (argument)
+            for (Expr*& argument : call.arguments) {
+                if (argument) {
                     SentFunctions{*this}.visit(argument);
+                }
+            }
             return;
         default:
             return;
@@ -176,15 +193,18 @@ private:
         using Visitor::visit;
         void visit(Expr*& slot) override
         {
-            if (slot->kind == ExprKind::closure)
+            if (slot->kind == ExprKind::closure) {
                 return check_.refuse_shared(as<Closure>(*slot), slot->span);
+            }
             if (slot->kind == ExprKind::local) {
                 auto const known = check_.closures_.find(as<LocalRef>(*slot).local);
-                if (known != check_.closures_.end())
+                if (known != check_.closures_.end()) {
                     check_.refuse_shared(*known->second, slot->span);
+                }
             }
-            if (slot->kind != ExprKind::call && slot->kind != ExprKind::call_value)
+            if (slot->kind != ExprKind::call && slot->kind != ExprKind::call_value) {
                 for_each_child(*slot, *this);
+            }
         }
 
     private:
@@ -193,13 +213,14 @@ private:
 
     void refuse_shared(Closure const& closure, Span span)
     {
-        if (uses_actor(closure))
+        if (uses_actor(closure)) {
             diagnostics_.add(
                 Diagnostic{Code::S3002, span, "this function uses the state of its actor"}
                     .note("an actor does not share its variables with other actors")
                     .suggest("copy the state into a `let`, and use the copy in the function"));
+        }
         for (Local const* local : closure.captures) {
-            if (!local->shared_cell && shares_storage(program_, local->type))
+            if (!local->shared_cell && shares_storage(program_, local->type)) {
                 diagnostics_.add(
                     Diagnostic{
                         Code::S3002, span,
@@ -207,8 +228,10 @@ private:
                         .note("a view, an iterator or a `&dyn` would be shared with the sender")
                         .suggest("capture a list or a plain value instead")
                         .at(local->span, fmt::format("`{}` declared here", local->name)));
-            if (!local->shared_cell || local->name.empty())
+            }
+            if (!local->shared_cell || local->name.empty()) {
                 continue;
+            }
             diagnostics_.add(Diagnostic{
                 Code::S3002, span,
                 fmt::format("this function would share `var` `{}` with another actor", local->name)}
@@ -232,13 +255,14 @@ private:
                                is_runtime_method(*as<Call>(*slot).function, "Reply", "wait");
             Local const* const reply =
                 waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
-            if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end())
+            if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end()) {
                 diagnostics_.add(
                     Diagnostic{Code::S3002, slot->span,
                                "only the task that created a `Reply` can wait for it"}
                         .at(reply->span, "created here, outside the task")
                         .suggest(
                             "create the `Reply` in the task, or wait for it outside the task"));
+            }
             for_each_child(*slot, *this);
         }
 
@@ -251,8 +275,9 @@ private:
     {
         CapturedReplyCheck{closure, diagnostics_}.visit(closure.function->body);
         for (Local const* local : closure.captures) {
-            if (!local->shared_cell || local->name.empty() || !warned_.insert(local).second)
+            if (!local->shared_cell || local->name.empty() || !warned_.insert(local).second) {
                 continue;
+            }
             Mention mention{local};
             Expr* body = closure.function->body;
             mention.visit(body);
@@ -282,8 +307,9 @@ bool shares_storage(Program& program, TypeRef type)
         if (kind == TypeKind::slice || is_library_type(part.type, {"Iter"}) ||
             (kind == TypeKind::dyn && part.type->trait->changes_objects) ||
             std::any_of(first, end,
-                        [&](auto const& use) { return shares_storage(program, use.second); }))
+                        [&](auto const& use) { return shares_storage(program, use.second); })) {
             return RejectPart{};
+        }
         bool const is_opaque = kind == TypeKind::function || kind == TypeKind::dyn ||
                                is_library_type(part.type, {"ActorRef"});
         return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
@@ -302,11 +328,12 @@ bool uses_actor(Closure const& closure)
 void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics)
 {
     GlobalWrites writes;
-    for (Actor& actor : program.actors)
+    for (Actor& actor : program.actors) {
         for_each_root(actor, writes);
+    }
     SharingCheck check{program, diagnostics, writes};
     for_each_root(program, check);
-    for (auto const& [global, place] : writes.found)
+    for (auto const& [global, place] : writes.found) {
         diagnostics.add(Diagnostic{
             Code::W0009, place,
             fmt::format(
@@ -314,6 +341,7 @@ void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagno
                 global->name)}
                             .at(global->span, fmt::format("`{}` declared here", global->name))
                             .suggest("keep the value in an actor, and `ask` that actor for it"));
+    }
 }
 
 } // namespace janus::semantics

@@ -60,8 +60,9 @@ public:
     }
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign)
+        if (slot->kind == StmtKind::assign) {
             changes = changes || is_state(*as<Assign>(*slot).target);
+        }
         if (slot->kind == StmtKind::let) {
             auto const& let = as<Let>(*slot);
             bool const borrows = let.local && let.local->reference && let.value;
@@ -87,8 +88,9 @@ private:
     void call(Call& made)
     {
         Function* function = made.function;
-        if (function->kind == FunctionKind::actor_method)
+        if (function->kind == FunctionKind::actor_method) {
             calls.push_back(function);
+        }
         // These are `save`, `reload` and `erase`.
         changes = changes || function->cpp_name.starts_with("janus::grain_");
         for (std::size_t at = 0; at < made.arguments.size(); ++at) {
@@ -111,16 +113,19 @@ public:
     {
         std::vector<Function*> open;
         std::vector<Function*> seen;
-        if (!look(body, open))
+        if (!look(body, open)) {
             return false;
+        }
         while (!open.empty()) {
             Function* function = open.back();
             open.pop_back();
-            if (!function->body || std::find(seen.begin(), seen.end(), function) != seen.end())
+            if (!function->body || std::find(seen.begin(), seen.end(), function) != seen.end()) {
                 continue;
+            }
             seen.push_back(function);
-            if (!look(function->body, open))
+            if (!look(function->body, open)) {
                 return false;
+            }
         }
         return true;
     }
@@ -148,12 +153,14 @@ bool is_stored_each_turn(Actor const& actor)
 void find_unchanged_state(Program& program)
 {
     for (Actor& actor : program.actors) {
-        if (!is_stored_each_turn(actor))
+        if (!is_stored_each_turn(actor)) {
             continue;
+        }
         Finder finder{actor};
-        for (Arm& arm : actor.arms)
+        for (Arm& arm : actor.arms) {
             arm.keeps_state = arm.body && finder.keeps_state(arm.body) &&
                               (!arm.guard || finder.keeps_state(arm.guard));
+        }
     }
 }
 

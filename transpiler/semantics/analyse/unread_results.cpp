@@ -32,8 +32,9 @@ ResultStore result_stored_by(Stmt const& statement)
         store = {as<Let>(statement).local, as<Let>(statement).value};
     } else if (statement.kind == StmtKind::assign) {
         auto const& assignment = as<Assign>(statement);
-        if (assignment.target->kind == ExprKind::local)
+        if (assignment.target->kind == ExprKind::local) {
             store = {as<LocalRef>(*assignment.target).local, assignment.value};
+        }
     }
     return is_result_variable(store.local) && store.value ? store : ResultStore{};
 }
@@ -43,39 +44,47 @@ public:
     explicit UnreadResults(Environment& environment) : environment_(environment)
     {
         // `warn_of_dropped_values` reports these.
-        for (DroppedValue const& dropped : environment.dropped_values)
-            if (dropped.local && !dropped.local->used)
+        for (DroppedValue const& dropped : environment.dropped_values) {
+            if (dropped.local && !dropped.local->used) {
                 reported_.insert(dropped.local);
+            }
+        }
     }
 
     void run()
     {
         for_each_root(environment_.program, *this);
-        for (Local const* local : variables_)
-            if (reads_[local] == 0)
+        for (Local const* local : variables_) {
+            if (reads_[local] == 0) {
                 warn(*local, local->span, "is never read");
+            }
+        }
     }
 
     using Visitor::visit;
     void bind(Local& local) override
     {
-        if (is_result_variable(&local))
+        if (is_result_variable(&local)) {
             variables_.push_back(&local);
+        }
     }
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::assign && result_stored_by(*slot).local)
+        if (slot->kind == StmtKind::assign && result_stored_by(*slot).local) {
             return visit(as<Assign>(*slot).value);
+        }
         for_each_child(*slot, *this);
     }
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::local && is_result_variable(as<LocalRef>(*slot).local))
+        if (slot->kind == ExprKind::local && is_result_variable(as<LocalRef>(*slot).local)) {
             ++reads_[as<LocalRef>(*slot).local];
-        if (slot->kind == ExprKind::block)
+        }
+        if (slot->kind == ExprKind::block) {
             return visit_block(as<Block>(*slot));
+        }
         for_each_child(*slot, *this);
     }
 
@@ -90,27 +99,33 @@ private:
         for (Stmt*& statement : block.statements) {
             visit(statement);
             auto const [local, value] = result_stored_by(*statement);
-            if (!local)
+            if (!local) {
                 continue;
+            }
             auto const earlier = stored.extract(local);
-            if (earlier && earlier.mapped().reads_before == reads_[local])
+            if (earlier && earlier.mapped().reads_before == reads_[local]) {
                 warn(*local, earlier.mapped().span, "is overwritten before it is read");
+            }
             // A literal `Ok(…)` or `Err(…)` is only a default.
-            if (value->kind == ExprKind::call || value->kind == ExprKind::call_value)
+            if (value->kind == ExprKind::call || value->kind == ExprKind::call_value) {
                 stored[local] = {value->span, reads_[local]};
+            }
         }
-        if (block.value)
+        if (block.value) {
             visit(block.value);
+        }
     }
 
     void warn(Local const& local, Span span, std::string_view finding)
     {
-        if (!reported_.insert(&local).second)
+        if (!reported_.insert(&local).second) {
             return;
+        }
         Diagnostic problem{Code::W0008, span,
                            fmt::format("`{}` may hold an error, but it {}", local.name, finding)};
-        if (environment_.options.strict)
+        if (environment_.options.strict) {
             problem.severity = diagnostics::Severity::error;
+        }
         environment_.report(std::move(
             problem.suggest("handle the error, or start the name with `_` to ignore it")));
     }

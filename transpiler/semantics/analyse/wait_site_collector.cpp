@@ -48,10 +48,12 @@ bool is_channel(TypeRef type)
 
 std::optional<std::int64_t> literal_value(Expr const* bound)
 {
-    while (bound && bound->kind == ExprKind::convert)
+    while (bound && bound->kind == ExprKind::convert) {
         bound = as<Convert>(*bound).operand;
-    if (!bound || bound->kind != ExprKind::integer)
+    }
+    if (!bound || bound->kind != ExprKind::integer) {
         return std::nullopt;
+    }
     return static_cast<std::int64_t>(as<Integer>(*bound).low);
 }
 
@@ -64,14 +66,16 @@ std::optional<std::int64_t> constant_trip_count(For const& loop)
         auto const count = static_cast<std::int64_t>(as<Many>(iterable).elements.size());
         return count > max_iterations_without_yield ? std::nullopt : std::optional(count);
     }
-    if (iterable.kind != ExprKind::range)
+    if (iterable.kind != ExprKind::range) {
         return std::nullopt;
+    }
     auto low = literal_value(as<RangeValue>(iterable).low);
     auto high = literal_value(as<RangeValue>(iterable).high);
     // The bounds are tested first, so that the difference cannot overflow.
     if (!low || !high || *high > max_iterations_without_yield ||
-        *low < -max_iterations_without_yield || *high - *low > max_iterations_without_yield)
+        *low < -max_iterations_without_yield || *high - *low > max_iterations_without_yield) {
         return std::nullopt;
+    }
     return std::max<std::int64_t>(*high - *low, 1);
 }
 
@@ -97,8 +101,9 @@ void WaitSiteCollector::leave(Region outer)
 
 void WaitSiteCollector::collect_code(Expr*& body, WaitUnit unit)
 {
-    if (!body)
+    if (!body) {
         return;
+    }
     Region outer = enter(std::move(unit));
     visit(body);
     leave(outer);
@@ -115,8 +120,9 @@ void WaitSiteCollector::collect_forbidden(Expr*& value, std::string_view place,
 
 void WaitSiteCollector::add_site(Span span, std::string what, Function* callee)
 {
-    if (unit_)
+    if (unit_) {
         unit_->sites.push_back({span, std::move(what), callee});
+    }
 }
 
 void WaitSiteCollector::visit(Expr*& slot)
@@ -137,8 +143,9 @@ void WaitSiteCollector::visit(Expr*& slot)
         collect_closure(slot, around);
         break;
     case ExprKind::convert:
-        if (as<Convert>(node).conversion == Conversion::plain_function)
+        if (as<Convert>(node).conversion == Conversion::plain_function) {
             around.conversion = &slot;
+        }
         around_ = around;
         visit(as<Convert>(node).operand);
         break;
@@ -160,8 +167,9 @@ void WaitSiteCollector::visit(Expr*& slot)
         for_each_child(node, *this);
         auto& call = as<IntrinsicCall>(node);
         call.in_loop = call.intrinsic == Intrinsic::send && loops_ > 0;
-        if (auto what = waiting_intrinsic(call); !what.empty())
+        if (auto what = waiting_intrinsic(call); !what.empty()) {
             add_site(call.span, std::string{what});
+        }
         break;
     }
     default:
@@ -179,8 +187,9 @@ static bool takes_plain_function(Local const* parameter)
 void WaitSiteCollector::visit_call(Call& call)
 {
     auto const& parameters = call.function->parameters;
-    if (std::any_of(parameters.begin(), parameters.end(), takes_plain_function))
+    if (std::any_of(parameters.begin(), parameters.end(), takes_plain_function)) {
         sites_.higher_order_calls.push_back({&call, module_});
+    }
     for (Expr*& argument : call.arguments) {
         around_.passed_to = call.function;
         visit(argument);
@@ -200,14 +209,16 @@ void WaitSiteCollector::visit_call_value(CallValue& call)
         visit(call.callee);
         around_ = {};
     }
-    for (Expr*& argument : call.arguments)
+    for (Expr*& argument : call.arguments) {
         visit(argument);
-    if (known)
+    }
+    if (known) {
         add_site(call.span, quoted(as<LocalRef>(callee).local->name), known);
-    else if (callee.kind == ExprKind::closure)
+    } else if (callee.kind == ExprKind::closure) {
         add_site(call.span, "this closure", as<Closure>(callee).function);
-    else if (callee.type && callee.type->flag)
+    } else if (callee.type && callee.type->flag) {
         add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
+    }
 }
 
 /// Visits a spawn. Spawning never waits, even if the task does.
@@ -217,8 +228,9 @@ void WaitSiteCollector::visit_spawn(SpawnTask& spawn)
         Stmt* slot = evaluated;
         visit(slot);
     }
-    if (spawn.nursery)
+    if (spawn.nursery) {
         visit(spawn.nursery);
+    }
     around_.called = true;
     visit(spawn.closure);
 }
@@ -235,17 +247,19 @@ void WaitSiteCollector::visit_match(Match& match)
 
 void WaitSiteCollector::add_value(Expr*& slot, Function* function, Surroundings around)
 {
-    if (function)
+    if (function) {
         sites_.values.push_back(
             {&slot, function, around.passed_to, around.conversion, around.owner, around.called});
+    }
 }
 
 void WaitSiteCollector::collect_closure(Expr*& slot, Surroundings around)
 {
     Function& function = *as<Closure>(*slot).function;
     // A closure of a suspending type is called as one, whether it waits or not.
-    if (slot->type && slot->type->flag)
+    if (slot->type && slot->type->flag) {
         function.suspends = true;
+    }
     add_value(slot, &function, around);
     collect_function(function);
 }
@@ -276,16 +290,18 @@ void WaitSiteCollector::visit(Stmt*& slot)
 
 void WaitSiteCollector::visit_let(Let& let)
 {
-    if (let.value && let.value->kind == ExprKind::closure && let.local && let.local->function)
+    if (let.value && let.value->kind == ExprKind::closure && let.local && let.local->function) {
         around_.owner = let.local;
+    }
     for_each_child(let, *this);
 }
 
 /// Records a loop that may yield. Loops in a `defer` never yield, because it must run to its end.
 void WaitSiteCollector::add_yield_site(Stmt const& loop, bool& may_yield)
 {
-    if (unit_ && unit_->may_yield && deferred_ == 0)
+    if (unit_ && unit_->may_yield && deferred_ == 0) {
         unit_->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
+    }
 }
 
 void WaitSiteCollector::visit_while(While& loop)
@@ -311,10 +327,12 @@ void WaitSiteCollector::visit_for(For& loop)
     visit(loop.body);
     --loops_;
     iterations_ = outer;
-    if (is_channel(loop.iterable->type))
+    if (is_channel(loop.iterable->type)) {
         add_site(loop.iterable->span, "receiving from a channel");
-    if (counted)
+    }
+    if (counted) {
         add_yield_site(loop, loop.may_yield);
+    }
 }
 
 } // namespace janus::semantics

@@ -22,8 +22,9 @@ static bool waits_as_intrinsic(IntrinsicCall const& call)
 
 bool receives(Stmt const& loop)
 {
-    if (loop.kind != StmtKind::for_)
+    if (loop.kind != StmtKind::for_) {
         return false;
+    }
     TypeRef const type = as<For>(loop).iterable->type;
     return type->kind == TypeKind::structure && type->structure->cpp_name == "janus::Channel";
 }

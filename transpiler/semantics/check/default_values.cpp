@@ -15,8 +15,9 @@ void record_defaults(Environment& environment, FieldDefault where, ast::List<ast
 {
     for (std::size_t at = 0; at < syntax.size(); ++at) {
         where.value = syntax[at].value;
-        if (where.value)
+        if (where.value) {
             environment.field_defaults[&fields[at]] = where;
+        }
     }
 }
 
@@ -25,8 +26,9 @@ void check_defaults(Environment& environment, TypeContext const& context, Fields
 {
     for (Field& field : fields) {
         auto const found = environment.field_defaults.find(&field);
-        if (found == environment.field_defaults.end())
+        if (found == environment.field_defaults.end()) {
             continue;
+        }
         BodyChecker checker{environment, context};
         found->second.open = true;
         field.initial = checker.check_as(found->second.value, field.type);
@@ -39,15 +41,17 @@ void check_defaults(Environment& environment, TypeContext const& context, Fields
 
 void record_default_fields(Environment& environment, Declarations const& declarations)
 {
-    for (auto const& declared : declarations.structs)
+    for (auto const& declared : declarations.structs) {
         record_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
                         declared.syntax->fields, declared.entity->fields);
+    }
     for (auto const& declared : declarations.variants) {
         // A duplicate case appears in the syntax but not in the entity, so it is skipped by name.
         auto syntax = declared.syntax->variants.begin();
         for (Case& case_ : declared.entity->cases) {
-            while (syntax->name.text != case_.name)
+            while (syntax->name.text != case_.name) {
                 ++syntax;
+            }
             record_defaults(environment, {nullptr, declared.scope, &declared.entity->generics},
                             syntax->fields, case_.fields);
         }
@@ -56,20 +60,24 @@ void record_default_fields(Environment& environment, Declarations const& declara
 
 void check_default_fields(Environment& environment, Declarations const& declarations)
 {
-    for (auto const& declared : declarations.structs)
+    for (auto const& declared : declarations.structs) {
         check_defaults(environment, {declared.scope, declared.entity->generics, nullptr},
                        declared.entity->fields);
-    for (auto const& declared : declarations.variants)
-        for (Case& case_ : declared.entity->cases)
+    }
+    for (auto const& declared : declarations.variants) {
+        for (Case& case_ : declared.entity->cases) {
             check_defaults(environment, {declared.scope, declared.entity->generics, nullptr},
                            case_.fields);
+        }
+    }
 }
 
 bool report_cyclic_default(Environment& environment, FunctionSyntax const& syntax, std::size_t at)
 {
     auto const& begun = syntax.begun_defaults;
-    if (std::find(begun.begin(), begun.end(), at) == begun.end())
+    if (std::find(begun.begin(), begun.end(), at) == begun.end()) {
         return false;
+    }
     environment.report(Code::S2002, syntax.syntax->parameters[at].value->span,
                        "this default value depends on itself");
     return true;
@@ -78,8 +86,9 @@ bool report_cyclic_default(Environment& environment, FunctionSyntax const& synta
 Expr* default_argument(Environment& environment, Function& function, std::size_t at)
 {
     Expr*& made = function.defaults[at];
-    if (made)
+    if (made) {
         return made;
+    }
     FunctionSyntax& syntax = environment.function_syntax[&function];
     ast::Expr const* const written = syntax.syntax->parameters[at].value;
     if (report_cyclic_default(environment, syntax, at)) {
@@ -100,9 +109,11 @@ Expr* default_argument(Environment& environment, Function& function, std::size_t
 void check_default_arguments(Environment& environment, Function& function)
 {
     auto const& parameters = environment.function_syntax.at(&function).syntax->parameters;
-    for (std::size_t at = 0; at < parameters.size(); ++at)
-        if (parameters[at].value)
+    for (std::size_t at = 0; at < parameters.size(); ++at) {
+        if (parameters[at].value) {
             default_argument(environment, function, at);
+        }
+    }
 }
 
 } // namespace janus::semantics

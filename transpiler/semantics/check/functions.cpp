@@ -8,25 +8,29 @@ void infer_result(Environment& environment, Function& function)
 {
     auto const found = environment.function_syntax.find(&function);
     if (found == environment.function_syntax.end() || !found->second.syntax->body ||
-        found->second.checking)
+        found->second.checking) {
         return;
+    }
     check_function(environment, function);
 }
 
 void check_function(Environment& environment, Function& function)
 {
     FunctionSyntax& syntax = environment.function_syntax.at(&function);
-    if (syntax.checked || syntax.checking || !syntax.syntax->body)
+    if (syntax.checked || syntax.checking || !syntax.syntax->body) {
         return;
+    }
     syntax.checking = true;
     TypeContext context{syntax.scope, function.generics, function.owner};
     context.generics.insert(context.generics.end(), syntax.outer_generics.begin(),
                             syntax.outer_generics.end());
     BodyChecker checker{environment, context, function.actor};
-    if (function.actor)
+    if (function.actor) {
         checker.enter(*function.actor);
-    if (function.supervisor)
+    }
+    if (function.supervisor) {
         checker.enter(*function.supervisor);
+    }
     checker.function_body(function, *syntax.syntax->body);
     checker.finish();
     syntax.checked = true;

@@ -19,8 +19,9 @@ void check_value(Environment& environment, GlobalSyntax const& syntax, Global& g
     ast::Type const* written = let ? let->type : var->type;
     ast::Expr const* value = let ? let->value : var->value;
     TypeContext const context{syntax.scope, {}, nullptr};
-    if (written)
+    if (written) {
         global.type = TypeReader{environment, context}.read(written);
+    }
     if (value) {
         BodyChecker checker{environment, context};
         global.initial = global.type ? checker.check_as(value, global.type) : checker.check(value);
@@ -36,10 +37,12 @@ void check_value(Environment& environment, GlobalSyntax const& syntax, Global& g
 void check_global(Environment& environment, Global& global)
 {
     GlobalSyntax& syntax = environment.global_syntax.at(&global);
-    if (environment.script_values.contains(syntax.statement))
+    if (environment.script_values.contains(syntax.statement)) {
         return check_script_global(environment, global);
-    if (syntax.checked || syntax.checking)
+    }
+    if (syntax.checked || syntax.checking) {
         return;
+    }
     syntax.checking = true;
     check_value(environment, syntax, global);
     syntax.checking = false;
@@ -63,29 +66,33 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::global)
+        if (slot->kind == ExprKind::global) {
             found.push_back({as<GlobalRef>(*slot).global, is_immediate_});
-        else if (slot->kind == ExprKind::call)
+        } else if (slot->kind == ExprKind::call) {
             call(*slot);
-        else if (slot->kind == ExprKind::intrinsic && is_immediate_ && needs_system(*slot))
+        } else if (slot->kind == ExprKind::intrinsic && is_immediate_ && needs_system(*slot)) {
             actor_start = slot;
-        else if (slot->kind == ExprKind::function_reference)
+        } else if (slot->kind == ExprKind::function_reference) {
             later([&] { follow(as<FunctionRef>(*slot).function); });
+        }
         for_each_child(*slot, *this);
     }
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::let && !as<Let>(*slot).value && as<Let>(*slot).local)
+        if (slot->kind == StmtKind::let && !as<Let>(*slot).value && as<Let>(*slot).local) {
             visit_zero(as<Let>(*slot).local->type);
+        }
         for_each_child(*slot, *this);
     }
 
     void visit_zero(TypeRef type)
     {
-        for (Expr* value : defaults_in_zero(type))
-            if (seen_defaults_.insert(value).second)
+        for (Expr* value : defaults_in_zero(type)) {
+            if (seen_defaults_.insert(value).second) {
                 visit(value);
+            }
+        }
     }
 
     void visit_function(Function& closure) override
@@ -103,8 +110,9 @@ private:
         Function* const function = as<Call>(expression).function;
         bool const reply = function && function->name == "new" && function->owner &&
                            function->owner->structure == builtins_.reply;
-        if (reply && is_immediate_)
+        if (reply && is_immediate_) {
             reply_creation = &expression;
+        }
         follow(function);
     }
 
@@ -124,8 +132,9 @@ private:
 
     void follow(Function* function)
     {
-        if (function && function->body && seen_.insert(function).second)
+        if (function && function->body && seen_.insert(function).second) {
             visit(function->body);
+        }
     }
 
     Builtins const& builtins_;
@@ -140,8 +149,9 @@ public:
 
     void make(Global& global, bool is_immediate)
     {
-        if (positions_.contains(&global))
+        if (positions_.contains(&global)) {
             return;
+        }
         auto const same = [&](GlobalDependency const& dependency) {
             return dependency.global == &global;
         };
@@ -151,30 +161,35 @@ public:
                 std::all_of(before + 1, path_.end(), [](GlobalDependency const& dependency) {
                     return dependency.is_immediate;
                 });
-            if (is_immediate && certain)
+            if (is_immediate && certain) {
                 report({before, path_.end()});
+            }
             return;
         }
         path_.push_back({&global, is_immediate});
         DependencyFinder finder(environment_.builtins);
-        if (global.initial)
+        if (global.initial) {
             finder.visit(global.initial);
-        else if (global.type) // a variable that only the script's statements use has no type
+        } else if (global.type) { // a variable that only the script's statements use has no type
             finder.visit_zero(global.type);
-        for (GlobalDependency const& dependency : finder.found)
+        }
+        for (GlobalDependency const& dependency : finder.found) {
             make(*dependency.global, dependency.is_immediate);
-        if (finder.actor_start)
+        }
+        if (finder.actor_start) {
             environment_.report(
                 Diagnostic{Code::P0010, finder.actor_start->span,
                            "an actor cannot be started before `main` runs"}
                     .at(global.span, "this value is initialised before `main`")
                     .suggest(
                         "start the actor in `main`, then pass it as an argument or `register` it"));
-        if (finder.reply_creation)
+        }
+        if (finder.reply_creation) {
             environment_.report(Diagnostic{Code::P0010, finder.reply_creation->span,
                                            "a `Reply` cannot be created before `main` runs"}
                                     .at(global.span, "this value is initialised before `main`")
                                     .suggest("create it in the function that waits for the reply"));
+        }
         path_.pop_back();
         positions_.emplace(&global, positions_.size());
     }
@@ -182,28 +197,34 @@ public:
     void sort(Module& module) const
     {
         std::vector<Global*> sorted;
-        for (Declaration const& declaration : module.declarations)
-            if (declaration.global)
+        for (Declaration const& declaration : module.declarations) {
+            if (declaration.global) {
                 sorted.push_back(declaration.global);
+            }
+        }
         std::sort(sorted.begin(), sorted.end(), [&](Global const* left, Global const* right) {
             return positions_.at(left) < positions_.at(right);
         });
         auto next = sorted.begin();
-        for (Declaration& declaration : module.declarations)
-            if (declaration.global)
+        for (Declaration& declaration : module.declarations) {
+            if (declaration.global) {
                 declaration.global = *next++;
+            }
+        }
     }
 
 private:
     void report(std::vector<GlobalDependency> const& cycle)
     {
         Global const& first = *cycle.front().global;
-        if (!reported_.insert(&first).second)
+        if (!reported_.insert(&first).second) {
             return;
+        }
         Diagnostic problem{Code::S2002, first.span,
                            fmt::format("the value of `{}` depends on itself", first.name)};
-        for (auto dependency = cycle.begin() + 1; dependency != cycle.end(); ++dependency)
+        for (auto dependency = cycle.begin() + 1; dependency != cycle.end(); ++dependency) {
             problem.at(dependency->global->span, "the cycle passes through this value");
+        }
         environment_.report(std::move(problem));
     }
 
@@ -218,10 +239,12 @@ private:
 void order_globals(Environment& environment)
 {
     GlobalOrder order{environment};
-    for (Global& global : environment.program.globals)
+    for (Global& global : environment.program.globals) {
         order.make(global, true);
-    for (Module& module : environment.program.module_storage)
+    }
+    for (Module& module : environment.program.module_storage) {
         order.sort(module);
+    }
 }
 
 } // namespace janus::semantics

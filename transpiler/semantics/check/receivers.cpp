@@ -25,10 +25,12 @@ void record_mutation(Environment& environment, Local& local, Function* caller,
                      std::string_view method, Span receiver)
 {
     local.assigned = true;
-    if (caller)
+    if (caller) {
         caller->mutates_self = true;
-    if (local.mutable_ || local.name.empty())
+    }
+    if (local.mutable_ || local.name.empty()) {
         return;
+    }
     report_immutable(
         environment, local,
         Diagnostic{Code::S0004, receiver,
@@ -42,8 +44,9 @@ void propagate_receiver_mutations(Environment& environment)
     auto const unknown = [](ReceiverUse const& use) { return !use.method->mutates_self; };
     for (;;) {
         auto const changed = std::stable_partition(uses.begin(), uses.end(), unknown);
-        if (changed == uses.end())
+        if (changed == uses.end()) {
             return;
+        }
         std::for_each(changed, uses.end(), [&](ReceiverUse const& use) {
             record_mutation(environment, *use.local, use.caller, use.method->name, use.receiver);
         });

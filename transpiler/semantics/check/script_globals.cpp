@@ -63,8 +63,9 @@ void check_script_global(Environment& environment, Global& global)
 {
     GlobalSyntax const& syntax = environment.global_syntax.at(&global);
     ScriptValue& shared = environment.script_values.at(syntax.statement);
-    if (shared.is_needed)
+    if (shared.is_needed) {
         return;
+    }
     shared.is_needed = true;
     // The names get their types only after the value has been checked, so that an initialiser that
     // uses one of them is reported as a cycle.
@@ -85,9 +86,11 @@ void check_script_global(Environment& environment, Global& global)
     bound.visit(shared.pattern);
     for (Global* name : shared.globals) {
         name->type = environment.error_type();
-        for (Local const* local : bound.locals)
-            if (local->name == name->name)
+        for (Local const* local : bound.locals) {
+            if (local->name == name->name) {
                 name->type = local->type;
+            }
+        }
     }
 }
 
@@ -96,12 +99,14 @@ void finalize_script_globals(Environment& environment, ModuleScope& scope,
 {
     for (ast::Stmt const* statement : script) {
         auto const found = environment.script_values.find(statement);
-        if (found == environment.script_values.end())
+        if (found == environment.script_values.end()) {
             continue;
+        }
         ScriptValue const& shared = found->second;
         LiteralCheck plain;
-        if (Expr* value = shared.value)
+        if (Expr* value = shared.value) {
             plain.visit(value);
+        }
         for (Global* global : shared.globals) {
             if (!shared.is_needed) {
                 scope.names.erase(global->name);
@@ -113,19 +118,22 @@ void finalize_script_globals(Environment& environment, ModuleScope& scope,
             scope.module->declarations.back().kind = Declaration::Kind::global;
             scope.module->declarations.back().global = global;
         }
-        if (!shared.is_needed)
+        if (!shared.is_needed) {
             environment.script_values.erase(found);
+        }
     }
 }
 
 Stmt* make_script_values(Environment& environment, ScriptValue& shared)
 {
     Global* const first = shared.globals.front();
-    if (!first->deferred)
+    if (!first->deferred) {
         return nullptr;
+    }
     Span const span = first->declaration;
-    if (!shared.pattern)
+    if (!shared.pattern) {
         return global_initializer(environment, first, shared.value, span);
+    }
     auto* whole = environment.make<Let>();
     whole->kind = StmtKind::let;
     whole->span = span;
@@ -134,10 +142,11 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
     std::vector<Stmt*> statements{whole};
     BoundLocals bound;
     bound.visit(shared.pattern);
-    for (Global* global : shared.globals)
+    for (Global* global : shared.globals) {
         for (Local* local : bound.locals) {
-            if (local->name != global->name)
+            if (local->name != global->name) {
                 continue;
+            }
             local->used = true;
             auto* part = environment.make<LocalRef>();
             part->kind = ExprKind::local;
@@ -146,6 +155,7 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
             part->local = local;
             statements.push_back(global_initializer(environment, global, part, global->span));
         }
+    }
     auto* block = environment.make<Block>();
     block->kind = ExprKind::block;
     block->span = span;

@@ -16,18 +16,21 @@ public:
 
     void visit(Supervisor const& supervisor)
     {
-        if (!seen_.insert(&supervisor).second)
+        if (!seen_.insert(&supervisor).second) {
             return;
+        }
         open_.push_back(&supervisor);
         for (ChildSpec const& child : supervisor.children) {
             // A pool starts empty, so it may contain one of its ancestors.
-            if (!child.supervisor || child.pool)
+            if (!child.supervisor || child.pool) {
                 continue;
+            }
             auto const again = std::find(open_.begin(), open_.end(), child.supervisor);
-            if (again != open_.end())
+            if (again != open_.end()) {
                 report(child, again);
-            else
+            } else {
                 visit(*child.supervisor);
+            }
         }
         open_.pop_back();
     }
@@ -38,8 +41,9 @@ private:
     void report(ChildSpec const& child, Path::const_iterator first)
     {
         std::string path;
-        for (auto at = first; at != open_.end(); ++at)
+        for (auto at = first; at != open_.end(); ++at) {
             path += fmt::format("`{}` starts ", (*at)->name);
+        }
         std::string_view const name = child.supervisor->name;
         environment_.report(
             Diagnostic{Code::S4003, child.span,
@@ -58,8 +62,9 @@ private:
 void check_supervisor_cycles(Environment& environment)
 {
     CycleFinder finder{environment};
-    for (Supervisor const& supervisor : environment.program.supervisors)
+    for (Supervisor const& supervisor : environment.program.supervisors) {
         finder.visit(supervisor);
+    }
 }
 
 } // namespace janus::semantics

@@ -56,8 +56,9 @@ std::size_t SupervisorReader::choose(ast::Option const& option,
 {
     std::string_view const word = option_word(option.value);
     auto const found = std::find(words.begin(), words.end(), word);
-    if (found != words.end())
+    if (found != words.end()) {
         return static_cast<std::size_t>(found - words.begin());
+    }
     Diagnostic problem{Code::S2001, option.value ? option.value->span : option.span,
                        fmt::format("`{}` must be {}", option.name.text, option_choices(words))};
     suggest_nearest(problem, word, words);
@@ -67,8 +68,9 @@ std::size_t SupervisorReader::choose(ast::Option const& option,
 
 std::optional<bool> SupervisorReader::flag(ast::Option const& option)
 {
-    if (auto const* value = ast::get_if<ast::BoolLiteral>(option.value))
+    if (auto const* value = ast::get_if<ast::BoolLiteral>(option.value)) {
         return value->value;
+    }
     environment_.report(Code::S2001, option.value->span,
                         fmt::format("`{}` must be `true` or `false`", option.name.text));
     return std::nullopt;
@@ -77,10 +79,11 @@ std::optional<bool> SupervisorReader::flag(ast::Option const& option)
 bool SupervisorReader::first_time(GivenOptions& given, ast::Option const& option)
 {
     auto const [earlier, added] = given.emplace(option.name.text, option.span);
-    if (!added)
+    if (!added) {
         environment_.report(Diagnostic{Code::S0008, option.name.span,
                                        fmt::format("`{}` is given twice", option.name.text)}
                                 .at(earlier->second, "first given here"));
+    }
     return added;
 }
 
@@ -91,10 +94,11 @@ void SupervisorReader::unknown_option(ast::Option const& option,
                        fmt::format("there is no option `{}`", option.name.text)};
     std::string_view const name = option.name.text;
     bool const of_child = name == "restart" || name == "shutdown" || name == "significant";
-    if (of_child && std::find(known.begin(), known.end(), "strategy") != known.end())
+    if (of_child && std::find(known.begin(), known.end(), "strategy") != known.end()) {
         problem.suggest(fmt::format("set this option on a child: `child Worker, {}: …`", name));
-    else if (!suggest_nearest(problem, name, known))
+    } else if (!suggest_nearest(problem, name, known)) {
         problem.note(fmt::format("the options are {}", option_choices(known)));
+    }
     environment_.report(std::move(problem));
 }
 
@@ -105,11 +109,12 @@ void SupervisorReader::child_option(ChildSpec& child, ast::Option const& option)
         child.restart =
             static_cast<RestartPolicy>(choose(option, {"permanent", "transient", "temporary"}));
     } else if (name == "id") {
-        if (auto const* text = ast::get_if<ast::StringLiteral>(option.value))
+        if (auto const* text = ast::get_if<ast::StringLiteral>(option.value)) {
             child.id = std::string(text->value);
-        else
+        } else {
             environment_.report(Code::S2001, option.value->span,
                                 "the id of a child must be a string literal");
+        }
     } else if (name == "significant") {
         child.significant = flag(option).value_or(false);
     } else if (name == "restart_on_pledge") {
@@ -118,10 +123,11 @@ void SupervisorReader::child_option(ChildSpec& child, ast::Option const& option)
         child.pool = choose(option, {"worker", "pool"}) == 1;
     } else if (name == "shutdown") {
         std::string_view const word = option_word(option.value);
-        if (word == "brutal_kill")
+        if (word == "brutal_kill") {
             child.shutdown = ChildSpec::Shutdown::brutal_kill;
-        else if (word == "infinity")
+        } else if (word == "infinity") {
             child.shutdown = ChildSpec::Shutdown::infinity;
+        }
     } else if (name != "start_timeout") {
         unknown_option(option, {"restart", "id", "significant", "shutdown", "start_timeout", "kind",
                                 "restart_on_pledge"});
@@ -148,8 +154,9 @@ void SupervisorReader::type_arguments(ChildSpec& child, ast::Child const& syntax
     }
     TypeContext const context{&scope_, {}, nullptr};
     TypeReader reader{environment_, context};
-    for (ast::Type const* type : syntax.generics)
+    for (ast::Type const* type : syntax.generics) {
         child.type_arguments.push_back(reader.read(type));
+    }
     child.type_arguments.resize(wanted, environment_.error_type());
 }
 
@@ -160,8 +167,9 @@ void SupervisorReader::child(ast::Child const& syntax)
     ModuleScope* scope = &scope_;
     for (std::size_t at = 0; at + 1 < syntax.path.size(); ++at) {
         Symbol const part = scope->find_before(syntax.path[at].text, syntax.path[at + 1].text);
-        if (part.kind == SymbolKind::module)
+        if (part.kind == SymbolKind::module) {
             scope = part.module;
+        }
     }
     ast::Name const name = syntax.path.back();
     Symbol const symbol = scope->find(name.text);
@@ -186,31 +194,40 @@ void SupervisorReader::child(ast::Child const& syntax)
     }
     type_arguments(made, syntax);
     GivenOptions given;
-    for (ast::Option const& option : syntax.options)
-        if (first_time(given, option))
+    for (ast::Option const& option : syntax.options) {
+        if (first_time(given, option)) {
             child_option(made, option);
+        }
+    }
     if (made.id.empty()) {
         made.id = std::string(name.text);
         std::size_t count = 1;
-        for (ChildSpec const& earlier : supervisor_.children)
-            if (earlier.id == made.id || earlier.id.starts_with(std::string(name.text) + "#"))
+        for (ChildSpec const& earlier : supervisor_.children) {
+            if (earlier.id == made.id || earlier.id.starts_with(std::string(name.text) + "#")) {
                 ++count;
-        if (count > 1)
+            }
+        }
+        if (count > 1) {
             made.id += "#" + std::to_string(count);
+        }
     }
-    for (ChildSpec const& earlier : supervisor_.children)
-        if (earlier.id == made.id)
+    for (ChildSpec const& earlier : supervisor_.children) {
+        if (earlier.id == made.id) {
             environment_.report(Diagnostic{Code::S0008, syntax.span,
                                            fmt::format("two children have the id `{}`", made.id)}
                                     .at(earlier.span, "first used here"));
+        }
+    }
     supervisor_.children.push_back(std::move(made));
 }
 
 void SupervisorReader::children()
 {
-    for (ast::SupervisorMember const& member : syntax_.members)
-        if (member.child)
+    for (ast::SupervisorMember const& member : syntax_.members) {
+        if (member.child) {
             child(*member.child);
+        }
+    }
 }
 
 Expr* SupervisorReader::time(ast::Expr const* value)
@@ -256,46 +273,53 @@ void SupervisorReader::backoff(ast::Option const& option)
             supervisor_.backoff.push_back(time(argument.value));
         }
     }
-    if (supervisor_.backoff.size() != 2)
+    if (supervisor_.backoff.size() != 2) {
         environment_.report(Code::S2001, option.value->span,
                             "`exponential` takes two numbers: base and cap in milliseconds");
+    }
 }
 
 void SupervisorReader::option(ast::Option const& option)
 {
     std::string_view const name = option.name.text;
-    if (name == "strategy")
+    if (name == "strategy") {
         supervisor_.strategy =
             static_cast<Strategy>(choose(option, {"one_for_one", "one_for_all", "rest_for_one"}));
-    else if (name == "max_restarts" || name == "intensity")
+    } else if (name == "max_restarts" || name == "intensity") {
         supervisor_.max_restarts = number(option.value);
-    else if (name == "max_seconds" || name == "period")
+    } else if (name == "max_seconds" || name == "period") {
         supervisor_.max_seconds = time(option.value);
-    else if (name == "backoff")
+    } else if (name == "backoff") {
         backoff(option);
-    else if (name == "auto_shutdown")
+    } else if (name == "auto_shutdown") {
         supervisor_.auto_shutdown = static_cast<AutoShutdown>(
             choose(option, {"never", "any_significant", "all_significant"}));
-    else
+    } else {
         unknown_option(option, {"strategy", "max_restarts", "max_seconds", "intensity", "period",
                                 "backoff", "auto_shutdown"});
+    }
 }
 
 void SupervisorReader::child_body(ChildSpec& child, ast::Child const& syntax)
 {
-    if (child.significant && child.restart == RestartPolicy::permanent)
+    if (child.significant && child.restart == RestartPolicy::permanent) {
         environment_.report(Diagnostic{Code::P0010, syntax.span,
                                        "a significant child must be transient or temporary"});
-    for (ast::Option const& option : syntax.options) {
-        if (option.name.text == "shutdown" && child.shutdown == ChildSpec::Shutdown::milliseconds)
-            child.shutdown_ms = time(option.value);
-        if (option.name.text == "start_timeout")
-            child.start_timeout_ms = time(option.value);
     }
-    if (!child.actor && !child.supervisor)
+    for (ast::Option const& option : syntax.options) {
+        if (option.name.text == "shutdown" && child.shutdown == ChildSpec::Shutdown::milliseconds) {
+            child.shutdown_ms = time(option.value);
+        }
+        if (option.name.text == "start_timeout") {
+            child.start_timeout_ms = time(option.value);
+        }
+    }
+    if (!child.actor && !child.supervisor) {
         return process_arguments(child, syntax);
-    if (child.pool)
+    }
+    if (child.pool) {
         return;
+    }
     std::vector<Local*> const& parameters =
         child.actor ? child.actor->parameters : child.supervisor->parameters;
     BodyChecker body = checker();
@@ -307,16 +331,18 @@ void SupervisorReader::child_body(ChildSpec& child, ast::Child const& syntax)
 /// Checks the arguments of `child os_process("program", ["argument"])`.
 void SupervisorReader::process_arguments(ChildSpec& child, ast::Child const& syntax)
 {
-    if (child.pool)
+    if (child.pool) {
         environment_.report(
             Diagnostic{Code::P0010, syntax.span, "an `os_process` child cannot be a pool"}.suggest(
                 "declare one child for each process"));
+    }
     BodyChecker body = checker();
     TypeRef const text = environment_.string();
     TypeRef const wanted[] = {text, environment_.list(text)};
     bool plain = !syntax.arguments.empty() && syntax.arguments.size() <= 2;
-    for (ast::Argument const& argument : syntax.arguments)
+    for (ast::Argument const& argument : syntax.arguments) {
         plain = plain && argument.value && !argument.name;
+    }
     if (!plain) {
         environment_.report(
             Diagnostic{Code::S2001, syntax.span,
@@ -324,16 +350,18 @@ void SupervisorReader::process_arguments(ChildSpec& child, ast::Child const& syn
                 .suggest("write `child os_process(\"grep\", [\"-n\", \"word\"]), id: \"grep\"`"));
         return;
     }
-    for (std::size_t at = 0; at < syntax.arguments.size(); ++at)
+    for (std::size_t at = 0; at < syntax.arguments.size(); ++at) {
         child.arguments.push_back(body.check_as(syntax.arguments[at].value, wanted[at]));
+    }
     body.finish();
 }
 
 void SupervisorReader::functions()
 {
     for (ast::SupervisorMember const& member : syntax_.members) {
-        if (!member.function)
+        if (!member.function) {
             continue;
+        }
         ast::Function const& syntax = *member.function;
         if (!syntax.body) {
             environment_.report(Code::P0015, syntax.span, "a supervisor's function needs a body");
@@ -348,30 +376,39 @@ void SupervisorReader::functions()
 
 void SupervisorReader::bodies()
 {
-    for (Function* function : supervisor_.functions)
+    for (Function* function : supervisor_.functions) {
         check_function(environment_, *function);
+    }
     GivenOptions given;
-    for (ast::Option const& one : syntax_.header_options)
-        if (first_time(given, one))
+    for (ast::Option const& one : syntax_.header_options) {
+        if (first_time(given, one)) {
             option(one);
+        }
+    }
     std::size_t next = 0;
     for (ast::SupervisorMember const& member : syntax_.members) {
-        if (member.option && first_time(given, *member.option))
+        if (member.option && first_time(given, *member.option)) {
             option(*member.option);
-        if (member.child)
-            for (std::size_t at = next; at < supervisor_.children.size(); ++at)
+        }
+        if (member.child) {
+            for (std::size_t at = next; at < supervisor_.children.size(); ++at) {
                 if (supervisor_.children[at].span == member.child->span) {
                     child_body(supervisor_.children[at], *member.child);
                     next = at + 1;
                     break;
                 }
+            }
+        }
     }
-    if (supervisor_.strategy == Strategy::one_for_one)
+    if (supervisor_.strategy == Strategy::one_for_one) {
         return;
-    for (ChildSpec const& child : supervisor_.children)
-        if (child.pool)
+    }
+    for (ChildSpec const& child : supervisor_.children) {
+        if (child.pool) {
             environment_.report(
                 Diagnostic{Code::P0010, child.span, "a pool needs the strategy `one_for_one`"});
+        }
+    }
 }
 
 } // namespace
@@ -385,8 +422,9 @@ std::string describe_child(ChildSpec const& child)
 Substitution substitution_of(ChildSpec const& child)
 {
     Substitution made;
-    for (std::size_t at = 0; at < child.type_arguments.size(); ++at)
+    for (std::size_t at = 0; at < child.type_arguments.size(); ++at) {
         made[child.actor->generics[at].type->number] = child.type_arguments[at];
+    }
     return made;
 }
 

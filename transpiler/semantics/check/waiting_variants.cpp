@@ -10,24 +10,28 @@ Function* WaitingVariants::find(Function& function, WaitingParameters waiting, M
     Function* original = &function;
     if (auto const origin = origins_.find(&function); origin != origins_.end()) {
         original = origin->second.function;
-        for (std::size_t at = 0; at < waiting.size(); ++at)
+        for (std::size_t at = 0; at < waiting.size(); ++at) {
             waiting[at] = waiting[at] || origin->second.waiting[at];
+        }
     }
     auto const [entry, fresh] = made_.try_emplace({original, waiting, user}, nullptr);
-    if (fresh)
+    if (fresh) {
         entry->second = make(*original, waiting, user);
+    }
     return entry->second;
 }
 
 Function* WaitingVariants::make(Function& original, WaitingParameters const& waiting, Module* user)
 {
-    if (original.kind == FunctionKind::builtin)
+    if (original.kind == FunctionKind::builtin) {
         return make_library_version(original, waiting);
+    }
     auto const syntax = environment_.function_syntax.find(&original);
     bool const of_trait = original.owner && original.owner->kind == TypeKind::parameter;
     bool const written = syntax != environment_.function_syntax.end() && original.body;
-    if (!written || of_trait || !user)
+    if (!written || of_trait || !user) {
         return nullptr;
+    }
     Function& made = copy(original, waiting);
     FunctionSyntax again = syntax->second;
     again.checked = again.checking = false;
@@ -55,8 +59,9 @@ Function* WaitingVariants::make_library_version(Function& original,
 {
     auto const syntax = environment_.function_syntax.find(&original);
     if (syntax == environment_.function_syntax.end() || is_iterator(original.result) ||
-        !find_annotation(syntax->second.syntax->annotations, "waitable"))
+        !find_annotation(syntax->second.syntax->annotations, "waitable")) {
         return nullptr;
+    }
     Function& made = copy(original, waiting);
     made.suspends = true;
     return &made;

@@ -60,8 +60,9 @@ std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr 
                                             std::uint64_t max_value = 0x7fff'ffff'ffff'ffff)
 {
     auto const* number = ast::get_if<ast::IntLiteral>(value);
-    if (number && !number->high && number->low > 0 && number->low <= max_value)
+    if (number && !number->high && number->low > 0 && number->low <= max_value) {
         return static_cast<std::int64_t>(number->low);
+    }
     environment.report(Code::S2001, value ? value->span : span,
                        number && (number->high || number->low > max_value)
                            ? fmt::format("this must be at most {}", max_value)
@@ -88,12 +89,14 @@ std::optional<std::size_t> AnnotationReader::choose(ast::Expr const* value, Span
 {
     std::string_view const word = first_word(value);
     auto const found = std::find(words.begin(), words.end(), word);
-    if (found != words.end())
+    if (found != words.end()) {
         return static_cast<std::size_t>(found - words.begin());
+    }
     Diagnostic problem{Code::S2001, value ? value->span : span,
                        fmt::format("this must be {}", option_choices(words, "."))};
-    if (std::string const near{nearest_name(word, words)}; !near.empty())
+    if (std::string const near{nearest_name(word, words)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `.{}`?", near));
+    }
     environment_.report(std::move(problem));
     return std::nullopt;
 }
@@ -108,8 +111,9 @@ void AnnotationReader::lifecycle(ast::Annotation const& annotation)
         auto const* call = ast::get_if<ast::Call>(argument.value);
         bool const known = argument.name.text == "deactivation" && call &&
                            call->arguments.size() == 1 && first_word(call) == "idle_timeout";
-        if (!known)
+        if (!known) {
             return wrong(annotation, "write `@lifecycle(deactivation: .idle_timeout(30000))`");
+        }
         actor_.options.idle_timeout_ms = positive_time(call->arguments[0].value, annotation.span);
     }
 }
@@ -117,19 +121,21 @@ void AnnotationReader::lifecycle(ast::Annotation const& annotation)
 void AnnotationReader::mailbox(ast::Annotation const& annotation)
 {
     MailboxOptions& made = actor_.options.mailbox;
-    if (annotation.arguments.empty())
+    if (annotation.arguments.empty()) {
         return wrong(annotation, "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
+    }
     for (ast::Argument const& argument : annotation.arguments) {
-        if (argument.name.text == "capacity")
+        if (argument.name.text == "capacity") {
             made.capacity = positive_number(environment_, argument.value, annotation.span,
                                             max_annotation_count);
-        else if (argument.name.text == "bytes")
+        } else if (argument.name.text == "bytes") {
             made.bytes = positive_number(environment_, argument.value, annotation.span);
-        else if (argument.name.text == "policy") {
+        } else if (argument.name.text == "policy") {
             if (auto const at =
                     choose(argument.value, annotation.span,
-                           {"suspend", "reject", "drop_new", "drop_oldest", "unbounded"}))
+                           {"suspend", "reject", "drop_new", "drop_oldest", "unbounded"})) {
                 made.policy = static_cast<MailboxPolicy>(*at);
+            }
         } else {
             return wrong(annotation,
                          "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
@@ -144,40 +150,47 @@ void AnnotationReader::pledge(ast::Annotation const& annotation)
         "no_actor_spawn", "no_sys_env",  "no_sys_args", "no_fs",          "no_net"};
     constexpr std::size_t single = 8; // Each word from this index on stands for a group of pledges.
     constexpr std::string_view negation = "no_";
-    if (annotation.arguments.empty())
+    if (annotation.arguments.empty()) {
         return wrong(annotation, "write `@pledge(.no_net, .no_fs_write)`");
+    }
     for (ast::Argument const& argument : annotation.arguments) {
         auto const at = choose(argument.value, annotation.span, words);
-        if (!at)
+        if (!at) {
             return;
+        }
         std::string_view const ability = words[*at].substr(negation.size());
         for (std::size_t other = 0; other < single; ++other) {
             std::string_view const one = words[other].substr(negation.size());
             bool const part = *at >= single && one.starts_with(std::string(ability) + "_");
-            if (other == *at || part)
+            if (other == *at || part) {
                 actor_.options.pledges.push_back(one);
+            }
         }
     }
 }
 
 void AnnotationReader::persist(ast::Annotation const& annotation)
 {
-    if (annotation.arguments.size() != 1)
+    if (annotation.arguments.size() != 1) {
         return wrong(annotation, "write `@persist(.turn)`");
+    }
     ast::Expr const* value = annotation.arguments[0].value;
     auto const at =
         choose(value, annotation.span, {"turn", "interval", "deactivate", "manual", "none"});
-    if (!at)
+    if (!at) {
         return;
+    }
     actor_.options.persist = static_cast<Persist>(*at);
     auto const* call = ast::get_if<ast::Call>(value);
     bool const timed = actor_.options.persist == Persist::interval;
-    if (timed != (call && call->arguments.size() == 1))
+    if (timed != (call && call->arguments.size() == 1)) {
         return wrong(annotation, timed ? "write the milliseconds: `@persist(.interval(1000))`"
                                        : "only `.interval` takes a number");
-    if (timed)
+    }
+    if (timed) {
         actor_.options.persist_interval_ms =
             positive_time(call->arguments[0].value, annotation.span);
+    }
 }
 
 void AnnotationReader::of_grain(ast::Annotation const& annotation)
@@ -196,11 +209,13 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         persist(annotation);
     } else if (name == "revision") {
         if (auto const number =
-                positive_number(environment_, first, annotation.span, max_annotation_count))
+                positive_number(environment_, first, annotation.span, max_annotation_count)) {
             actor_.options.revision = static_cast<std::uint32_t>(*number);
+        }
     } else if (name == "evolve") {
-        if (auto const at = choose(first, annotation.span, {"keep", "refuse"}))
+        if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
             actor_.options.refuses_unknown = *at == 1;
+        }
     } else if (!is_valid_stored_name(annotation_text(&annotation))) {
         wrong(annotation, fmt::format("write `@{}(\"module.Type\")`", name));
     } else if (name == "name") {
@@ -215,14 +230,16 @@ void AnnotationReader::read(ast::Annotation const& annotation)
     std::string_view const name = annotation.name.text;
     static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision",
                                                       "evolve",    "name",    "was"};
-    if (std::find(grains.begin(), grains.end(), name) != grains.end())
+    if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
+    }
     if (name == "requires") {
         actor_.options.capabilities = read_capabilities(environment_, annotation);
         return;
     }
-    if (name == "mailbox")
+    if (name == "mailbox") {
         return mailbox(annotation);
+    }
     if (name == "reductions") {
         actor_.options.reductions = read_reductions(environment_, annotation);
         return;
@@ -231,8 +248,9 @@ void AnnotationReader::read(ast::Annotation const& annotation)
         actor_.options.memory = read_memory_tag(environment_, annotation);
         return;
     }
-    if (name == "pledge")
+    if (name == "pledge") {
         return pledge(annotation);
+    }
     std::vector<std::string_view> known{"requires", "mailbox", "reductions", "memory", "pledge"};
     known.insert(known.end(), grains.begin(), grains.end());
     unknown_annotation(environment_, annotation, known);
@@ -247,11 +265,13 @@ bool is_software_capability(std::string_view name)
 
 void warn_of_misspelt_capability(Environment& environment, std::string_view name, Span span)
 {
-    for (std::string_view const known : software_capabilities)
-        if (edit_distance(name, known) == 1)
+    for (std::string_view const known : software_capabilities) {
+        if (edit_distance(name, known) == 1) {
             environment.report(
                 Diagnostic{Code::W0011, span, fmt::format("`.{}` is not a known capability", name)}
                     .suggest(fmt::format("did you mean `.{}`?", known)));
+        }
+    }
 }
 
 std::vector<std::string_view> read_capabilities(Environment& environment,
@@ -263,8 +283,9 @@ std::vector<std::string_view> read_capabilities(Environment& environment,
         bool const is_list = argument.value && argument.value->kind == ast::ExprKind::array &&
                              (!argument.name || argument.name.text == "cap");
         understood = understood && is_list;
-        if (!is_list)
+        if (!is_list) {
             continue;
+        }
         for (ast::Expr const* element : static_cast<ast::Many const*>(argument.value)->elements) {
             std::string_view const name = first_word(element);
             understood = understood && !name.empty();
@@ -272,10 +293,11 @@ std::vector<std::string_view> read_capabilities(Environment& environment,
             warn_of_misspelt_capability(environment, name, element->span);
         }
     }
-    if (!understood)
+    if (!understood) {
         environment.report(
             Diagnostic{Code::S2001, annotation.span, "invalid arguments for `@requires`"}.suggest(
                 "write `@requires(cap: [.storage_nvme])`"));
+    }
     return names;
 }
 
@@ -286,9 +308,10 @@ MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annot
                              : nullptr;
     auto const* base = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
     MemoryTag const tag = base ? memory_tag(base->name.text, member->name.text) : MemoryTag::none;
-    if (tag == MemoryTag::none)
+    if (tag == MemoryTag::none) {
         environment.report(Diagnostic{Code::S0003, annotation.span, "unknown memory tag"}.suggest(
             "write `Local.Exclusive`, `Session.Replicated` or `Volatile.Ephemeral`"));
+    }
     return tag;
 }
 
@@ -298,8 +321,9 @@ void unknown_annotation(Environment& environment, ast::Annotation const& annotat
     std::string const name{annotation.name.text};
     Diagnostic problem{Code::P0010, annotation.span,
                        fmt::format("`@{}` is not a valid annotation here", name)};
-    if (std::string const near{nearest_name(name, known)}; !near.empty())
+    if (std::string const near{nearest_name(name, known)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `@{}`?", near));
+    }
     environment.report(std::move(problem));
 }
 
@@ -309,9 +333,10 @@ std::optional<std::int64_t> read_reductions(Environment& environment,
     bool const one =
         annotation.arguments.size() == 1 &&
         (!annotation.arguments[0].name || annotation.arguments[0].name.text == "limit");
-    if (one)
+    if (one) {
         return positive_number(environment, annotation.arguments[0].value, annotation.span,
                                max_annotation_count);
+    }
     environment.report(
         Diagnostic{Code::S2001, annotation.span, "invalid arguments for `@reductions`"}.suggest(
             "write `@reductions(limit: 500)`"));
@@ -328,8 +353,9 @@ TypeRef read_resumed_error(Environment& environment, ModuleScope& scope,
     TypeRef const type = argument.type    ? reader.read(argument.type)
                          : argument.value ? reader.from_expression(argument.value)
                                           : nullptr;
-    if (type && (type->kind == TypeKind::error || is_error_type(type)))
+    if (type && (type->kind == TypeKind::error || is_error_type(type))) {
         return type->kind == TypeKind::error ? nullptr : type;
+    }
     environment.report(
         Diagnostic{Code::S2001, annotation.span, "`@resume` needs an error type"}.suggest(
             "write `@resume(ParseError)`"));
@@ -360,8 +386,9 @@ void read_actor_annotations(Environment& environment, Actor& actor,
                             ast::List<ast::Annotation> annotations)
 {
     AnnotationReader reader{environment, actor};
-    for (ast::Annotation const& annotation : annotations)
+    for (ast::Annotation const& annotation : annotations) {
         reader.read(annotation);
+    }
 }
 
 } // namespace janus::semantics

@@ -80,14 +80,17 @@ bool ActorSignature::writes(std::string_view method) const
 
 void ActorSignature::trait_methods(TypeRef trait, Span span)
 {
-    if (std::find(traits_.begin(), traits_.end(), trait) != traits_.end())
+    if (std::find(traits_.begin(), traits_.end(), trait) != traits_.end()) {
         return;
+    }
     traits_.push_back(trait);
-    for (TypeRef const super : trait->trait->supertraits)
+    for (TypeRef const super : trait->trait->supertraits) {
         trait_methods(substitute(environment_.types, super, trait_arguments(trait)), span);
+    }
     for (Function* wanted : trait->trait->methods) {
-        if (writes(wanted->name))
+        if (writes(wanted->name)) {
             continue;
+        }
         if (!environment_.function_syntax[wanted].syntax->body) {
             environment_.report(
                 Diagnostic{Code::S0010, syntax_.name.span,
@@ -100,15 +103,16 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
             std::find_if(inherited_.begin(), inherited_.end(), [&](Inherited const& earlier) {
                 return earlier.method->name == wanted->name;
             });
-        if (other == inherited_.end())
+        if (other == inherited_.end()) {
             inherited_.push_back({wanted, trait});
-        else
+        } else {
             environment_.report(
                 Diagnostic{Code::S0008, span,
                            fmt::format("`{}` is inherited from both `{}` and `{}`", wanted->name,
                                        trait_name(other->trait), trait_name(trait))}
                     .suggest(fmt::format("write `func {}` in the actor", wanted->name))
                     .at(other->method->span, "also declared here"));
+        }
     }
 }
 
@@ -118,11 +122,13 @@ void ActorSignature::add_protocol(TypeRef protocol, Span span)
     auto const same = std::find_if(all.begin(), all.end(), [protocol](TypeRef one) {
         return one->variants == protocol->variants;
     });
-    if (same == all.end())
+    if (same == all.end()) {
         return all.push_back(protocol);
-    if (*same == protocol)
+    }
+    if (*same == protocol) {
         return environment_.report(
             Code::S0008, span, fmt::format("protocol `{}` is named twice", to_string(protocol)));
+    }
     environment_.report(
         Diagnostic{Code::S0006, span,
                    fmt::format("`{}` has the same messages as `{}`, so patterns would be ambiguous",
@@ -139,12 +145,14 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
     }
     std::string_view const name = named->path.back().text;
     Symbol const symbol = scope_.find(name);
-    if (!symbol && (name == "Storage" || name == "Caching"))
+    if (!symbol && (name == "Storage" || name == "Caching")) {
         return mixin(*named, name);
+    }
     if (symbol.kind == SymbolKind::trait) {
         TypeRef const trait = TypeReader{environment_, context_}.trait(*type);
-        if (trait->kind == TypeKind::dyn)
+        if (trait->kind == TypeKind::dyn) {
             trait_methods(trait, type->span);
+        }
         return;
     }
     if (std::string_view const near = nearest_name(name, {"Storage", "Caching"});
@@ -173,24 +181,30 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
 
 void ActorSignature::clauses()
 {
-    for (ast::Clause const& one : syntax_.clauses)
-        for (ast::Type const* type : one.types)
+    for (ast::Clause const& one : syntax_.clauses) {
+        for (ast::Type const* type : one.types) {
             clause(one.kind, type);
+        }
+    }
 }
 
 /// Returns whether the parameter names the actor's protocol, as in `actor Counter(msg:
 /// CounterMsg)`. It must be the only parameter, and the actor must have no `implements` clause.
 bool ActorSignature::binds_protocol(ast::Parameter const& parameter)
 {
-    for (ast::Clause const& one : syntax_.clauses)
-        if (one.kind == ast::ClauseKind::implements)
+    for (ast::Clause const& one : syntax_.clauses) {
+        if (one.kind == ast::ClauseKind::implements) {
             return false;
+        }
+    }
     auto const* named = ast::get_if<ast::NamedType>(parameter.type);
-    if (syntax_.parameters.size() != 1 || !named || named->path.size() != 1)
+    if (syntax_.parameters.size() != 1 || !named || named->path.size() != 1) {
         return false;
+    }
     Symbol const symbol = scope_.find(named->path[0].text);
-    if (symbol.kind != SymbolKind::variants || symbol.variants->payload_free)
+    if (symbol.kind != SymbolKind::variants || symbol.variants->payload_free) {
         return false;
+    }
     VariantsKind const kind = symbol.variants->kind;
     return kind == VariantsKind::message ||
            (kind != VariantsKind::error && actor_.protocols.empty());
@@ -202,24 +216,29 @@ void ActorSignature::parameters()
     for (ast::Parameter const& parameter : syntax_.parameters) {
         TypeRef const type =
             parameter.type ? reader.read(parameter.type) : environment_.error_type();
-        if (!parameter.type)
+        if (!parameter.type) {
             environment_.report(Code::S2002, parameter.span,
                                 fmt::format("parameter `{}` needs a type", parameter.name.text));
+        }
         Local* local = environment_.make_local(parameter.name.text, parameter.name.span, type);
         if (parameter.type && binds_protocol(parameter)) {
-            if (type->kind == TypeKind::variants)
+            if (type->kind == TypeKind::variants) {
                 add_protocol(type, parameter.span);
+            }
             local->kind = LocalKind::parameter;
             actor_.message_local = local;
             continue;
         }
-        if (parameter.value)
+        if (parameter.value) {
             environment_.parameter_defaults[local] = {parameter.value, &scope_};
+        }
         local->kind = LocalKind::actor_parameter;
-        for (Local const* earlier : actor_.parameters)
-            if (earlier->name == local->name)
+        for (Local const* earlier : actor_.parameters) {
+            if (earlier->name == local->name) {
                 environment_.report(Code::S0008, local->span,
                                     fmt::format("parameter `{}` is declared twice", local->name));
+            }
+        }
         actor_.parameters.push_back(local);
     }
 }
@@ -247,10 +266,12 @@ Function* ActorSignature::add_function(ast::Function const& syntax, TypeContext 
 void ActorSignature::functions()
 {
     for (ast::ActorMember const& member : syntax_.members) {
-        if (!member.function)
+        if (!member.function) {
             continue;
-        if (member.function->body)
+        }
+        if (member.function->body) {
             add_function(*member.function, context_);
+        }
     }
     for (Inherited const& one : inherited_) {
         FunctionSyntax const origin = environment_.function_syntax[one.method];
@@ -268,32 +289,37 @@ void ActorSignature::check_traits()
         auto const substituted = [&](TypeRef type) {
             return type ? substitute(environment_.types, type, arguments) : nullptr;
         };
-        for (Function const* wanted : trait->trait->methods)
+        for (Function const* wanted : trait->trait->methods) {
             for (Function const* own : actor_.functions) {
-                if (own->name != wanted->name || own->inherited)
+                if (own->name != wanted->name || own->inherited) {
                     continue;
+                }
                 std::size_t const skip =
                     wanted->parameters.empty() || !wanted->parameters[0]->self ? 0 : 1;
                 bool fits = own->parameters.size() + skip == wanted->parameters.size();
-                for (std::size_t at = 0; fits && at < own->parameters.size(); ++at)
+                for (std::size_t at = 0; fits && at < own->parameters.size(); ++at) {
                     fits = own->parameters[at]->type ==
                            substituted(wanted->parameters[at + skip]->type);
+                }
                 fits = fits && (!own->result || !wanted->result ||
                                 own->result == substituted(wanted->result));
-                if (!fits)
+                if (!fits) {
                     environment_.report(
                         Diagnostic{Code::S2001, own->span,
                                    fmt::format("`{}` does not match its signature in trait `{}`",
                                                own->name, trait_name(trait))}
                             .at(wanted->span, "declared here"));
+                }
             }
+        }
     }
 }
 
 void ActorSignature::stored_name()
 {
-    if (!actor_.options.stored_name.empty() || !scope_.module)
+    if (!actor_.options.stored_name.empty() || !scope_.module) {
         return;
+    }
     std::string path = scope_.module->path;
     std::replace(path.begin(), path.end(), '/', '.');
     actor_.options.stored_name = fmt::format("{}.{}", path, actor_.name);
@@ -305,18 +331,21 @@ void ActorSignature::run()
     context_.generics = actor_.generics;
     clauses();
     parameters();
-    if (actor_.protocols.size() == 1)
+    if (actor_.protocols.size() == 1) {
         actor_.message = actor_.protocols.front();
-    else if (actor_.protocols.size() > 1) {
+    } else if (actor_.protocols.size() > 1) {
         actor_.message = environment_.types.composite(TypeKind::one_of, actor_.protocols);
         actor_.protocols.assign(actor_.message->arguments.begin(), // in the type's order
                                 actor_.message->arguments.end());
-    } else if (!actor_.message && report_missing_protocol(environment_, scope_, syntax_))
+    } else if (!actor_.message && report_missing_protocol(environment_, scope_, syntax_)) {
         actor_.message = environment_.error_type();
-    else if (!actor_.message)
-        for (ast::ActorMember const& member : syntax_.members)
-            if (member.receive)
+    } else if (!actor_.message) {
+        for (ast::ActorMember const& member : syntax_.members) {
+            if (member.receive) {
                 actor_.message = environment_.scalar(TypeKind::i64);
+            }
+        }
+    }
     functions();
     check_traits();
     read_actor_annotations(environment_, actor_, syntax_.annotations);

@@ -19,10 +19,13 @@ public:
 
     void items(ast::List<ast::Item> items)
     {
-        for (ast::Item const& item : items)
-            if (item.kind == ast::ItemKind::statement)
-                if (auto const* nested = ast::get_if<ast::DeclStmt>(item.statement))
+        for (ast::Item const& item : items) {
+            if (item.kind == ast::ItemKind::statement) {
+                if (auto const* nested = ast::get_if<ast::DeclStmt>(item.statement)) {
                     declaration(*nested->declaration);
+                }
+            }
+        }
     }
 
 private:
@@ -55,35 +58,41 @@ private:
 
     void functions(ast::List<ast::Function*> all)
     {
-        for (ast::Function const* one : all)
+        for (ast::Function const* one : all) {
             function(*one);
+        }
     }
 
     void fields(ast::List<ast::Field> all)
     {
-        for (ast::Field const& field : all)
+        for (ast::Field const& field : all) {
             check(field.annotations, {"json", "tag", "was"});
+        }
     }
 
     void actor(ast::Actor const& syntax)
     {
         for (ast::ActorMember const& member : syntax.members) {
-            if (member.function)
+            if (member.function) {
                 function(*member.function);
-            if (member.hook)
+            }
+            if (member.hook) {
                 check(member.hook->annotations, {"reductions"});
+            }
         }
     }
 
     void extern_(ast::Extern const& syntax)
     {
-        if (syntax.extern_kind == ast::ExternKind::type)
+        if (syntax.extern_kind == ast::ExternKind::type) {
             return check(syntax.annotations, {"serializable"});
+        }
         // A `janus::Task` comes only from a C++ function, and cannot run on the blocking pool.
         Names known{"blocking", "requires", "simulable"};
         if (syntax.function && syntax.has_cpp_name &&
-            !find_annotation(syntax.annotations, "blocking"))
+            !find_annotation(syntax.annotations, "blocking")) {
             known.push_back("waits");
+        }
         check(syntax.annotations, known);
     }
 
@@ -116,9 +125,11 @@ private:
             functions(ast::as<ast::Impl>(syntax).methods);
             break;
         case ast::DeclKind::supervisor:
-            for (ast::SupervisorMember const& member : ast::as<ast::Supervisor>(syntax).members)
-                if (member.function)
+            for (ast::SupervisorMember const& member : ast::as<ast::Supervisor>(syntax).members) {
+                if (member.function) {
                     function(*member.function);
+                }
+            }
             break;
         default:
             break;

@@ -58,8 +58,9 @@ Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
 Number SizeReader::global(Global const* global, int depth)
 {
     auto const found = environment_.global_syntax.find(global);
-    if (found == environment_.global_syntax.end() || global->mutable_)
+    if (found == environment_.global_syntax.end() || global->mutable_) {
         return {};
+    }
     auto const* let = ast::get_if<ast::Let>(found->second.statement);
     return let && let->value ? read(let->value, depth + 1) : Number{};
 }
@@ -94,16 +95,20 @@ Number SizeReader::combined(ast::Binary const& operation, int depth)
 
 Number SizeReader::read(ast::Expr const* value, int depth)
 {
-    if (depth > max_size_depth)
+    if (depth > max_size_depth) {
         return {};
-    if (auto const* literal = ast::get_if<ast::IntLiteral>(value))
+    }
+    if (auto const* literal = ast::get_if<ast::IntLiteral>(value)) {
         return literal->too_large || literal->high || literal->low >> 62
                    ? Number{}
                    : static_cast<std::int64_t>(literal->low);
-    if (value->kind == ast::ExprKind::paren)
+    }
+    if (value->kind == ast::ExprKind::paren) {
         return read(static_cast<ast::Wrapped const*>(value)->operand, depth + 1);
-    if (auto const* operation = ast::get_if<ast::Binary>(value))
+    }
+    if (auto const* operation = ast::get_if<ast::Binary>(value)) {
         return combined(*operation, depth);
+    }
     return named(value, depth);
 }
 
@@ -121,8 +126,9 @@ ast::Name unknown_name(TypeContext const& context, ast::Expr const& size)
 
 void report_unknown(Environment& environment, ModuleScope const& scope, ast::Name name)
 {
-    if (scope.is_poisoned(name.text))
+    if (scope.is_poisoned(name.text)) {
         return;
+    }
     Diagnostic problem{Code::S0001, name.span, fmt::format("undefined identifier `{}`", name.text)};
     suggest_nearest(problem, name.text, value_names(scope, name.text));
     environment.report(std::move(problem));
@@ -139,23 +145,26 @@ bool may_be_size(ast::Expr const* value)
 std::optional<std::uint64_t> array_size(Environment& environment, TypeContext const& context,
                                         ast::Expr const& size)
 {
-    if (size.kind == ast::ExprKind::error)
+    if (size.kind == ast::ExprKind::error) {
         return {};
+    }
     Number const number = SizeReader{environment, context}.read(&size);
-    if (number && *number >= 0 && *number <= max_array_size)
+    if (number && *number >= 0 && *number <= max_array_size) {
         return static_cast<std::uint64_t>(*number);
-    if (number)
+    }
+    if (number) {
         environment.report(Diagnostic{Code::S2001, size.span,
                                       fmt::format("an array cannot have {} elements", *number)}
                                .suggest("use a list, `[T]`, which may have any length"));
-    else if (ast::Name const name = unknown_name(context, size))
+    } else if (ast::Name const name = unknown_name(context, size)) {
         report_unknown(environment, *context.scope, name);
-    else
+    } else {
         environment.report(
             Diagnostic{Code::S2001, size.span, "the size of an array must be known at compile time"}
                 .note("a size may use integer literals, `const` and `let` names for them, and `+ - "
                       "* / <<`")
                 .suggest("use a list, `[T]`, if the length is only known at run time"));
+    }
     return {};
 }
 

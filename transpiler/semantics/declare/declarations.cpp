@@ -14,16 +14,19 @@ namespace janus::semantics {
 ast::Annotation const* find_annotation(ast::List<ast::Annotation> annotations,
                                        std::string_view name)
 {
-    for (ast::Annotation const& annotation : annotations)
-        if (annotation.name.text == name)
+    for (ast::Annotation const& annotation : annotations) {
+        if (annotation.name.text == name) {
             return &annotation;
+        }
+    }
     return nullptr;
 }
 
 std::string_view annotation_text(ast::Annotation const* annotation)
 {
-    if (!annotation || annotation->arguments.empty())
+    if (!annotation || annotation->arguments.empty()) {
         return {};
+    }
     auto const* text = ast::get_if<ast::StringLiteral>(annotation->arguments[0].value);
     return text ? text->value : std::string_view{};
 }
@@ -39,8 +42,9 @@ Function* make_function(Environment& environment, ast::Function const& syntax, M
     function.visible = syntax.visible;
     function.kind = kind;
     function.async = syntax.async;
-    if (ast::Annotation const* limit = find_annotation(syntax.annotations, "reductions"))
+    if (ast::Annotation const* limit = find_annotation(syntax.annotations, "reductions")) {
         function.reductions = read_reductions(environment, *limit);
+    }
     environment.function_syntax[&function].syntax = &syntax;
     environment.function_syntax[&function].scope = &scope;
     return &function;
@@ -90,8 +94,9 @@ private:
 
     Declaration* add(Declaration::Kind kind)
     {
-        if (!scope_.module)
+        if (!scope_.module) {
             return &ignored_;
+        }
         scope_.module->declarations.push_back({});
         scope_.module->declarations.back().kind = kind;
         return &scope_.module->declarations.back();
@@ -115,8 +120,9 @@ void Declarer::enter(Entity const& entity, Symbol symbol)
 {
     symbol.span = entity.span;
     symbol.visible = entity.visible;
-    if (entity.name.empty())
+    if (entity.name.empty()) {
         return;
+    }
     Symbol const earlier = scope_.find_own(entity.name);
     if (earlier.kind == SymbolKind::module && earlier.module->parent == &scope_ &&
         symbol.is_type()) {
@@ -159,10 +165,12 @@ void Declarer::function(ast::Function const& syntax)
 void Declarer::structure(ast::Struct const& syntax)
 {
     ModuleScope* around = &scope_;
-    for (ast::Name const outer : syntax.path.first(syntax.path.size() - 1))
+    for (ast::Name const outer : syntax.path.first(syntax.path.size() - 1)) {
         around = &Declarer{environment_, declarations_, *around, tests_}.space(outer);
-    if (around != &scope_)
+    }
+    if (around != &scope_) {
         return Declarer{environment_, declarations_, *around, tests_}.structure_here(syntax);
+    }
     structure_here(syntax);
 }
 
@@ -184,8 +192,9 @@ void Declarer::variants(ast::Variants const& syntax)
     Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
     made.kind = static_cast<VariantsKind>(syntax.variants_kind);
     made.builtin = scope_.module == nullptr;
-    if (made.builtin)
+    if (made.builtin) {
         made.cpp_name = "janus::" + std::string(made.name);
+    }
     Symbol symbol;
     symbol.kind = SymbolKind::variants;
     symbol.variants = &made;
@@ -266,11 +275,13 @@ void Declarer::extern_enumeration(ast::Extern const& syntax)
     made.cpp_name = cpp_name_of(syntax);
     made.payload_free = true;
     for (ast::Name const name : syntax.cases) {
-        for (Case const& earlier : made.cases)
-            if (earlier.name == name.text)
+        for (Case const& earlier : made.cases) {
+            if (earlier.name == name.text) {
                 environment_.report(Diagnostic{
                     Code::S0008, name.span, fmt::format("case `{}` is declared twice", name.text)}
                                         .at(earlier.span, "first declared here"));
+            }
+        }
         Case& one = made.cases.emplace_back();
         one.name = name.text;
         one.span = name.span;
@@ -284,10 +295,12 @@ void Declarer::extern_enumeration(ast::Extern const& syntax)
 
 void Declarer::extern_(ast::Extern const& syntax)
 {
-    if (syntax.extern_kind == ast::ExternKind::type)
+    if (syntax.extern_kind == ast::ExternKind::type) {
         return extern_type(syntax);
-    if (syntax.extern_kind == ast::ExternKind::enumeration)
+    }
+    if (syntax.extern_kind == ast::ExternKind::enumeration) {
         return extern_enumeration(syntax);
+    }
     ast::Function const& signature = *syntax.function;
     bool const prelude = scope_.module == nullptr;
     Function* made = make_function(environment_, signature, scope_,
@@ -303,8 +316,9 @@ void Declarer::extern_(ast::Extern const& syntax)
     made->blocking = find_annotation(syntax.annotations, "blocking") != nullptr;
     made->simulable = prelude || find_annotation(syntax.annotations, "simulable") != nullptr;
     std::string_view name = made->name;
-    if (!signature.owner.empty())
+    if (!signature.owner.empty()) {
         name = environment_.keep(fmt::format("{}.{}", signature.owner[0].text, made->name));
+    }
     scope_.functions[name].push_back(made);
     declarations_.functions.push_back({made, &signature, &scope_});
     add(Declaration::Kind::function)->function = made;
@@ -338,10 +352,12 @@ std::string test_name(std::string_view title)
     for (char const letter : title.substr(0, max_length)) {
         bool const fits = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
                           (letter >= '0' && letter <= '9');
-        if (fits && gap)
+        if (fits && gap) {
             name += '_';
-        if (fits)
+        }
+        if (fits) {
             name += letter;
+        }
         gap = !fits;
     }
     return name;
@@ -350,8 +366,9 @@ std::string test_name(std::string_view title)
 /// Declares a test as a function without parameters. An error that it returns fails the test.
 void Declarer::test(ast::Test const& syntax)
 {
-    if (!tests_)
+    if (!tests_) {
         return;
+    }
     Function& made = environment_.program.functions.emplace_back();
     made.name = environment_.keep(test_name(syntax.title));
     made.span = made.declaration = syntax.span;
@@ -366,8 +383,9 @@ void Declarer::test(ast::Test const& syntax)
 ModuleScope& Declarer::space(ast::Name outer)
 {
     Symbol const earlier = scope_.find_own(outer.text);
-    if (earlier.module && earlier.module->parent == &scope_)
+    if (earlier.module && earlier.module->parent == &scope_) {
         return *earlier.module;
+    }
     ModuleScope& inner = inner_scope(environment_, scope_);
     if (earlier.is_type()) {
         scope_.names[outer.text].module = &inner;
@@ -387,9 +405,11 @@ ModuleScope& Declarer::space(ast::Name outer)
 void Declarer::name_space(ast::Namespace const& syntax)
 {
     Declarer declarer{environment_, declarations_, space(syntax.name), tests_};
-    for (ast::Item const& item : syntax.items)
-        if (item.kind == ast::ItemKind::statement)
+    for (ast::Item const& item : syntax.items) {
+        if (item.kind == ast::ItemKind::statement) {
             declarer.statement(*item.statement, false, false);
+        }
+    }
 }
 
 void Declarer::declaration(ast::Decl const& declaration)
@@ -424,28 +444,34 @@ void Declarer::declaration(ast::Decl const& declaration)
 
 void Declarer::statement(ast::Stmt const& statement, bool entry, bool script)
 {
-    if (auto const* nested = ast::get_if<ast::DeclStmt>(&statement))
+    if (auto const* nested = ast::get_if<ast::DeclStmt>(&statement)) {
         return declaration(*nested->declaration);
-    if (statement.kind == ast::StmtKind::error && !script)
+    }
+    if (statement.kind == ast::StmtKind::error && !script) {
         return;
+    }
     if (entry && script) {
         declarations_.script.push_back(&statement);
         return;
     }
     if (auto const* let = ast::get_if<ast::Let>(&statement)) {
         auto const* name = ast::get_if<ast::PathPattern>(let->pattern);
-        if (name && name->path.size() == 1 && !name->positional && !name->named)
+        if (name && name->path.size() == 1 && !name->positional && !name->named) {
             return global(statement, name->path[0], let->mutable_, let->visible);
+        }
         if (auto const parts = module_parts(environment_, *let); !parts.empty()) {
-            for (ast::Let const* part : parts)
+            for (ast::Let const* part : parts) {
                 this->statement(*part, false, false);
+            }
             return;
         }
     }
-    if (auto const* var = ast::get_if<ast::Var>(&statement))
+    if (auto const* var = ast::get_if<ast::Var>(&statement)) {
         return global(statement, var->name, true, var->visible);
-    if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_))
+    }
+    if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_)) {
         return environment_.report(std::move(*misspelt));
+    }
     environment_.report(
         Diagnostic{Code::P0010, statement.span, "this statement is outside any function"}.suggest(
             entry ? "move it into `func main`"
@@ -469,8 +495,9 @@ void declare_nested(Environment& environment, Declarations& declarations, Module
                     std::vector<ast::Stmt const*> const& statements)
 {
     Declarer declarer{environment, declarations, scope, false};
-    for (ast::Stmt const* statement : statements)
+    for (ast::Stmt const* statement : statements) {
         declarer.statement(*statement, false, false);
+    }
 }
 
 void declare_module(Environment& environment, Declarations& declarations, ModuleScope& scope,
@@ -478,9 +505,11 @@ void declare_module(Environment& environment, Declarations& declarations, Module
 {
     Declarer declarer{environment, declarations, scope, tests};
     bool const script = entry && is_script(syntax);
-    for (ast::Item const& item : syntax.items)
-        if (item.kind == ast::ItemKind::statement)
+    for (ast::Item const& item : syntax.items) {
+        if (item.kind == ast::ItemKind::statement) {
             declarer.statement(*item.statement, entry, script);
+        }
+    }
     if (script) {
         offer_script_names(environment, scope, declarations.script);
         Function& main = environment.program.functions.emplace_back();
@@ -492,8 +521,9 @@ void declare_module(Environment& environment, Declarations& declarations, Module
         declarations.script_scope = &scope;
         scope.module->main = &main;
     } else if (entry) {
-        if (auto found = scope.functions.find("main"); found != scope.functions.end())
+        if (auto found = scope.functions.find("main"); found != scope.functions.end()) {
             scope.module->main = found->second.front();
+        }
     }
 }
 

@@ -16,8 +16,9 @@ namespace {
 /// Returns the trait that a bound names. Reports an error and returns null if it is not a trait.
 TypeRef bound_trait(Environment& environment, TypeContext const& context, ast::Type const& bound)
 {
-    if (TypeRef const trait = TypeReader{environment, context}.trait(bound))
+    if (TypeRef const trait = TypeReader{environment, context}.trait(bound)) {
         return trait->kind == TypeKind::dyn ? trait : nullptr;
+    }
     report_no_trait(environment, *context.scope, bound, "a bound must name a trait");
     return nullptr;
 }
@@ -33,17 +34,19 @@ std::vector<TypeParameter> make_generics(Environment& environment,
         std::string_view const name = parameter.name.text;
         if (std::ranges::count(made, name, &TypeParameter::name) != 0 ||
             (context.scope->module &&
-             std::ranges::count(context.generics, name, &TypeParameter::name) != 0))
+             std::ranges::count(context.generics, name, &TypeParameter::name) != 0)) {
             environment.report(
                 Diagnostic{Code::S0008, parameter.name.span,
                            fmt::format("there is already a type parameter `{}`", name)}
                     .suggest("give this parameter another name"));
+        }
         std::vector<TypeRef> bounds;
         for (ast::Type const* bound : parameter.bounds) {
             TypeContext with_earlier = context; // `[T, C: Container[T]]`
             with_earlier.generics.insert(with_earlier.generics.end(), made.begin(), made.end());
-            if (TypeRef const trait = bound_trait(environment, with_earlier, *bound))
+            if (TypeRef const trait = bound_trait(environment, with_earlier, *bound)) {
                 bounds.push_back(trait);
+            }
         }
         made.push_back({parameter.name.text,
                         environment.types.parameter(
@@ -60,19 +63,24 @@ void add_where_bounds(Environment& environment, Function& function, ast::Functio
 {
     for (ast::Bound const& bound : syntax.bounds) {
         std::vector<TypeRef> bounds;
-        for (ast::Type const* type : bound.bounds)
-            if (TypeRef const trait = bound_trait(environment, context, *type))
+        for (ast::Type const* type : bound.bounds) {
+            if (TypeRef const trait = bound_trait(environment, context, *type)) {
                 bounds.push_back(trait);
-        for (TypeParameter& parameter : function.generics)
+            }
+        }
+        for (TypeParameter& parameter : function.generics) {
             if (parameter.name == bound.name.text) {
                 bounds.insert(bounds.end(), parameter.type->bounds.begin(),
                               parameter.type->bounds.end());
                 parameter.type = environment.types.parameter(parameter.name,
                                                              environment.next_identity++, bounds);
             }
-        for (TypeParameter const& parameter : context.generics)
-            if (parameter.name == bound.name.text)
+        }
+        for (TypeParameter const& parameter : context.generics) {
+            if (parameter.name == bound.name.text) {
                 environment.function_syntax[&function].where.emplace_back(parameter, bounds);
+            }
+        }
     }
 }
 
@@ -131,17 +139,20 @@ namespace {
 void note_capabilities(Environment& environment, Function& function, ast::Function const& syntax)
 {
     ast::Annotation const* annotation = find_annotation(syntax.annotations, "requires");
-    if (annotation && function.kind != FunctionKind::builtin)
+    if (annotation && function.kind != FunctionKind::builtin) {
         function.capabilities = read_capabilities(environment, *annotation);
+    }
 }
 
 void report_second_parameter(Environment& environment, Function const& function, ast::Name name)
 {
-    for (Local const* earlier : function.parameters)
-        if (earlier->name == name.text && name.text != "_")
+    for (Local const* earlier : function.parameters) {
+        if (earlier->name == name.text && name.text != "_") {
             environment.report(Diagnostic{
                 Code::S0008, name.span, fmt::format("parameter `{}` is declared twice", name.text)}
                                    .at(earlier->span, "first declared here"));
+        }
+    }
 }
 
 } // namespace
@@ -189,10 +200,11 @@ void resolve_function(Environment& environment, Function& function, ast::Functio
         function.parameters.push_back(function.context);
         function.defaults.push_back(nullptr);
     }
-    if (syntax.result)
+    if (syntax.result) {
         function.result = reader.read(syntax.result);
-    else if (!syntax.body || !returns_value(*syntax.body))
+    } else if (!syntax.body || !returns_value(*syntax.body)) {
         function.result = environment.scalar(TypeKind::void_);
+    }
 }
 
 } // namespace janus::semantics

@@ -41,8 +41,9 @@ void report(Environment& environment, Diagnostic problem, Impl const& impl, Func
 void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
                            Span span)
 {
-    if (is_built_in(*impl.trait))
+    if (is_built_in(*impl.trait)) {
         environment.broken_impls.push_back(&impl);
+    }
     report(environment,
            Diagnostic{Code::S0010, span,
                       fmt::format("`{}` does not implement `{}` of trait `{}`",
@@ -54,13 +55,15 @@ void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl
 {
     std::vector<TypeRef> used;
     collect_parameters(impl.type, used);
-    for (std::size_t at = 0; at < impl.generics.size(); ++at)
-        if (std::ranges::count(used, impl.generics[at].type) == 0)
+    for (std::size_t at = 0; at < impl.generics.size(); ++at) {
+        if (std::ranges::count(used, impl.generics[at].type) == 0) {
             environment.report(
                 Diagnostic{Code::S2002, syntax.generics[at].name.span,
                            fmt::format("`{}` does not occur in `{}`, so it cannot be inferred",
                                        impl.generics[at].name, to_string(impl.type))}
                     .suggest("make it a type parameter of the type or of a method"));
+        }
+    }
 }
 
 /// Maps the type parameters of the trait's method to those of `method` in `arguments`. Returns an
@@ -68,13 +71,16 @@ void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl
 static std::optional<std::string> match_head(Function const& method, Function const& wanted,
                                              Substitution& arguments)
 {
-    if (method.async && !wanted.async)
+    if (method.async && !wanted.async) {
         return fmt::format("`{}` is `async` here, but not in its trait", method.name);
-    if (method.generics.size() != wanted.generics.size())
+    }
+    if (method.generics.size() != wanted.generics.size()) {
         return fmt::format("`{}` has {} type parameters here, {} in its trait", method.name,
                            method.generics.size(), wanted.generics.size());
-    for (std::size_t at = 0; at < method.generics.size(); ++at)
+    }
+    for (std::size_t at = 0; at < method.generics.size(); ++at) {
         arguments[wanted.generics[at].type->number] = method.generics[at].type;
+    }
     return std::nullopt;
 }
 
@@ -89,14 +95,16 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
                            fmt::format("`{}` has {}", method.name,
                                        method.is_static ? "no `self`, but its trait has one"
                                                         : "`self`, but its trait has none")};
-        if (alike)
+        if (alike) {
             problem.suggest("did you mean `self`?", "self");
+        }
         return report(environment, std::move(problem), impl, wanted);
     }
     Substitution self = trait_arguments(impl.as_trait);
     self[impl.trait->self->number] = impl.type;
-    if (std::optional<std::string> const mismatch = match_head(method, wanted, self))
+    if (std::optional<std::string> const mismatch = match_head(method, wanted, self)) {
         return report(environment, Diagnostic{Code::S2001, method.span, *mismatch}, impl, wanted);
+    }
     auto differs = [&](TypeRef own, TypeRef declared) {
         return own && declared && own->kind != TypeKind::error &&
                declared->kind != TypeKind::error &&
@@ -105,22 +113,25 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
     auto complain = [&](Span span, std::string const& text) {
         report(environment, Diagnostic{Code::S2001, span, text}, impl, wanted);
     };
-    if (method.parameters.size() != wanted.parameters.size())
+    if (method.parameters.size() != wanted.parameters.size()) {
         return complain(method.span,
                         fmt::format("`{}` takes {} parameters here, {} in its trait", method.name,
                                     method.parameters.size(), wanted.parameters.size()));
+    }
     for (std::size_t at = 0; at < method.parameters.size(); ++at) {
         Local const& own = *method.parameters[at];
         Local const& declared = *wanted.parameters[at];
-        if (differs(own.type, declared.type) || own.reference != declared.reference)
+        if (differs(own.type, declared.type) || own.reference != declared.reference) {
             complain(own.span,
                      fmt::format("parameter `{}` has a different type in the trait", own.name));
+        }
     }
-    if (differs(method.result, wanted.result))
+    if (differs(method.result, wanted.result)) {
         complain(method.span,
                  fmt::format("`{}` returns `{}` here, but `{}` in its trait", method.name,
                              to_string(method.result),
                              to_string(substitute(environment.types, wanted.result, self))));
+    }
 }
 
 } // namespace janus::semantics

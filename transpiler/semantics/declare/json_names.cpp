@@ -13,17 +13,19 @@ std::string_view read_json_name(Environment& environment, ast::List<ast::Annotat
 {
     std::string_view name;
     for (ast::Annotation const& annotation : annotations) {
-        if (annotation.name.text != "json")
+        if (annotation.name.text != "json") {
             continue;
+        }
         std::string_view const text = annotation_text(&annotation);
-        if (annotation.arguments.size() != 1 || text.empty() || text.find('\0') != text.npos)
+        if (annotation.arguments.size() != 1 || text.empty() || text.find('\0') != text.npos) {
             environment.report(
                 Diagnostic{Code::S2001, annotation.span, "`@json` needs one name"}.suggest(
                     "write `@json(\"otherName\")`"));
-        else if (!name.empty())
+        } else if (!name.empty()) {
             environment.report(Code::S2001, annotation.span, "this already has a name in JSON");
-        else
+        } else {
             name = text;
+        }
     }
     return name;
 }
@@ -38,12 +40,13 @@ void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
         part.json_name = read_json_name(environment, syntax[at].annotations);
         std::string_view const name = part.json_name.empty() ? part.name : part.json_name;
         auto const& first = parts[taken.emplace(name, at).first->second];
-        if (first.name != part.name)
+        if (first.name != part.name) {
             environment.report(
                 Diagnostic{Code::S0008, part.span,
                            fmt::format("`{}` and `{}` are both called \"{}\" in JSON", first.name,
                                        part.name, name)}
                     .at(first.span, fmt::format("`{}` declared here", first.name)));
+        }
     }
 }
 
@@ -60,10 +63,12 @@ void read_json_names(Environment& environment, Variants& variants, ast::Variants
     for (std::size_t at = 0; at < variants.cases.size(); ++at) {
         Case& one = variants.cases[at];
         read_json_names_of(environment, one.fields, syntax.variants[at].fields);
-        for (Field const& field : one.fields)
-            if (one.tuple && !field.json_name.empty())
+        for (Field const& field : one.fields) {
+            if (one.tuple && !field.json_name.empty()) {
                 environment.report(Code::S2001, field.span,
                                    "`@json` cannot be used on a positional field");
+            }
+        }
     }
 }
 

@@ -26,36 +26,41 @@ public:
     /// names.
     bool add(ast::Pattern const* pattern, ast::Expr* value, ast::Let const& let)
     {
-        if (pattern->kind == ast::PatternKind::wildcard)
+        if (pattern->kind == ast::PatternKind::wildcard) {
             return true;
+        }
         if (ast::Name const name = ast::single_name(pattern)) {
             bind(name, value, let);
             return true;
         }
         if (auto const* fields = ast::get_if<ast::FieldsPattern>(pattern)) {
             for (ast::FieldPattern const& field : fields->fields) {
-                if (!field.name)
+                if (!field.name) {
                     return false;
+                }
                 auto* part = expression<ast::Member>(ast::ExprKind::member, field.name.span);
                 part->base = value;
                 part->name = field.name;
-                if (!field.pattern)
+                if (!field.pattern) {
                     bind(field.name, part, let);
-                else if (!add(field.pattern, part, let))
+                } else if (!add(field.pattern, part, let)) {
                     return false;
+                }
             }
             return true;
         }
-        if (pattern->kind != ast::PatternKind::tuple)
+        if (pattern->kind != ast::PatternKind::tuple) {
             return false;
+        }
         std::uint32_t at = 0;
         for (ast::Pattern const* element :
              static_cast<ast::ManyPattern const*>(pattern)->elements) {
             auto* part = expression<ast::TupleIndex>(ast::ExprKind::tuple_index, element->span);
             part->base = value;
             part->index = at++;
-            if (!add(element, part, let))
+            if (!add(element, part, let)) {
                 return false;
+            }
         }
         return true;
     }

@@ -6,8 +6,9 @@ namespace {
 
 bool in_expression(ast::Expr const* expression)
 {
-    if (!expression)
+    if (!expression) {
         return false;
+    }
     switch (expression->kind) {
     case ast::ExprKind::return_:
         return static_cast<ast::Jump const*>(expression)->value != nullptr;
@@ -23,9 +24,11 @@ bool in_expression(ast::Expr const* expression)
         return (node.then && returns_value(*node.then)) || in_expression(node.otherwise);
     }
     case ast::ExprKind::match:
-        for (ast::MatchArm const& arm : ast::as<ast::Match>(*expression).arms)
-            if (arm.body && returns_value(*arm.body))
+        for (ast::MatchArm const& arm : ast::as<ast::Match>(*expression).arms) {
+            if (arm.body && returns_value(*arm.body)) {
                 return true;
+            }
+        }
         return false;
     case ast::ExprKind::catch_: {
         auto const& node = ast::as<ast::Catch>(*expression);
@@ -36,9 +39,11 @@ bool in_expression(ast::Expr const* expression)
         return node.body && returns_value(*node.body);
     }
     case ast::ExprKind::select:
-        for (ast::SelectCase const& one : ast::as<ast::Select>(*expression).cases)
-            if (one.body && returns_value(*one.body))
+        for (ast::SelectCase const& one : ast::as<ast::Select>(*expression).cases) {
+            if (one.body && returns_value(*one.body)) {
                 return true;
+            }
+        }
         return false;
     case ast::ExprKind::binary: {
         auto const& node = ast::as<ast::Binary>(*expression);
@@ -81,9 +86,11 @@ bool in_statement(ast::Stmt const& statement)
 
 bool returns_value(ast::Block const& block)
 {
-    for (ast::Stmt const* statement : block.statements)
-        if (in_statement(*statement))
+    for (ast::Stmt const* statement : block.statements) {
+        if (in_statement(*statement)) {
             return true;
+        }
+    }
     return false;
 }
 

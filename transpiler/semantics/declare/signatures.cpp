@@ -46,24 +46,30 @@ private:
 
 void SignatureResolver::generics_of_types()
 {
-    for (auto const& declared : declarations_.traits)
+    for (auto const& declared : declarations_.traits) {
         declared.entity->generics =
             make_generics(environment_, declared.syntax->generics, {declared.scope, {}, nullptr});
-    for (auto const& declared : declarations_.structs)
-        if (declared.entity->generics.empty())
+    }
+    for (auto const& declared : declarations_.structs) {
+        if (declared.entity->generics.empty()) {
             declared.entity->generics = make_generics(environment_, declared.syntax->generics,
                                                       {declared.scope, {}, nullptr});
-    for (auto const& declared : declarations_.variants)
-        if (declared.entity->generics.empty())
+        }
+    }
+    for (auto const& declared : declarations_.variants) {
+        if (declared.entity->generics.empty()) {
             declared.entity->generics = make_generics(environment_, declared.syntax->generics,
                                                       {declared.scope, {}, nullptr});
+        }
+    }
 }
 
 std::vector<TypeRef> parameter_types(std::vector<TypeParameter> const& generics)
 {
     std::vector<TypeRef> types;
-    for (TypeParameter const& parameter : generics)
+    for (TypeParameter const& parameter : generics) {
         types.push_back(parameter.type);
+    }
     return types;
 }
 
@@ -71,8 +77,9 @@ std::vector<TypeRef> parameter_types(std::vector<TypeParameter> const& generics)
 template <class Parts> std::vector<StoredName> stored_names(Parts const& parts)
 {
     std::vector<StoredName> names;
-    for (auto const& part : parts)
+    for (auto const& part : parts) {
         names.push_back({part.name, part.stored_as, part.span});
+    }
     return names;
 }
 
@@ -83,19 +90,22 @@ void SignatureResolver::structure(Declared<Struct, ast::Struct> const& declared)
     TypeContext const context{declared.scope, made.generics, self};
     TypeReader reader{environment_, context};
     for (ast::Field const& field : declared.syntax->fields) {
-        for (Field const& earlier : made.fields)
-            if (earlier.name == field.name.text)
+        for (Field const& earlier : made.fields) {
+            if (earlier.name == field.name.text) {
                 environment_.report(
                     Diagnostic{Code::S0008, field.name.span,
                                fmt::format("field `{}` is declared twice", field.name.text)}
                         .at(earlier.span, "first declared here"));
+            }
+        }
         made.fields.push_back({field.name.text, field.name.span, reader.read(field.type)});
         made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
     }
     check_stored_names(environment_, stored_names(made.fields));
     read_json_names(environment_, made, *declared.syntax);
-    for (ast::Function const* syntax : declared.syntax->methods)
+    for (ast::Function const* syntax : declared.syntax->methods) {
         made.methods.push_back(method(*syntax, *declared.scope, context, self, made.builtin));
+    }
 }
 
 Function* SignatureResolver::method(ast::Function const& syntax, ModuleScope& scope,
@@ -104,8 +114,9 @@ Function* SignatureResolver::method(ast::Function const& syntax, ModuleScope& sc
     Function* made = builtin ? make_builtin_method(environment_, syntax, scope)
                              : make_function(environment_, syntax, scope, FunctionKind::method);
     made->owner = owner;
-    if (!builtin && syntax.body)
+    if (!builtin && syntax.body) {
         declarations_.functions.push_back({made, &syntax, &scope});
+    }
     environment_.function_syntax[made].outer_generics = context.generics;
     resolve_function(environment_, *made, syntax, context);
     return made;
@@ -124,24 +135,28 @@ Case SignatureResolver::make_case(Variants const& owner, ast::Variant const& syn
         std::string_view const name =
             syntax.tuple ? environment_.keep(std::to_string(at)) : field.name.text;
         TypeRef const type = reader.read(field.type);
-        for (Field const& earlier : made.fields)
-            if (earlier.name == name)
+        for (Field const& earlier : made.fields) {
+            if (earlier.name == name) {
                 environment_.report(Diagnostic{Code::S0008, field.span,
                                                fmt::format("field `{}` is declared twice", name)}
                                         .at(earlier.span, "first declared here"));
+            }
+        }
         made.fields.push_back({name, field.span, type});
         made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
         if (owner.kind == VariantsKind::message && type->kind == TypeKind::structure &&
             type->structure == environment_.builtins.reply) {
             ++replies;
-            if (made.reply_field < 0 || name == "reply")
+            if (made.reply_field < 0 || name == "reply") {
                 made.reply_field = static_cast<int>(at);
+            }
         }
     }
     made.stored_as = read_stored_name(environment_, syntax.annotations);
     check_stored_names(environment_, stored_names(made.fields));
-    if (replies > 1 && made.fields[static_cast<std::size_t>(made.reply_field)].name != "reply")
+    if (replies > 1 && made.fields[static_cast<std::size_t>(made.reply_field)].name != "reply") {
         made.reply_field = -1;
+    }
     return made;
 }
 
@@ -149,8 +164,9 @@ void SignatureResolver::number_cases(Variants& variants, ast::Variants const& sy
 {
     bool const flags = variants.kind == VariantsKind::flags;
     std::int64_t next = flags ? 1 : 0;
-    if (flags && variants.cases.size() > 62)
+    if (flags && variants.cases.size() > 62) {
         environment_.report(Code::S2001, variants.span, "a `flags` type has at most 62 cases");
+    }
     for (std::size_t at = 0; at < variants.cases.size(); ++at) {
         if (ast::Expr const* value = syntax.variants[at].value) {
             bool negative = false;
@@ -160,24 +176,28 @@ void SignatureResolver::number_cases(Variants& variants, ast::Variants const& sy
                 value = unary->operand;
             }
             auto const* number = ast::get_if<ast::IntLiteral>(value);
-            if (!number || number->high || number->low > 0x7fffffff)
+            if (!number || number->high || number->low > 0x7fffffff) {
                 environment_.report(
                     Code::S2001, value->span,
                     "the value of an enum case must be an integer literal that fits i32");
-            else
+            } else {
                 next = negative ? -static_cast<std::int64_t>(number->low)
                                 : static_cast<std::int64_t>(number->low);
+            }
         }
-        for (std::size_t before = 0; before < at; ++before)
-            if (variants.cases[before].number == next)
+        for (std::size_t before = 0; before < at; ++before) {
+            if (variants.cases[before].number == next) {
                 environment_.report(Diagnostic{Code::S0008, variants.cases[at].span,
                                                fmt::format("two cases have the value {}", next)}
                                         .at(variants.cases[before].span, "first used here"));
+            }
+        }
         variants.cases[at].number = next;
-        if (!flags)
+        if (!flags) {
             ++next;
-        else if (at < 62)
+        } else if (at < 62) {
             next = next > 0 ? next * 2 : 1;
+        }
     }
 }
 
@@ -189,12 +209,14 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
     TypeReader reader{environment_, context};
     bool payload = false;
     for (ast::Variant const& variant : declared.syntax->variants) {
-        for (Case const& earlier : made.cases)
-            if (earlier.name == variant.name.text)
+        for (Case const& earlier : made.cases) {
+            if (earlier.name == variant.name.text) {
                 environment_.report(
                     Diagnostic{Code::S0008, variant.name.span,
                                fmt::format("case `{}` is declared twice", variant.name.text)}
                         .at(earlier.span, "first declared here"));
+            }
+        }
         made.cases.push_back(make_case(made, variant, reader));
         payload = payload || !made.cases.back().fields.empty();
     }
@@ -202,16 +224,19 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
     made.payload_free =
         !payload && (made.kind == VariantsKind::enumeration || made.kind == VariantsKind::flags) &&
         made.generics.empty();
-    if (made.payload_free)
+    if (made.payload_free) {
         number_cases(made, *declared.syntax);
+    }
     // Drop duplicate cases. No arm could match them, which would cause further errors.
     std::unordered_set<std::string_view> names;
     std::erase_if(made.cases, [&](Case const& case_) { return !names.insert(case_.name).second; });
-    if (!made.payload_free)
+    if (!made.payload_free) {
         check_stored_names(environment_, stored_names(made.cases));
-    if (made.cases.empty() && !declared.scope->is_poisoned(made.name))
+    }
+    if (made.cases.empty() && !declared.scope->is_poisoned(made.name)) {
         environment_.report(Code::P0010, made.span.empty() ? made.declaration : made.span,
                             fmt::format("`{}` must have at least one case", made.name));
+    }
 }
 
 void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
@@ -223,21 +248,24 @@ void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
     TypeContext const context{declared.scope, made.generics, made.self};
     for (ast::Type const* super : declared.syntax->supertraits) {
         TypeRef const trait = TypeReader{environment_, context}.trait(*super);
-        if (!trait)
+        if (!trait) {
             environment_.report(Code::S0003, super->span, "a supertrait must name a trait");
-        else if (trait->kind == TypeKind::dyn && implies(*trait->trait, made))
+        } else if (trait->kind == TypeKind::dyn && implies(*trait->trait, made)) {
             environment_.report(Code::S2002, super->span,
                                 fmt::format("trait `{}` is its own supertrait", made.name));
-        else if (trait->kind == TypeKind::dyn)
+        } else if (trait->kind == TypeKind::dyn) {
             made.supertraits.push_back(trait);
+        }
     }
     for (ast::Function const* syntax : declared.syntax->methods) {
-        for (Function const* earlier : made.methods)
-            if (earlier->name == syntax->name.text)
+        for (Function const* earlier : made.methods) {
+            if (earlier->name == syntax->name.text) {
                 environment_.report(
                     Diagnostic{Code::S0008, syntax->name.span,
                                fmt::format("method `{}` is declared twice", syntax->name.text)}
                         .at(earlier->span, "first declared here"));
+            }
+        }
         Function* method =
             make_function(environment_, *syntax, *declared.scope, FunctionKind::method);
         method->owner = made.self;
@@ -251,31 +279,35 @@ void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
 void SignatureResolver::attach(TypeRef owner, Function* method, Span span)
 {
     std::vector<Function*>* methods = nullptr;
-    if (owner->kind == TypeKind::structure)
+    if (owner->kind == TypeKind::structure) {
         methods = &owner->structure->methods;
-    else if (owner->kind == TypeKind::variants)
+    } else if (owner->kind == TypeKind::variants) {
         methods = &owner->variants->methods;
-    else
+    } else {
         methods = &environment_.other_methods[owner];
+    }
     auto const may_take_the_same = [](Local const* one, Local const* other) {
         return types_overlap(one->type, other->type);
     };
-    for (Function const* earlier : *methods)
+    for (Function const* earlier : *methods) {
         if (earlier->name == method->name && earlier->kind == FunctionKind::method &&
             types_overlap(earlier->owner, owner) &&
             std::equal(earlier->parameters.begin(), earlier->parameters.end(),
-                       method->parameters.begin(), method->parameters.end(), may_take_the_same))
+                       method->parameters.begin(), method->parameters.end(), may_take_the_same)) {
             environment_.report(Diagnostic{
                 Code::S0008, span, fmt::format("method `{}` is declared twice", method->name)}
                                     .at(earlier->span, "first declared here"));
+        }
+    }
     methods->push_back(method);
 }
 
 static std::vector<std::string_view> method_names(Trait const& trait)
 {
     std::vector<std::string_view> names;
-    for (Function const* method : trait.methods)
+    for (Function const* method : trait.methods) {
         names.push_back(method->name);
+    }
     return names;
 }
 
@@ -293,17 +325,21 @@ void SignatureResolver::methods_of_trait(Declared<Impl, ast::Impl> const& declar
     Impl& made = *declared.entity;
     for (Function* wanted : made.trait->methods) {
         ast::Function const* syntax = nullptr;
-        for (ast::Function const* own : declared.syntax->methods)
+        for (ast::Function const* own : declared.syntax->methods) {
             if (own->name.text == wanted->name ||
-                (!syntax && meant_method(*made.trait, *own) == wanted->name))
+                (!syntax && meant_method(*made.trait, *own) == wanted->name)) {
                 syntax = own;
+            }
+        }
         FunctionSyntax const& inherited = environment_.function_syntax[wanted];
         ModuleScope* scope = syntax ? declared.scope : inherited.scope;
-        if (!syntax && inherited.syntax->body)
+        if (!syntax && inherited.syntax->body) {
             syntax = inherited.syntax;
+        }
         if (!syntax) {
-            if (!wanted->derived)
+            if (!wanted->derived) {
                 report_missing_method(environment_, made, *wanted, declared.syntax->span);
+            }
             continue;
         }
         TypeContext own_context =
@@ -316,22 +352,26 @@ void SignatureResolver::methods_of_trait(Declared<Impl, ast::Impl> const& declar
         function->module = declared.scope->module;
         made.methods.push_back(function);
         attach(made.type, function, syntax->name.span);
-        if (syntax != inherited.syntax)
+        if (syntax != inherited.syntax) {
             compare_with_trait(environment_, *function, *wanted, made);
+        }
     }
     for (ast::Function const* own : declared.syntax->methods) {
         bool known = false;
-        for (Function const* wanted : made.trait->methods)
+        for (Function const* wanted : made.trait->methods) {
             known = known || wanted->name == own->name.text;
-        if (known)
+        }
+        if (known) {
             continue;
+        }
         Diagnostic problem{
             Code::S0001, own->name.span,
             fmt::format("trait `{}` has no method `{}`", made.trait->name, own->name.text)};
         if (!suggest_nearest(problem, own->name.text, method_names(*made.trait)) &&
-            is_built_in(*made.trait))
+            is_built_in(*made.trait)) {
             problem.suggest(fmt::format(
                 "write `{}`", method_of_impl(environment_, made, *made.trait->methods[0])));
+        }
         environment_.report(std::move(problem));
     }
 }
@@ -342,8 +382,9 @@ bool SignatureResolver::report_second_impl(Declared<Impl, ast::Impl> const& decl
         Impl const& earlier = *other.entity;
         if (&earlier == declared.entity || !earlier.as_trait ||
             !types_overlap(earlier.as_trait, trait) ||
-            !types_overlap(earlier.type, declared.entity->type))
+            !types_overlap(earlier.type, declared.entity->type)) {
             continue;
+        }
         environment_.report(Diagnostic{Code::S0008, declared.syntax->trait->span,
                                        fmt::format("trait `{}` is implemented twice for `{}`",
                                                    trait_name(trait), to_string(earlier.type))}
@@ -360,15 +401,17 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
     made.generics = make_generics(environment_, declared.syntax->generics, context);
     context.generics = made.generics;
     made.type = TypeReader{environment_, context}.read(declared.syntax->type);
-    if (made.type->kind == TypeKind::error)
+    if (made.type->kind == TypeKind::error) {
         return;
+    }
     if (made.type->kind == TypeKind::parameter) {
         environment_.report(Diagnostic{Code::S2001, declared.syntax->type->span,
                                        "an `impl` cannot be for a bare type parameter"}
                                 .suggest("write a function instead; `func name[T: Trait](value: "
                                          "T)` can also be called as `value.name()`"));
-        for (ast::Function const* method : declared.syntax->methods)
+        for (ast::Function const* method : declared.syntax->methods) {
             declared.scope->poisoned_names.insert(method->name.text);
+        }
         return;
     }
     context.self = made.type;
@@ -379,8 +422,9 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
             report_no_trait(environment_, *declared.scope, *declared.syntax->trait,
                             "this is not a trait");
         } else if (trait->kind == TypeKind::dyn) {
-            if (report_second_impl(declared, trait))
+            if (report_second_impl(declared, trait)) {
                 return;
+            }
             made.trait = trait->trait;
             made.as_trait = trait;
             bool const says_more = !declared.syntax->methods.empty() ||
@@ -388,8 +432,9 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
                                    made.trait == environment_.builtins.summable;
             if (is_built_in(*made.trait) && says_more &&
                 !check_built_in_impl(environment_, made, declared.scope->module,
-                                     declared.syntax->type->span))
+                                     declared.syntax->type->span)) {
                 return;
+            }
             return methods_of_trait(declared, context);
         }
     }
@@ -411,8 +456,9 @@ void SignatureResolver::outside_method(Declared<Impl, ast::Function> const& decl
     TypeContext context{declared.scope, {}, nullptr};
     Impl& made = *declared.entity;
     made.type = TypeReader{environment_, context}.read(&owner);
-    if (made.type->kind == TypeKind::error)
+    if (made.type->kind == TypeKind::error) {
         return;
+    }
     context.self = made.type;
     Function* function = method(syntax, *declared.scope, context, made.type, false);
     made.methods.push_back(function);
@@ -426,8 +472,9 @@ void SignatureResolver::supervisor(Declared<Supervisor, ast::Supervisor> const& 
     for (ast::Parameter const& parameter : declared.syntax->parameters) {
         Local* local = make_parameter(environment_, parameter, reader, nullptr, nullptr);
         local->kind = LocalKind::actor_parameter;
-        if (parameter.value)
+        if (parameter.value) {
             environment_.parameter_defaults[local] = {parameter.value, declared.scope};
+        }
         declared.entity->parameters.push_back(local);
     }
 }
@@ -447,32 +494,42 @@ void SignatureResolver::run()
             all.insert(all.begin(), declaration);
         }
     }
-    for (auto const& declared : declarations_.structs)
+    for (auto const& declared : declarations_.structs) {
         structure(declared);
-    for (auto const& declared : declarations_.variants)
+    }
+    for (auto const& declared : declarations_.variants) {
         variants(declared);
-    for (auto const& declared : declarations_.traits)
+    }
+    for (auto const& declared : declarations_.traits) {
         trait(declared);
-    for (auto const& declared : declarations_.impls)
+    }
+    for (auto const& declared : declarations_.impls) {
         impl(declared);
-    for (auto const& declared : declarations_.outside_methods)
+    }
+    for (auto const& declared : declarations_.outside_methods) {
         outside_method(declared);
-    for (auto const& declared : declarations_.functions)
-        if (!declared.entity->owner)
+    }
+    for (auto const& declared : declarations_.functions) {
+        if (!declared.entity->owner) {
             resolve_function(environment_, *declared.entity, *declared.syntax,
                              {declared.scope, {}, nullptr});
-    for (auto const& declared : declarations_.actors)
+        }
+    }
+    for (auto const& declared : declarations_.actors) {
         resolve_actor(environment_, *declared.entity, *declared.syntax, *declared.scope);
-    for (auto const& declared : declarations_.supervisors)
+    }
+    for (auto const& declared : declarations_.supervisors) {
         supervisor(declared);
+    }
 }
 
 } // namespace
 
 TypeContext inside_trait(TypeContext context, TypeRef trait)
 {
-    for (std::size_t at = 0; at < trait->arguments.size(); ++at)
+    for (std::size_t at = 0; at < trait->arguments.size(); ++at) {
         context.generics.push_back({trait->trait->generics[at].name, trait->arguments[at]});
+    }
     return context;
 }
 

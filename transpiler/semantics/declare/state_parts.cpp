@@ -38,8 +38,9 @@ void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, E
     } else if (pattern.kind == PatternKind::structure) {
         auto const elements = as<StructPattern>(pattern).elements;
         for (std::size_t at = 0; at < elements.size(); ++at) {
-            if (!elements[at])
+            if (!elements[at]) {
                 continue;
+            }
             auto* element =
                 part(ExprKind::field, elements[at]->type, static_cast<FieldAccess*>(nullptr));
             element->field = &pattern.type->structure->fields[at];

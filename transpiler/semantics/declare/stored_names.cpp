@@ -19,11 +19,13 @@ constexpr std::uint32_t max_stored_tag = 0x1FFF'FFFF;
 std::uint32_t tag_of(StoredName const& one)
 {
     std::string_view const key = one.stored_as.empty() ? one.name : one.stored_as;
-    if (key.starts_with('#'))
+    if (key.starts_with('#')) {
         return static_cast<std::uint32_t>(std::stoul(std::string(key.substr(1))));
+    }
     std::uint32_t hash = 2166136261u;
-    for (char const byte : key)
+    for (char const byte : key) {
         hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619u;
+    }
     std::uint32_t const tag = (hash ^ (hash >> 29)) & max_stored_tag;
     return tag == 0 ? 1 : tag;
 }
@@ -32,12 +34,14 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
 {
     if (annotation.name.text == "was") {
         std::string_view const text = annotation_text(&annotation);
-        if (is_valid_stored_name(text))
+        if (is_valid_stored_name(text)) {
             return text;
+        }
     } else if (annotation.arguments.size() == 1) {
         auto const* number = ast::get_if<ast::IntLiteral>(annotation.arguments[0].value);
-        if (number && !number->high && number->low > 0 && number->low <= max_stored_tag)
+        if (number && !number->high && number->low > 0 && number->low <= max_stored_tag) {
             return environment.keep("#" + std::to_string(number->low));
+        }
     }
     bool const tag = annotation.name.text == "tag";
     environment.report(
@@ -61,14 +65,16 @@ std::string_view read_stored_name(Environment& environment, ast::List<ast::Annot
 {
     std::string_view found;
     for (ast::Annotation const& annotation : annotations) {
-        if (annotation.name.text != "was" && annotation.name.text != "tag")
+        if (annotation.name.text != "was" && annotation.name.text != "tag") {
             continue;
-        if (!found.empty())
+        }
+        if (!found.empty()) {
             environment.report(
                 Diagnostic{Code::S2001, annotation.span, "this already has a stored name"}.suggest(
                     "keep only the name or tag that it was first stored under"));
-        else
+        } else {
             found = one_name(environment, annotation);
+        }
     }
     return found;
 }
@@ -78,8 +84,9 @@ void check_stored_names(Environment& environment, std::vector<StoredName> const&
     std::map<std::uint32_t, StoredName const*> taken;
     for (StoredName const& one : names) {
         auto const [entry, fresh] = taken.emplace(tag_of(one), &one);
-        if (fresh || entry->second->name == one.name)
+        if (fresh || entry->second->name == one.name) {
             continue;
+        }
         environment.report(Diagnostic{
             Code::S0008, one.span,
             fmt::format("`{}` is stored under the same tag as `{}`", one.name, entry->second->name)}

@@ -12,35 +12,41 @@ Symbol TypeReader::symbol_of(ast::Expr const* expression)
         expression = member->base;
     }
     auto const* first = ast::get_if<ast::NameExpr>(expression);
-    if (!first || path.empty())
+    if (!first || path.empty()) {
         return {};
+    }
     path.insert(path.begin(), first->name);
     return find_path(path, true);
 }
 
 TypeRef TypeReader::from_expression(ast::Expr const* expression)
 {
-    if (auto const* name = ast::get_if<ast::NameExpr>(expression))
+    if (auto const* name = ast::get_if<ast::NameExpr>(expression)) {
         return find_named(name->name.text, {}, name->span);
+    }
     if (auto const* index = ast::get_if<ast::Index>(expression)) {
         auto const* name = ast::get_if<ast::NameExpr>(index->base);
         Symbol const qualified = name ? Symbol{} : symbol_of(index->base);
-        if (!name && !qualified.is_type())
+        if (!name && !qualified.is_type()) {
             return nullptr;
+        }
         std::vector<TypeRef> arguments;
         for (ast::IndexArgument const& argument : index->arguments) {
             TypeRef type = nullptr;
-            if (argument.type)
+            if (argument.type) {
                 type = read(argument.type);
-            else if (argument.value && !argument.slice)
+            } else if (argument.value && !argument.slice) {
                 type = from_expression(argument.value);
+            }
             auto const* word = ast::get_if<ast::NameExpr>(argument.value);
             bool const generic =
                 name && context_.scope->find(name->name.text).type_parameters() > 0;
-            if (!type && word && generic)
+            if (!type && word && generic) {
                 type = unknown(word->name.text, word->span);
-            if (!type || type->kind == TypeKind::error)
+            }
+            if (!type || type->kind == TypeKind::error) {
                 return type;
+            }
             arguments.push_back(type);
         }
         return name ? find_named(name->name.text, arguments, index->span)
@@ -52,8 +58,9 @@ TypeRef TypeReader::from_expression(ast::Expr const* expression)
     }
     if (expression->kind == ast::ExprKind::array) {
         auto const& array = static_cast<ast::Many const&>(*expression);
-        if (array.elements.size() != 1)
+        if (array.elements.size() != 1) {
             return nullptr;
+        }
         TypeRef const element = from_expression(array.elements[0]);
         return element ? environment_.list(element) : nullptr;
     }
@@ -61,8 +68,9 @@ TypeRef TypeReader::from_expression(ast::Expr const* expression)
         std::vector<TypeRef> parts;
         for (ast::Expr const* part : static_cast<ast::Many const&>(*expression).elements) {
             TypeRef const type = from_expression(part);
-            if (!type)
+            if (!type) {
                 return nullptr;
+            }
             parts.push_back(type);
         }
         return parts.empty() ? environment_.scalar(TypeKind::void_)

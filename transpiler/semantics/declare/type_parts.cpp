@@ -13,8 +13,9 @@ TypeRef TypeReader::read_record(ast::RecordType const& type)
     std::vector<Field> fields;
     for (std::size_t at = 0; at < type.names.size(); ++at) {
         TypeRef const field = read(type.types[at]);
-        if (field->kind == TypeKind::error)
+        if (field->kind == TypeKind::error) {
             return field;
+        }
         if (field->open) {
             environment_.unsupported(type.types[at]->span,
                                      "a type parameter in an anonymous struct",
@@ -30,22 +31,26 @@ TypeRef TypeReader::read_record(ast::RecordType const& type)
 TypeRef TypeReader::trait(ast::Type const& type)
 {
     auto const* named = ast::get_if<ast::NamedType>(&type);
-    if (!named)
+    if (!named) {
         return nullptr;
+    }
     ast::Path const path = named->path;
     Symbol const symbol =
         path.size() == 1 ? context_.scope->find(path[0].text) : find_path(path, true);
-    if (symbol.kind != SymbolKind::trait)
+    if (symbol.kind != SymbolKind::trait) {
         return nullptr;
+    }
     std::vector<TypeRef> arguments;
     for (ast::Type const* argument : named->arguments) {
         arguments.push_back(read(argument));
-        if (arguments.back()->kind == TypeKind::error)
+        if (arguments.back()->kind == TypeKind::error) {
             return arguments.back();
+        }
     }
     std::size_t const wanted = symbol.trait->generics.size();
-    if (arguments.size() != wanted)
+    if (arguments.size() != wanted) {
         return wrong_count(symbol.trait->name, wanted, arguments.size(), type.span);
+    }
     return environment_.types.dyn(symbol.trait, std::move(arguments));
 }
 
@@ -56,13 +61,14 @@ TypeRef TypeReader::read_dyn(ast::DynType const& type)
         path.size() == 1 ? context_.scope->find(path[0].text) : find_path(path, true);
     std::string const name{path.back().text};
     if (symbol.kind != SymbolKind::trait) {
-        if (symbol)
+        if (symbol) {
             environment_.report(
                 Diagnostic{Code::S2001, path.back().span, fmt::format("`{}` is not a trait", name)}
                     .suggest(fmt::format("`&dyn` is for traits; write `{}`", name)));
-        else if (!context_.scope->is_poisoned(name))
+        } else if (!context_.scope->is_poisoned(name)) {
             environment_.report(Code::S0003, path.back().span,
                                 fmt::format("undefined trait `{}`", name));
+        }
         return environment_.error_type();
     }
     if (!symbol.trait->module) {
@@ -96,17 +102,20 @@ void make_error_set(Variants& variants)
 TypeRef TypeReader::read_one_of(ast::ManyType const& type)
 {
     TypeRef const made = many(TypeKind::one_of, type.parts);
-    if (made->kind != TypeKind::one_of)
+    if (made->kind != TypeKind::one_of) {
         return made;
+    }
     auto const& parts = made->arguments;
     auto const errors = std::count_if(parts.begin(), parts.end(), is_error_type);
-    if (errors == static_cast<std::ptrdiff_t>(parts.size()))
+    if (errors == static_cast<std::ptrdiff_t>(parts.size())) {
         return environment_.open_error();
+    }
     bool const protocols = std::all_of(parts.begin(), parts.end(), [](TypeRef part) {
         return part->kind == TypeKind::variants || part->kind == TypeKind::parameter;
     });
-    if (protocols && errors == 0)
+    if (protocols && errors == 0) {
         return made;
+    }
     environment_.report(
         Diagnostic{Code::S2001, type.span, "a value cannot be of several types"}.suggest(
             errors > 0 ? "write a result that may fail as `T ! E`"
@@ -120,24 +129,31 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
     TypeRef right = type.right ? read(type.right) : nullptr;
     if (!left || !right) {
         TypeRef const value = left ? left : right;
-        if (!value || value->kind == TypeKind::error)
+        if (!value || value->kind == TypeKind::error) {
             return environment_.error_type();
+        }
         return environment_.result(value, environment_.open_error());
     }
-    if (left->kind == TypeKind::error || right->kind == TypeKind::error)
+    if (left->kind == TypeKind::error || right->kind == TypeKind::error) {
         return environment_.error_type();
-    if (is_error_type(left) && !is_error_type(right))
+    }
+    if (is_error_type(left) && !is_error_type(right)) {
         std::swap(left, right);
-    if (!is_error_type(right) && is_plain_enum(right))
+    }
+    if (!is_error_type(right) && is_plain_enum(right)) {
         make_error_set(*right->variants);
-    if (is_error_type(right))
+    }
+    if (is_error_type(right)) {
         return environment_.result(left, right);
+    }
     // In a generic `fn() -> T ! E`, `E` is checked when the function is instantiated.
-    if (right->kind == TypeKind::parameter)
+    if (right->kind == TypeKind::parameter) {
         return environment_.result(left, right);
+    }
     bool const left_void = left->kind == TypeKind::void_;
-    if (left_void != (right->kind == TypeKind::void_))
+    if (left_void != (right->kind == TypeKind::void_)) {
         return environment_.result(left_void ? right : left, environment_.open_error());
+    }
     environment_.report(Diagnostic{
         Code::S2001, type.span,
         fmt::format("neither `{}` nor `{}` is an error type", to_string(left), to_string(right))}

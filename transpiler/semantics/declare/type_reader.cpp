@@ -46,12 +46,15 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{
 
 MemoryTag memory_tag(std::string_view first, std::string_view second)
 {
-    if (first == "Local" && second == "Exclusive")
+    if (first == "Local" && second == "Exclusive") {
         return MemoryTag::local_exclusive;
-    if (first == "Session" && second == "Replicated")
+    }
+    if (first == "Session" && second == "Replicated") {
         return MemoryTag::session_replicated;
-    if (first == "Volatile" && second == "Ephemeral")
+    }
+    if (first == "Volatile" && second == "Ephemeral") {
         return MemoryTag::volatile_ephemeral;
+    }
     return MemoryTag::none;
 }
 
@@ -74,9 +77,11 @@ TypeRef TypeReader::read(ast::Type const* type)
         return read_array(ast::as<ast::ArrayType>(*type));
     case ast::TypeKind::slice: {
         ast::Type const* inner = ast::as<ast::WrappedType>(*type).inner;
-        if (auto const* named = ast::get_if<ast::NamedType>(inner))
-            if (named->path.size() == 1 && named->path[0].text == "u8")
+        if (auto const* named = ast::get_if<ast::NamedType>(inner)) {
+            if (named->path.size() == 1 && named->path[0].text == "u8") {
                 return environment_.string();
+            }
+        }
         TypeRef const element = read(inner);
         return element->kind == TypeKind::error ? element : environment_.slice(element);
     }
@@ -90,8 +95,9 @@ TypeRef TypeReader::read(ast::Type const* type)
     case ast::TypeKind::function: {
         auto const& function = ast::as<ast::FunctionType>(*type);
         std::vector<TypeRef> parts;
-        for (ast::Type const* parameter : function.parameters)
+        for (ast::Type const* parameter : function.parameters) {
             parts.push_back(read_parameter(parameter));
+        }
         parts.push_back(function.result ? read(function.result)
                                         : environment_.scalar(TypeKind::void_));
         return environment_.types.composite(TypeKind::function, std::move(parts), function.async);
@@ -122,8 +128,9 @@ TypeRef TypeReader::read_parameter(ast::Type const* type)
 {
     bool const borrowed =
         type->kind == ast::TypeKind::reference && ast::as<ast::WrappedType>(*type).mut;
-    if (!borrowed)
+    if (!borrowed) {
         return read(type);
+    }
     TypeRef const inner = read(ast::as<ast::WrappedType>(*type).inner);
     return inner->kind == TypeKind::error
                ? inner
@@ -135,8 +142,9 @@ TypeRef TypeReader::many(TypeKind kind, ast::List<ast::Type*> parts)
     std::vector<TypeRef> types;
     for (ast::Type const* part : parts) {
         types.push_back(read(part));
-        if (types.back()->kind == TypeKind::error)
+        if (types.back()->kind == TypeKind::error) {
             return types.back();
+        }
     }
     return environment_.types.composite(kind, std::move(types));
 }
@@ -145,8 +153,9 @@ TypeRef TypeReader::read_array(ast::ArrayType const& type)
 {
     TypeRef const element = read(type.element);
     auto const length = array_size(environment_, context_, *type.size);
-    if (!length || element->kind == TypeKind::error)
+    if (!length || element->kind == TypeKind::error) {
         return environment_.error_type();
+    }
     return environment_.types.array(element, *length);
 }
 
@@ -155,8 +164,9 @@ TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
     if (auto const* named = ast::get_if<ast::NamedType>(type)) {
         if (named->path.size() == 2 && named->arguments.size() == 1) {
             tag = memory_tag(named->path[0].text, named->path[1].text);
-            if (tag != MemoryTag::none)
+            if (tag != MemoryTag::none) {
                 return read(named->arguments[0]);
+            }
         }
     }
     return read(type);
@@ -164,22 +174,25 @@ TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
 
 TypeRef TypeReader::read_named(ast::NamedType const& type)
 {
-    if (type.angle_brackets)
+    if (type.angle_brackets) {
         environment_.report(Diagnostic{Code::W0004, type.span, "type arguments in `<…>`"}.suggest(
             "write them in square brackets"));
+    }
     std::vector<TypeRef> arguments;
     for (ast::Type const* argument : type.arguments) {
         arguments.push_back(read(argument));
-        if (arguments.back()->kind == TypeKind::error)
+        if (arguments.back()->kind == TypeKind::error) {
             return arguments.back();
+        }
     }
     if (type.path.size() == 1) {
         TypeRef const found = find_named(type.path[0].text, arguments, type.span);
         return found ? found : unknown(type.path[0].text, type.path[0].span);
     }
     Symbol const symbol = find_path(type.path, true);
-    if (symbol.is_type())
+    if (symbol.is_type()) {
         return apply(symbol, std::move(arguments), type.span);
+    }
     if (type.path.size() == 2 &&
         memory_tag(type.path[0].text, type.path[1].text) != MemoryTag::none) {
         environment_.report(
@@ -195,8 +208,9 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
 bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScope const& there,
                    Symbol const& symbol, ast::Name name)
 {
-    if (!symbol || symbol.visible || !there.uses_visibility || there.module == here.module)
+    if (!symbol || symbol.visible || !there.uses_visibility || there.module == here.module) {
         return false;
+    }
     environment.report(
         Diagnostic{Code::S4004, name.span,
                    fmt::format("`{}` is not exported by `{}`", name.text, module_name(there))}
@@ -206,19 +220,22 @@ bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScop
 
 Symbol TypeReader::find_path(ast::Path path, bool use)
 {
-    if (!context_.scope->find(path[0].text))
+    if (!context_.scope->find(path[0].text)) {
         return find_in_library(path);
+    }
     ModuleScope* scope = context_.scope;
     for (std::size_t at = 0; at + 1 < path.size(); ++at) {
         Symbol const part = scope->find_before(path[at].text, path[at + 1].text);
-        if (part.kind != SymbolKind::module)
+        if (part.kind != SymbolKind::module) {
             return {};
+        }
         scope = part.module;
     }
     Symbol const found =
         path.size() == 1 ? scope->find(path[0].text) : scope->find_own(path.back().text);
-    if (use)
+    if (use) {
         report_hidden(environment_, *context_.scope, *scope, found, path.back());
+    }
     return found;
 }
 
@@ -226,10 +243,12 @@ Symbol TypeReader::find_path(ast::Path path, bool use)
 Symbol TypeReader::find_in_library(ast::Path path)
 {
     std::string module;
-    for (ast::Name const& part : path.first(path.size() - 1))
+    for (ast::Name const& part : path.first(path.size() - 1)) {
         module += (module.empty() ? "" : "/") + std::string(part.text);
-    if (module == "cluster") // `cluster` is built in, and is not a library module.
+    }
+    if (module == "cluster") { // `cluster` is built in, and is not a library module.
         return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
+    }
     std::string_view const library = library_of(module);
     return library.empty() ? Symbol{}
                            : library_scope(environment_, library).find_own(path.back().text);
@@ -238,28 +257,37 @@ Symbol TypeReader::find_in_library(ast::Path path)
 TypeRef TypeReader::find_named(std::string_view name, std::vector<TypeRef> const& arguments,
                                Span span)
 {
-    if (name == "Self" && context_.self)
+    if (name == "Self" && context_.self) {
         return context_.self;
-    for (TypeParameter const& parameter : context_.generics)
-        if (parameter.name == name)
+    }
+    for (TypeParameter const& parameter : context_.generics) {
+        if (parameter.name == name) {
             return parameter.type;
+        }
+    }
     Symbol const symbol = context_.scope->find(name);
-    if (symbol.is_type())
+    if (symbol.is_type()) {
         return apply(symbol, arguments, span);
+    }
     return builtin(name, arguments, span);
 }
 
 TypeRef TypeReader::builtin(std::string_view name, std::vector<TypeRef> const& arguments, Span span)
 {
-    for (auto const& [scalar, kind] : scalar_names)
-        if (scalar == name)
+    for (auto const& [scalar, kind] : scalar_names) {
+        if (scalar == name) {
             return arguments.empty() ? environment_.scalar(kind)
                                      : wrong_count(name, 0, arguments.size(), span);
-    for (auto const& [alias, target] : aliases)
-        if (alias == name)
+        }
+    }
+    for (auto const& [alias, target] : aliases) {
+        if (alias == name) {
             return apply(environment_.prelude.find_own(target), arguments, span);
-    if (name == "Error" || name == "error")
+        }
+    }
+    if (name == "Error" || name == "error") {
         return environment_.open_error();
+    }
     return nullptr;
 }
 
@@ -268,12 +296,16 @@ namespace {
 /// Returns the lowest profile in which this type of the prelude is available.
 Profile profile_of(Builtins const& known, Struct const& structure)
 {
-    for (Struct const* one : {known.actor_ref, known.reply, known.pid, known.child_status})
-        if (&structure == one)
+    for (Struct const* one : {known.actor_ref, known.reply, known.pid, known.child_status}) {
+        if (&structure == one) {
             return Profile::cluster;
-    for (Struct const* one : {known.channel, known.task, known.nursery, known.context})
-        if (&structure == one)
+        }
+    }
+    for (Struct const* one : {known.channel, known.task, known.nursery, known.context}) {
+        if (&structure == one) {
             return Profile::service;
+        }
+    }
     return structure.builtin && structure.name == "CancelToken" ? Profile::service : Profile::core;
 }
 
@@ -285,26 +317,33 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
     case SymbolKind::structure: {
         Struct* const structure = symbol.structure;
         std::size_t const wanted = structure->generics.size();
-        if (structure == environment_.builtins.channel && arguments.empty())
+        if (structure == environment_.builtins.channel && arguments.empty()) {
             arguments.push_back(environment_.scalar(TypeKind::i64)); // a bare `Channel`
-        if (arguments.size() != wanted)
+        }
+        if (arguments.size() != wanted) {
             return wrong_count(structure->name, wanted, arguments.size(), span);
+        }
         if (Profile const profile = profile_of(environment_.builtins, *structure);
-            profile != Profile::core)
+            profile != Profile::core) {
             need_profile(environment_, *context_.scope, profile, span,
                          fmt::format("`{}`", structure->name));
-        if (structure == environment_.builtins.option)
+        }
+        if (structure == environment_.builtins.option) {
             return environment_.option(arguments[0]);
-        if (structure == environment_.builtins.range)
+        }
+        if (structure == environment_.builtins.range) {
             return environment_.types.composite(TypeKind::range, std::move(arguments));
-        if (structure == environment_.builtins.result)
+        }
+        if (structure == environment_.builtins.result) {
             return environment_.result(arguments[0], arguments[1]);
+        }
         return environment_.types.structure(structure, std::move(arguments));
     }
     case SymbolKind::variants: {
         std::size_t const wanted = symbol.variants->generics.size();
-        if (arguments.size() != wanted)
+        if (arguments.size() != wanted) {
             return wrong_count(symbol.variants->name, wanted, arguments.size(), span);
+        }
         return environment_.types.variants(symbol.variants, std::move(arguments));
     }
     case SymbolKind::alias:
@@ -317,11 +356,12 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
         Diagnostic problem{
             Code::S2001, span,
             fmt::format("`{}` is an actor, not the type of a value", symbol.actor->name)};
-        if (symbol.actor->message)
+        if (symbol.actor->message) {
             problem.suggest(fmt::format("a reference to it is `ActorRef[{}]`",
                                         to_string(symbol.actor->message)));
-        else
+        } else {
             problem.suggest("a reference to it is an `ActorRef` of its message type");
+        }
         environment_.report(std::move(problem));
         return environment_.error_type();
     }
@@ -343,20 +383,24 @@ TypeRef TypeReader::apply_alias(AliasEntity& alias, std::vector<TypeRef> const& 
 {
     TypeRef const target = resolve_alias(alias, span);
     std::size_t const wanted = alias.syntax->generics.size();
-    if (target->kind == TypeKind::error)
+    if (target->kind == TypeKind::error) {
         return target;
-    if (arguments.size() != wanted)
+    }
+    if (arguments.size() != wanted) {
         return wrong_count(alias.name, wanted, arguments.size(), span);
+    }
     Substitution substitution;
-    for (std::size_t at = 0; at < wanted; ++at)
+    for (std::size_t at = 0; at < wanted; ++at) {
         substitution[alias.generics[at].type->number] = arguments[at];
+    }
     return wanted ? substitute(environment_.types, target, substitution) : target;
 }
 
 TypeRef TypeReader::resolve_alias(AliasEntity& alias, Span span)
 {
-    if (alias.resolved)
+    if (alias.resolved) {
         return alias.resolved;
+    }
     if (alias.resolving) {
         environment_.report(Diagnostic{
             Code::S2002, span, fmt::format("`{}` is defined in terms of itself", alias.name)}
@@ -369,13 +413,16 @@ TypeRef TypeReader::resolve_alias(AliasEntity& alias, Span span)
     TypeContext const context{alias.scope, alias.generics, nullptr};
     TypeRef const target = TypeReader{environment_, context}.read(alias.syntax->type);
     alias.resolving = false;
-    if (alias.resolved)
+    if (alias.resolved) {
         return alias.resolved;
-    if (!alias.syntax->unique || target->kind == TypeKind::error)
+    }
+    if (!alias.syntax->unique || target->kind == TypeKind::error) {
         return alias.resolved = target;
+    }
     std::vector<TypeRef> arguments{target};
-    for (TypeParameter const& parameter : alias.generics)
+    for (TypeParameter const& parameter : alias.generics) {
         arguments.push_back(parameter.type);
+    }
     alias.resolved =
         environment_.types.unique(alias.name, environment_.next_identity++, std::move(arguments));
     return alias.resolved;
@@ -401,28 +448,35 @@ TypeRef TypeReader::beyond_profile(std::string_view feature, Profile profile, Sp
 
 TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
 {
-    if (name == "Any")
+    if (name == "Any") {
         return beyond_profile("dynamic typing", Profile::script, span,
                               "make it a type parameter, a `&dyn Trait` or an `enum`");
-    if (context_.scope->is_poisoned(name))
+    }
+    if (context_.scope->is_poisoned(name)) {
         return environment_.error_type();
+    }
     std::vector<std::string_view> candidates;
     context_.scope->collect_names(candidates);
     std::erase_if(candidates, [&](std::string_view candidate) {
         return !context_.scope->find(candidate).is_type();
     });
-    for (auto const& [scalar, kind] : scalar_names)
+    for (auto const& [scalar, kind] : scalar_names) {
         candidates.push_back(scalar);
-    for (auto const& [alias, target] : aliases)
+    }
+    for (auto const& [alias, target] : aliases) {
         candidates.push_back(alias);
+    }
     candidates.push_back("Error");
-    if (context_.self)
+    if (context_.self) {
         candidates.push_back("Self");
-    for (TypeParameter const& parameter : context_.generics)
+    }
+    for (TypeParameter const& parameter : context_.generics) {
         candidates.push_back(parameter.name);
+    }
     Diagnostic problem{Code::S0003, span, fmt::format("undefined type `{}`", name)};
-    if (!suggest_nearest(problem, name, candidates))
+    if (!suggest_nearest(problem, name, candidates)) {
         problem.note("no type with this name is in scope").suggest(std::move(help));
+    }
     environment_.report(std::move(problem));
     return environment_.error_type();
 }

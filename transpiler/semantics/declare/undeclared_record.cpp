@@ -38,8 +38,9 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
     Module* const module = scope.module;
     if (environment.options.strict || !module || name.text == "Self" ||
         !module->syntax->record_names.contains(name.text) ||
-        may_mean_another(environment, scope, name.text))
+        may_mean_another(environment, scope, name.text)) {
         return nullptr;
+    }
     Struct& made = environment.program.structs.emplace_back();
     made.name = name.text;
     made.span = name.span;
@@ -69,11 +70,13 @@ Struct* record_type(Environment& environment, ModuleScope& scope, std::vector<Fi
                     Span span)
 {
     std::string key = std::to_string(scope.module->file);
-    for (Field const& field : fields)
+    for (Field const& field : fields) {
         key += fmt::format(", {}: {}", field.name, to_string(field.type));
+    }
     Struct*& known = environment.records[key];
-    if (known)
+    if (known) {
         return known;
+    }
     Struct& made = environment.program.structs.emplace_back();
     made.name = "Record";
     made.span = span;

@@ -23,8 +23,9 @@ Function const* own_operation(Environment const& environment, TypeRef type, Trai
         auto const found = environment.other_methods.find(type);
         methods = found == environment.other_methods.end() ? nullptr : &found->second;
     }
-    if (!methods)
+    if (!methods) {
         return nullptr;
+    }
     auto const found =
         std::find_if(methods->begin(), methods->end(),
                      [trait](Function const* method) { return method->implements == trait; });
@@ -36,10 +37,12 @@ namespace {
 /// Returns the module that declares the type, or null for a built-in type.
 Module const* declaring_module(TypeRef type)
 {
-    if (type->kind == TypeKind::structure)
+    if (type->kind == TypeKind::structure) {
         return type->structure->module;
-    if (type->kind == TypeKind::variants)
+    }
+    if (type->kind == TypeKind::variants) {
         return type->variants->module;
+    }
     return nullptr;
 }
 
@@ -58,20 +61,25 @@ bool implements_itself(Environment const& environment, TypeRef type, Trait const
 std::string missing_impl(Environment const& environment, TypeRef type, Trait const* trait)
 {
     std::string const name = to_string(type);
-    if (trait == environment.builtins.comparison)
+    if (trait == environment.builtins.comparison) {
         return "return `a < b`, or `compare(a, b)`";
-    if (type->kind == TypeKind::parameter)
+    }
+    if (type->kind == TypeKind::parameter) {
         return fmt::format("write `[{0}: {1}]` where `{0}` is declared", name, trait->name);
-    if (!declaring_module(type))
+    }
+    if (!declaring_module(type)) {
         return {};
-    if (trait == environment.builtins.ord)
+    }
+    if (trait == environment.builtins.ord) {
         return fmt::format("write `impl Ord for {0}` with `func compare(self, other: {0}) -> i64`",
                            name);
+    }
     if (trait == environment.builtins.hash &&
-        own_operation(environment, type, environment.builtins.eq))
+        own_operation(environment, type, environment.builtins.eq)) {
         return fmt::format(
             "`{0}` has its own `eq`, so write `impl Hash for {0}` with `func hash(self) -> i64`",
             name);
+    }
     return {};
 }
 

@@ -17,14 +17,17 @@ bool mentions(TypeRef type, TypeRef wanted)
 
 void collect(Trait const& trait, std::vector<Function*>& all)
 {
-    if (is_built_in(trait)) // A type can satisfy a built-in trait without having its methods.
+    if (is_built_in(trait)) { // A type can satisfy a built-in trait without having its methods.
         return;
-    for (TypeRef const super : trait.supertraits)
+    }
+    for (TypeRef const super : trait.supertraits) {
         collect(*super->trait, all);
+    }
     for (Function* method : trait.methods) {
         bool const known = std::find(all.begin(), all.end(), method) != all.end();
-        if (!known && is_dynamic(*method))
+        if (!known && is_dynamic(*method)) {
             all.push_back(method);
+        }
     }
 }
 
@@ -32,8 +35,9 @@ void collect(Trait const& trait, std::vector<Function*>& all)
 
 bool is_dynamic(Function const& method)
 {
-    if (method.is_static || !method.generics.empty() || mentions(method.result, method.owner))
+    if (method.is_static || !method.generics.empty() || mentions(method.result, method.owner)) {
         return false;
+    }
     return std::none_of(method.parameters.begin(), method.parameters.end(),
                         [&](Local const* parameter) {
                             return !parameter->self && mentions(parameter->type, method.owner);

@@ -72,8 +72,9 @@ std::vector<std::string_view> const& library_paths()
 {
     static std::vector<std::string_view> const paths = [] {
         std::vector<std::string_view> made;
-        for (Library const& library : libraries)
+        for (Library const& library : libraries) {
             made.push_back(library.path);
+        }
         return made;
     }();
     return paths;
@@ -81,21 +82,27 @@ std::vector<std::string_view> const& library_paths()
 
 ModuleScope& library_scope(Environment& environment, std::string_view library)
 {
-    for (ModuleScope& scope : environment.libraries)
-        if (scope.library == library)
+    for (ModuleScope& scope : environment.libraries) {
+        if (scope.library == library) {
             return scope;
+        }
+    }
     ModuleScope& scope = environment.libraries.emplace_back();
     scope.library = library;
-    for (auto const& [name, overloads] : environment.prelude.functions)
+    for (auto const& [name, overloads] : environment.prelude.functions) {
         if (name.size() > library.size() && name.starts_with(library) &&
-            name[library.size()] == '.')
+            name[library.size()] == '.') {
             scope.functions.emplace(name.substr(library.size() + 1), overloads);
+        }
+    }
     std::string_view const prefix = library == "net" ? "Net" : library == "http" ? "Http" : "";
     for (auto const& [name, symbol] : environment.prelude.names) {
-        if (symbol.is_type())
+        if (symbol.is_type()) {
             scope.names.emplace(name, symbol);
-        if (symbol.is_type() && !prefix.empty() && name.starts_with(prefix))
+        }
+        if (symbol.is_type() && !prefix.empty() && name.starts_with(prefix)) {
             (scope.names[name.substr(prefix.size())] = symbol).needs_module = true;
+        }
     }
     return scope;
 }

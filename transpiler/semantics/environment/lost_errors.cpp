@@ -14,10 +14,12 @@ public:
 
     bool finds_error(TypeRef type)
     {
-        if (!type || !seen_.insert(type).second || !holds_its_arguments(type))
+        if (!type || !seen_.insert(type).second || !holds_its_arguments(type)) {
             return false;
-        if (type->kind == TypeKind::result || is_error_type(type))
+        }
+        if (type->kind == TypeKind::result || is_error_type(type)) {
             return true;
+        }
         auto const in_field = [this](Field const& field) { return finds_error(field.type); };
         auto const in_case = [&](Case const& case_) {
             return std::ranges::any_of(case_.fields, in_field);
@@ -32,8 +34,9 @@ private:
     /// A function or a handle only mentions the types of values that are kept elsewhere.
     bool holds_its_arguments(TypeRef type) const
     {
-        if (type->kind != TypeKind::structure)
+        if (type->kind != TypeKind::structure) {
             return type->kind != TypeKind::function && type->kind != TypeKind::dyn;
+        }
         return type->structure != builtins_.reply && type->structure != builtins_.channel &&
                type->structure != builtins_.actor_ref;
     }
@@ -59,23 +62,27 @@ bool is_dropped(DroppedValue const& dropped)
 
 TypeRef lost_type(Expr const& value)
 {
-    if (value.kind == ExprKind::convert && as<Convert>(value).conversion == Conversion::ok)
+    if (value.kind == ExprKind::convert && as<Convert>(value).conversion == Conversion::ok) {
         return as<Convert>(value).operand->type;
+    }
     if (value.kind == ExprKind::call) {
         // The element that `remove` or `pop` returns is meant to be discarded, even if it is an
         // error.
         Function const& callee = *as<Call>(value).function;
         if (!callee.error_matters || (callee.kind == FunctionKind::builtin && callee.mutates_self &&
-                                      value.type->kind == TypeKind::option))
+                                      value.type->kind == TypeKind::option)) {
             return nullptr;
+        }
     }
-    if (value.kind != ExprKind::spawn_task)
+    if (value.kind != ExprKind::spawn_task) {
         return value.type;
+    }
     auto const& task = as<SpawnTask>(value);
     TypeRef const result = value.type->arguments[0];
     // A nursery passes on the failure of its task.
-    if (task.nursery)
+    if (task.nursery) {
         return result->kind == TypeKind::result ? result->arguments[0] : result;
+    }
     return task.closure->kind == ExprKind::closure
                ? lost_type(*as<Closure>(*task.closure).function->body)
                : result;
@@ -91,8 +98,9 @@ std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Environment cons
     std::unordered_map<Expr const*, TypeRef> found;
     for (DroppedValue const& dropped : environment.dropped_values) {
         TypeRef const type = is_dropped(dropped) ? lost_type(*dropped.value) : nullptr;
-        if (type && type->open && !may_hold_error(environment.builtins, type))
+        if (type && type->open && !may_hold_error(environment.builtins, type)) {
             found.emplace(dropped.value, type);
+        }
     }
     return found;
 }

@@ -15,9 +15,11 @@ public:
 
     void block(ast::Block const* block)
     {
-        if (block)
-            for (ast::Stmt const* one : block->statements)
+        if (block) {
+            for (ast::Stmt const* one : block->statements) {
                 statement(*one);
+            }
+        }
     }
     Span found;
 
@@ -30,17 +32,21 @@ private:
     void target(ast::Expr const* place)
     {
         place = ast::without_parentheses(place);
-        if (is_name(place))
+        if (is_name(place)) {
             found = place->span;
-        if (place->kind != ast::ExprKind::tuple)
+        }
+        if (place->kind != ast::ExprKind::tuple) {
             return expression(place);
-        for (ast::Expr const* element : ast::as<ast::Many>(*place).elements)
+        }
+        for (ast::Expr const* element : ast::as<ast::Many>(*place).elements) {
             target(element);
+        }
     }
     void arguments(ast::List<ast::Argument> list)
     {
-        for (ast::Argument const& argument : list)
+        for (ast::Argument const& argument : list) {
             expression(argument.value);
+        }
     }
     void statement(ast::Stmt const& statement);
     void expression(ast::Expr const* expression);
@@ -79,8 +85,9 @@ void UseSearch::statement(ast::Stmt const& statement)
         return block(ast::as<ast::Using>(statement).body);
     case ast::StmtKind::with_chain: {
         auto const& node = ast::as<ast::WithChain>(statement);
-        for (ast::WithStep const& step : node.steps)
+        for (ast::WithStep const& step : node.steps) {
             expression(step.value);
+        }
         block(node.body);
         return block(node.otherwise);
     }
@@ -89,15 +96,17 @@ void UseSearch::statement(ast::Stmt const& statement)
         return block(ast::as<ast::WithBlock>(statement).body);
     case ast::StmtKind::receive: {
         auto const& node = ast::as<ast::Receive>(statement);
-        for (ast::ReceiveArm const& arm : node.arms)
+        for (ast::ReceiveArm const& arm : node.arms) {
             block(arm.body);
+        }
         block(node.body);
         return block(node.after ? node.after->body : nullptr);
     }
     case ast::StmtKind::declaration:
         if (auto const* node =
-                ast::get_if<ast::Function>(ast::as<ast::DeclStmt>(statement).declaration))
+                ast::get_if<ast::Function>(ast::as<ast::DeclStmt>(statement).declaration)) {
             block(node->body);
+        }
         return;
     case ast::StmtKind::yield:
         return expression(ast::as<ast::Yield>(statement).value);
@@ -116,8 +125,9 @@ void UseSearch::control(ast::Expr const& node)
         return block(ast::as<ast::Catch>(node).body);
     case ast::ExprKind::spawn:
         expression(ast::as<ast::Spawn>(node).target);
-        for (ast::Expr const* one : ast::as<ast::Spawn>(node).more)
+        for (ast::Expr const* one : ast::as<ast::Spawn>(node).more) {
             expression(one);
+        }
         return block(ast::as<ast::Spawn>(node).body);
     case ast::ExprKind::nursery:
         block(ast::as<ast::Nursery>(node).body);
@@ -152,24 +162,28 @@ void UseSearch::literal(ast::Expr const& node)
 {
     switch (node.kind) {
     case ast::ExprKind::interpolation:
-        for (ast::InterpolationPart const& part : ast::as<ast::Interpolation>(node).parts)
+        for (ast::InterpolationPart const& part : ast::as<ast::Interpolation>(node).parts) {
             expression(part.value);
+        }
         return;
     case ast::ExprKind::array:
     case ast::ExprKind::tuple:
     case ast::ExprKind::slice_literal:
-        for (ast::Expr const* one : static_cast<ast::Many const&>(node).elements)
+        for (ast::Expr const* one : static_cast<ast::Many const&>(node).elements) {
             expression(one);
+        }
         return;
     case ast::ExprKind::enum_literal:
     case ast::ExprKind::struct_literal:
     case ast::ExprKind::anonymous_literal:
-        for (ast::FieldInit const& field : static_cast<ast::Literal const&>(node).fields)
+        for (ast::FieldInit const& field : static_cast<ast::Literal const&>(node).fields) {
             expression(field.value);
+        }
         return;
     case ast::ExprKind::table:
-        for (ast::TableEntry const& entry : ast::as<ast::Table>(node).entries)
+        for (ast::TableEntry const& entry : ast::as<ast::Table>(node).entries) {
             expression(entry.value);
+        }
         return;
     case ast::ExprKind::return_:
     case ast::ExprKind::fail:
@@ -188,8 +202,9 @@ bool UseSearch::is_taken(ast::Call const& call) const
 
 void UseSearch::expression(ast::Expr const* node)
 {
-    if (!node || !found.empty())
+    if (!node || !found.empty()) {
         return;
+    }
     switch (node->kind) {
     case ast::ExprKind::member:
         return expression(ast::as<ast::Member>(*node).base);
@@ -198,14 +213,16 @@ void UseSearch::expression(ast::Expr const* node)
     case ast::ExprKind::index:
         return expression(ast::as<ast::Index>(*node).base);
     case ast::ExprKind::call:
-        if (is_taken(ast::as<ast::Call>(*node)))
+        if (is_taken(ast::as<ast::Call>(*node))) {
             found = node->span;
+        }
         expression(ast::as<ast::Call>(*node).callee);
         return arguments(ast::as<ast::Call>(*node).arguments);
     case ast::ExprKind::unary: {
         auto const& unary = ast::as<ast::Unary>(*node);
-        if (unary.op == ast::UnaryOp::reference_mut && is_name(unary.operand))
+        if (unary.op == ast::UnaryOp::reference_mut && is_name(unary.operand)) {
             found = unary.span;
+        }
         return expression(unary.operand);
     }
     case ast::ExprKind::binary:

@@ -24,10 +24,12 @@ constexpr std::array<std::pair<std::string_view, Profile>, 22> spellings{{
 
 bool includes(Profile active, Profile wanted)
 {
-    if (active == Profile::sovereign)
+    if (active == Profile::sovereign) {
         return wanted <= Profile::sovereign;
-    if (active == Profile::compute || active == Profile::script)
+    }
+    if (active == Profile::compute || active == Profile::script) {
         return wanted == Profile::core || wanted == active;
+    }
     return wanted <= active;
 }
 
@@ -41,30 +43,39 @@ public:
     {
         std::string_view written = environment_.options.profile;
         Span place{module.file, 0, 0};
-        for (ast::Item const& item : module.items)
+        for (ast::Item const& item : module.items) {
             if (item.profile && written.empty()) {
                 written = item.profile->profile;
                 place = item.profile->span;
             }
-        if (!written.empty())
+        }
+        if (!written.empty()) {
             set(written, place);
-        for (ast::Item const& item : module.items)
-            if (item.import)
+        }
+        for (ast::Item const& item : module.items) {
+            if (item.import) {
                 import(*item.import);
-        for (ast::Item const& item : module.items)
-            if (item.kind == ast::ItemKind::statement)
-                if (auto const* nested = ast::get_if<ast::DeclStmt>(item.statement))
+            }
+        }
+        for (ast::Item const& item : module.items) {
+            if (item.kind == ast::ItemKind::statement) {
+                if (auto const* nested = ast::get_if<ast::DeclStmt>(item.statement)) {
                     declaration(*nested->declaration);
+                }
+            }
+        }
     }
 
 private:
     void set(std::string_view written, Span place)
     {
-        while (written.starts_with(':'))
+        while (written.starts_with(':')) {
             written.remove_prefix(1);
+        }
         scope_.lenient_profile = written.ends_with('!');
-        if (scope_.lenient_profile)
+        if (scope_.lenient_profile) {
             written.remove_suffix(1);
+        }
         std::vector<std::string_view> names;
         for (auto const& [name, profile] : spellings) {
             names.push_back(name);
@@ -95,27 +106,31 @@ private:
             import.kind == ast::Import::Kind::graft ||
             (import.kind == ast::Import::Kind::use_foreign && import.language != "cpp" &&
              std::find(known.begin(), known.end(), import.text) == known.end());
-        if (!foreign)
+        if (!foreign) {
             return;
-        if (includes(scope_.profile, Profile::sovereign))
+        }
+        if (includes(scope_.profile, Profile::sovereign)) {
             environment_.unsupported(import.span, "code in another language",
                                      "call C++: `use cpp \"header.hpp\"` and `extern func`");
-        else
+        } else {
             need(Profile::sovereign, import.span, "grafts");
+        }
     }
 
     void methods(ast::List<ast::Function*> functions)
     {
-        for (ast::Function const* function : functions)
+        for (ast::Function const* function : functions) {
             declaration(*function);
+        }
     }
 
     /// Requires `:cluster` for a declaration, and suppresses further profile errors inside it.
     void need_whole(ast::Decl const& declaration, std::string_view what)
     {
         need(Profile::cluster, declaration.name ? declaration.name.span : declaration.span, what);
-        if (!includes(scope_.profile, Profile::cluster))
+        if (!includes(scope_.profile, Profile::cluster)) {
             scope_.beyond_profile.push_back(declaration.span);
+        }
     }
 
     void declaration(ast::Decl const& declaration)
@@ -123,8 +138,9 @@ private:
         Span const span = declaration.name ? declaration.name.span : declaration.span;
         switch (declaration.kind) {
         case ast::DeclKind::function:
-            if (ast::as<ast::Function>(declaration).async)
+            if (ast::as<ast::Function>(declaration).async) {
                 need(Profile::service, span, "async functions");
+            }
             break;
         case ast::DeclKind::actor:
             need_whole(declaration, ast::as<ast::Actor>(declaration).grain ? "grain declarations"
@@ -134,8 +150,9 @@ private:
             need_whole(declaration, "supervisor declarations");
             break;
         case ast::DeclKind::variants:
-            if (ast::as<ast::Variants>(declaration).variants_kind == ast::VariantsKind::message)
+            if (ast::as<ast::Variants>(declaration).variants_kind == ast::VariantsKind::message) {
                 need_whole(declaration, "message protocols");
+            }
             break;
         case ast::DeclKind::structure:
             return methods(ast::as<ast::Struct>(declaration).methods);
@@ -178,12 +195,14 @@ void need_profile(Environment& environment, ModuleScope const& scope, Profile wa
 {
     bool const inside = std::any_of(scope.beyond_profile.begin(), scope.beyond_profile.end(),
                                     [&](Span whole) { return whole.contains(span); });
-    if (inside || includes(scope.profile, wanted))
+    if (inside || includes(scope.profile, wanted)) {
         return;
+    }
     std::string const level{name_of(wanted)};
     Diagnostic problem{Code::S0100, span, profile_message(feature, wanted, scope.profile)};
-    if (scope.lenient_profile)
+    if (scope.lenient_profile) {
         problem.severity = diagnostics::Severity::warning;
+    }
     environment.report(problem.suggest(fmt::format("upgrade to `:{}` to use {}", level, feature)));
 }
 

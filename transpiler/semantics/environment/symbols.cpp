@@ -36,8 +36,9 @@ bool Symbol::is_type() const
 
 Symbol ModuleScope::find_own(std::string_view name) const
 {
-    if (auto found = names.find(name); found != names.end())
+    if (auto found = names.find(name); found != names.end()) {
         return found->second;
+    }
     if (auto found = functions.find(name); found != functions.end()) {
         Symbol symbol;
         symbol.kind = SymbolKind::functions;
@@ -52,8 +53,9 @@ Symbol ModuleScope::find_own(std::string_view name) const
 Symbol ModuleScope::find(std::string_view name) const
 {
     if (Symbol own = find_own(name)) {
-        if (own.kind != SymbolKind::module)
+        if (own.kind != SymbolKind::module) {
             return own;
+        }
         used_imports.insert(own.module);
         Symbol const namesake = own.module->module ? own.module->find_own(name) : Symbol{};
         bool const open =
@@ -65,27 +67,33 @@ Symbol ModuleScope::find(std::string_view name) const
         used_imports.insert(&found->second);
         return found->second;
     }
-    if (parent)
+    if (parent) {
         return parent->find(name);
-    for (ModuleScope const* imported : open_imports)
+    }
+    for (ModuleScope const* imported : open_imports) {
         if (Symbol symbol = imported->find_own(name);
             symbol && !symbol.needs_module && (symbol.visible || !imported->uses_visibility)) {
             used_imports.insert(imported);
             return symbol;
         }
-    for (ModuleScope const* sibling : siblings)
-        if (Symbol symbol = sibling->find_own(name))
+    }
+    for (ModuleScope const* sibling : siblings) {
+        if (Symbol symbol = sibling->find_own(name)) {
             return symbol;
+        }
+    }
     return prelude ? prelude->find_own(name) : Symbol{};
 }
 
 Symbol ModuleScope::find_before(std::string_view name, std::string_view member) const
 {
     Symbol found = find_own(name);
-    if (!found && parent)
+    if (!found && parent) {
         return parent->find_before(name, member);
-    if (!found.module)
+    }
+    if (!found.module) {
         found = find(name);
+    }
     if (found.module && found.module->find_own(member)) {
         used_imports.insert(found.module);
         found.kind = SymbolKind::module;
@@ -96,8 +104,9 @@ Symbol ModuleScope::find_before(std::string_view name, std::string_view member) 
 
 bool ModuleScope::is_poisoned(std::string_view name) const
 {
-    if (parent)
+    if (parent) {
         return parent->is_poisoned(name);
+    }
     auto const in = [&](ModuleScope const& scope) {
         return scope.lacks_import || scope.poisoned_names.contains(name) ||
                (scope.lost && scope.lost->contains(name));
@@ -112,22 +121,28 @@ bool ModuleScope::is_poisoned(std::string_view name) const
 void ModuleScope::collect_names(std::vector<std::string_view>& all) const
 {
     auto add = [&](ModuleScope const& scope) {
-        for (auto const& [name, symbol] : scope.names)
+        for (auto const& [name, symbol] : scope.names) {
             all.push_back(name);
-        for (auto const& [name, overloads] : scope.functions)
+        }
+        for (auto const& [name, overloads] : scope.functions) {
             all.push_back(name);
+        }
     };
     add(*this);
-    for (auto const& [name, symbol] : selected)
+    for (auto const& [name, symbol] : selected) {
         all.push_back(name);
-    for (ModuleScope const* scope : open_imports)
+    }
+    for (ModuleScope const* scope : open_imports) {
         add(*scope);
-    for (ModuleScope const* scope : siblings)
+    }
+    for (ModuleScope const* scope : siblings) {
         add(*scope);
-    if (parent)
+    }
+    if (parent) {
         parent->collect_names(all);
-    else if (prelude)
+    } else if (prelude) {
         add(*prelude);
+    }
 }
 
 std::string module_name(ModuleScope const& scope)
@@ -143,18 +158,22 @@ void LocalScopes::pop()
 
 Local* LocalScopes::find(std::string_view name) const
 {
-    for (auto local = locals_.rbegin(); local != locals_.rend(); ++local)
-        if ((*local)->name == name)
+    for (auto local = locals_.rbegin(); local != locals_.rend(); ++local) {
+        if ((*local)->name == name) {
             return *local;
+        }
+    }
     return nullptr;
 }
 
 Local* LocalScopes::find_in_innermost(std::string_view name) const
 {
     std::size_t const begin = marks_.empty() ? 0 : marks_.back();
-    for (std::size_t at = locals_.size(); at > begin; --at)
-        if (locals_[at - 1]->name == name)
+    for (std::size_t at = locals_.size(); at > begin; --at) {
+        if (locals_[at - 1]->name == name) {
             return locals_[at - 1];
+        }
+    }
     return nullptr;
 }
 

@@ -34,27 +34,35 @@ bool has_bound(TypeRef parameter, Trait const* wanted)
 /// Finds `wanted` among `trait` and its supertraits. Returns it with its type arguments, or null.
 TypeRef seen_as(TypeTable& types, TypeRef trait, Trait const& wanted)
 {
-    if (trait->trait == &wanted)
+    if (trait->trait == &wanted) {
         return trait;
+    }
     Substitution const arguments = trait_arguments(trait);
-    for (TypeRef const super : trait->trait->supertraits)
-        if (TypeRef const found = seen_as(types, substitute(types, super, arguments), wanted))
+    for (TypeRef const super : trait->trait->supertraits) {
+        if (TypeRef const found = seen_as(types, substitute(types, super, arguments), wanted)) {
             return found;
+        }
+    }
     return nullptr;
 }
 
 /// Returns whether an impl for `pattern`, such as `Box[T]`, may apply to `type`.
 bool matches(TypeRef pattern, TypeRef type)
 {
-    if (pattern == type || pattern->kind == TypeKind::parameter || type->kind == TypeKind::variable)
+    if (pattern == type || pattern->kind == TypeKind::parameter ||
+        type->kind == TypeKind::variable) {
         return true;
+    }
     if (pattern->kind != type->kind || pattern->structure != type->structure ||
         pattern->variants != type->variants || pattern->number != type->number ||
-        pattern->arguments.size() != type->arguments.size())
+        pattern->arguments.size() != type->arguments.size()) {
         return false;
-    for (std::size_t at = 0; at < type->arguments.size(); ++at)
-        if (!matches(pattern->arguments[at], type->arguments[at]))
+    }
+    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
+        if (!matches(pattern->arguments[at], type->arguments[at])) {
             return false;
+        }
+    }
     return true;
 }
 
@@ -67,13 +75,18 @@ bool has_name(Function const& method, std::string_view name)
 /// numbers satisfy them through functions and have no such methods.
 void methods_of_trait(Trait const& trait, std::string_view name, std::vector<Function*>& found)
 {
-    if (is_built_in(trait))
+    if (is_built_in(trait)) {
         return;
-    for (Function* method : trait.methods)
-        if (has_name(*method, name) && std::find(found.begin(), found.end(), method) == found.end())
+    }
+    for (Function* method : trait.methods) {
+        if (has_name(*method, name) &&
+            std::find(found.begin(), found.end(), method) == found.end()) {
             found.push_back(method);
-    for (TypeRef const super : trait.supertraits)
+        }
+    }
+    for (TypeRef const super : trait.supertraits) {
         methods_of_trait(*super->trait, name, found);
+    }
 }
 
 /// The state of a search through the parts of a value.
@@ -86,29 +99,35 @@ struct Seen {
 /// Returns whether every part of a value passes the test. A recursive type is visited only once.
 template <class Test> bool all_parts(TypeRef type, Test const& test, Seen& seen)
 {
-    if (std::find(seen.types.begin(), seen.types.end(), type) != seen.types.end())
+    if (std::find(seen.types.begin(), seen.types.end(), type) != seen.types.end()) {
         return true;
+    }
     seen.types.push_back(type);
-    for (TypeRef held : held_types(type))
-        if (!test(held, seen))
+    for (TypeRef held : held_types(type)) {
+        if (!test(held, seen)) {
             return false;
+        }
+    }
     bool const around = std::exchange(seen.declaration, true);
     auto holds = [&](Field const& field) { return !field.type || test(field.type, seen); };
     auto all = [&](auto const& fields) { return std::all_of(fields.begin(), fields.end(), holds); };
     bool fits = true;
-    if (type->kind == TypeKind::structure)
+    if (type->kind == TypeKind::structure) {
         fits = all(type->structure->fields);
-    if (type->kind == TypeKind::variants)
+    }
+    if (type->kind == TypeKind::variants) {
         fits = std::all_of(type->variants->cases.begin(), type->variants->cases.end(),
                            [&](Case const& case_) { return all(case_.fields); });
+    }
     seen.declaration = around;
     return fits;
 }
 
 bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
 {
-    if (implements_itself(environment, type, environment.builtins.eq))
+    if (implements_itself(environment, type, environment.builtins.eq)) {
         return true;
+    }
     switch (type->kind) {
     case TypeKind::function:
     case TypeKind::supervisor_ref:
@@ -120,11 +139,13 @@ bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
         return seen.declaration || has_bound(type, environment.builtins.eq) ||
                has_bound(type, environment.builtins.numeric);
     case TypeKind::structure:
-        if (type->structure == environment.builtins.actor_ref)
+        if (type->structure == environment.builtins.actor_ref) {
             return true;
+        }
         if (type->structure == environment.builtins.reply ||
-            type->structure == environment.builtins.timer)
+            type->structure == environment.builtins.timer) {
             return false;
+        }
         break;
     default:
         break;
@@ -136,21 +157,27 @@ bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
 
 bool ordered(Environment const& environment, TypeRef type)
 {
-    if (is_numeric(type) || type->kind == TypeKind::character || type->kind == TypeKind::boolean)
+    if (is_numeric(type) || type->kind == TypeKind::character || type->kind == TypeKind::boolean) {
         return true;
-    if (type->kind == TypeKind::parameter)
+    }
+    if (type->kind == TypeKind::parameter) {
         return has_bound(type, environment.builtins.ord) ||
                has_bound(type, environment.builtins.numeric);
-    if (type->kind == TypeKind::tuple)
+    }
+    if (type->kind == TypeKind::tuple) {
         return std::all_of(type->arguments.begin(), type->arguments.end(),
                            [&](TypeRef part) { return ordered(environment, part); });
-    if (implements_itself(environment, type, environment.builtins.ord))
+    }
+    if (implements_itself(environment, type, environment.builtins.ord)) {
         return true;
+    }
     if (type->kind == TypeKind::unique || type->kind == TypeKind::option ||
-        type->structure == environment.builtins.list)
+        type->structure == environment.builtins.list) {
         return ordered(environment, type->arguments[0]);
-    if (type->kind == TypeKind::variants)
+    }
+    if (type->kind == TypeKind::variants) {
         return type->variants->payload_free && !is_flags(type);
+    }
     if (type->kind == TypeKind::structure) {
         Builtins const& known = environment.builtins;
         return type->structure == known.string || type->structure == known.bytes ||
@@ -162,25 +189,31 @@ bool ordered(Environment const& environment, TypeRef type)
 /// Equal values must have equal hashes, so a type with its own `eq` needs its own `hash`.
 bool hashable(Environment const& environment, TypeRef type, Seen& seen)
 {
-    if (implements_itself(environment, type, environment.builtins.hash))
+    if (implements_itself(environment, type, environment.builtins.hash)) {
         return true;
-    if (own_operation(environment, type, environment.builtins.eq))
+    }
+    if (own_operation(environment, type, environment.builtins.eq)) {
         return false;
-    if (type->kind == TypeKind::parameter)
+    }
+    if (type->kind == TypeKind::parameter) {
         return seen.declaration || has_bound(type, environment.builtins.hash);
+    }
     if (type->kind == TypeKind::structure && type->structure->builtin) {
         Builtins const& known = environment.builtins;
-        if (type->structure == known.actor_ref)
+        if (type->structure == known.actor_ref) {
             return true;
+        }
         bool const value = type->structure == known.string || type->structure == known.bytes ||
                            type->structure == known.list || type->structure == known.pid ||
                            type->structure == known.timestamp || type->structure == known.duration;
-        if (!value)
+        if (!value) {
             return false;
+        }
     }
     if (type->kind == TypeKind::one_of ||
-        (type->kind == TypeKind::variants && type->variants == environment.builtins.exit_reason))
+        (type->kind == TypeKind::variants && type->variants == environment.builtins.exit_reason)) {
         return false;
+    }
     Seen equal_seen{{}, seen.declaration};
     return equal_values(environment, type, equal_seen) &&
            all_parts(
@@ -194,32 +227,44 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
 {
     Builtins const& known = environment.builtins;
     Seen seen;
-    if (type->kind == TypeKind::error || type->kind == TypeKind::never)
+    if (type->kind == TypeKind::error || type->kind == TypeKind::never) {
         return true;
-    if (trait == known.eq)
+    }
+    if (trait == known.eq) {
         return equal_values(environment, type, seen);
-    if (trait == known.ord)
+    }
+    if (trait == known.ord) {
         return ordered(environment, type);
-    if (trait == known.hash)
+    }
+    if (trait == known.hash) {
         return hashable(environment, type, seen);
-    if (trait == known.numeric)
+    }
+    if (trait == known.numeric) {
         return is_numeric(type) || (type->kind == TypeKind::parameter && has_bound(type, trait));
-    if (trait == known.summable)
+    }
+    if (trait == known.summable) {
         return type->structure == known.duration || satisfies(environment, type, known.numeric) ||
                (type->kind == TypeKind::parameter && has_bound(type, trait));
-    if (trait == known.integral)
+    }
+    if (trait == known.integral) {
         return is_integer(type) || (type->kind == TypeKind::parameter && has_bound(type, trait));
-    if (trait == known.comparison)
+    }
+    if (trait == known.comparison) {
         return type->kind == TypeKind::boolean || type->kind == TypeKind::i64;
-    if (trait == known.iterable)
+    }
+    if (trait == known.iterable) {
         return iterable_element(environment, type) != nullptr;
-    if (trait == known.display || trait == known.show || trait == known.clone)
+    }
+    if (trait == known.display || trait == known.show || trait == known.clone) {
         return type->kind != TypeKind::function && type->kind != TypeKind::extern_type &&
                type->kind != TypeKind::dyn;
-    if (type->kind == TypeKind::dyn)
+    }
+    if (type->kind == TypeKind::dyn) {
         return implies(*type->trait, *trait);
-    if (type->kind == TypeKind::parameter)
+    }
+    if (type->kind == TypeKind::parameter) {
         return has_bound(type, trait);
+    }
     return std::any_of(environment.program.impls.begin(), environment.program.impls.end(),
                        [&](Impl const& impl) {
                            return impl.trait && impl.type && implies(*impl.trait, *trait) &&
@@ -229,10 +274,13 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
 
 bool satisfies(Environment& environment, TypeRef type, TypeRef trait)
 {
-    if (trait->arguments.empty() || type->kind == TypeKind::error || type->kind == TypeKind::never)
+    if (trait->arguments.empty() || type->kind == TypeKind::error ||
+        type->kind == TypeKind::never) {
         return satisfies(environment, type, trait->trait);
-    if (trait->trait == environment.builtins.iterable)
+    }
+    if (trait->trait == environment.builtins.iterable) {
         return iterable_element(environment, type) == trait->arguments[0];
+    }
     std::vector<TypeRef> const all = implementations(environment, type, *trait->trait);
     return std::find(all.begin(), all.end(), trait) != all.end();
 }
@@ -242,16 +290,20 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
     std::vector<TypeRef> all;
     auto const add = [&](TypeRef implemented) {
         TypeRef const found = seen_as(environment.types, implemented, trait);
-        if (found && std::find(all.begin(), all.end(), found) == all.end())
+        if (found && std::find(all.begin(), all.end(), found) == all.end()) {
             all.push_back(found);
+        }
     };
-    if (type->kind == TypeKind::dyn)
+    if (type->kind == TypeKind::dyn) {
         add(type);
-    if (type->kind == TypeKind::parameter)
+    }
+    if (type->kind == TypeKind::parameter) {
         std::for_each(type->bounds.begin(), type->bounds.end(), add);
+    }
     for (Impl const& impl : environment.program.impls) {
-        if (!impl.as_trait || !implies(*impl.trait, trait) || !matches(impl.type, type))
+        if (!impl.as_trait || !implies(*impl.trait, trait) || !matches(impl.type, type)) {
             continue;
+        }
         Substitution arguments;
         bind_parameters(impl.type, type, arguments);
         add(substitute(environment.types, impl.as_trait, arguments));
@@ -262,13 +314,15 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
 std::optional<ImplInstance> find_impl(Environment& environment, TypeRef type, TypeRef trait)
 {
     for (Impl const& impl : environment.program.impls) {
-        if (impl.trait != trait->trait || !matches(impl.type, type))
+        if (impl.trait != trait->trait || !matches(impl.type, type)) {
             continue;
+        }
         Substitution arguments;
         bind_parameters(impl.type, type, arguments);
         if (substitute(environment.types, impl.type, arguments) == type &&
-            substitute(environment.types, impl.as_trait, arguments) == trait)
+            substitute(environment.types, impl.as_trait, arguments) == trait) {
             return ImplInstance{&impl, std::move(arguments)};
+        }
     }
     return std::nullopt;
 }
@@ -284,13 +338,15 @@ static TypeKind kind_in_cpp(TypeRef type)
 bool types_overlap(TypeRef first, TypeRef second)
 {
     if (first == second || first->kind == TypeKind::parameter ||
-        second->kind == TypeKind::parameter)
+        second->kind == TypeKind::parameter) {
         return true;
+    }
     if (kind_in_cpp(first) != kind_in_cpp(second) || first->structure != second->structure ||
         first->variants != second->variants || first->trait != second->trait ||
         first->extern_type != second->extern_type || first->supervisor != second->supervisor ||
-        first->number != second->number || first->flag != second->flag)
+        first->number != second->number || first->flag != second->flag) {
         return false;
+    }
     return std::equal(first->arguments.begin(), first->arguments.end(), second->arguments.begin(),
                       second->arguments.end(), types_overlap);
 }
@@ -304,8 +360,9 @@ static void keep_applicable(TypeRef type, std::vector<Function*>& methods)
                              method->owner->kind == type->kind;
         return !written || matches(method->owner, type);
     };
-    if (std::any_of(methods.begin(), methods.end(), fits))
+    if (std::any_of(methods.begin(), methods.end(), fits)) {
         std::erase_if(methods, [&](Function const* method) { return !fits(method); });
+    }
 }
 
 static bool keeps_length(Function const& method)
@@ -318,8 +375,9 @@ static bool keeps_length(Function const& method)
 /// Drops the library methods marked `@yields` if the program defines a method of the same name.
 static void prefer_own(std::vector<Function*>& methods)
 {
-    if (std::ranges::count(methods, FunctionKind::method, &Function::kind) != 0)
+    if (std::ranges::count(methods, FunctionKind::method, &Function::kind) != 0) {
         std::erase_if(methods, [](Function const* method) { return method->yields; });
+    }
 }
 
 std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::string_view name)
@@ -336,9 +394,11 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     case TypeKind::array:
     case TypeKind::slice:
         // Arrays and slices have the list methods that do not change the length.
-        for (Function* method : environment.builtins.list->methods)
-            if (has_name(*method, name) && keeps_length(*method))
+        for (Function* method : environment.builtins.list->methods) {
+            if (has_name(*method, name) && keeps_length(*method)) {
                 found.push_back(method);
+            }
+        }
         break;
     case TypeKind::option:
         all = &environment.builtins.option->methods;
@@ -350,8 +410,9 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
         all = &environment.builtins.range->methods;
         break;
     case TypeKind::parameter:
-        for (TypeRef const bound : type->bounds)
+        for (TypeRef const bound : type->bounds) {
             methods_of_trait(*bound->trait, name, found);
+        }
         return found;
     case TypeKind::dyn:
         methods_of_trait(*type->trait, name, found);
@@ -359,26 +420,35 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     default:
         break;
     }
-    if (all)
-        for (Function* method : *all)
-            if (has_name(*method, name))
+    if (all) {
+        for (Function* method : *all) {
+            if (has_name(*method, name)) {
                 found.push_back(method);
+            }
+        }
+    }
     auto add = [&](std::vector<Function*> const& others) {
-        for (Function* method : others)
-            if (has_name(*method, name))
+        for (Function* method : others) {
+            if (has_name(*method, name)) {
                 found.push_back(method);
+            }
+        }
     };
     if (auto others = environment.other_methods.find(type);
-        others != environment.other_methods.end())
+        others != environment.other_methods.end()) {
         add(others->second);
+    }
     // Add the methods of generic impls, such as `impl[T] … for ?T`.
-    for (auto const& [pattern, others] : environment.other_methods)
-        if (pattern != type && pattern->kind != TypeKind::parameter && matches(pattern, type))
+    for (auto const& [pattern, others] : environment.other_methods) {
+        if (pattern != type && pattern->kind != TypeKind::parameter && matches(pattern, type)) {
             add(others);
+        }
+    }
     bool const has_list_methods = type->kind == TypeKind::array || type->kind == TypeKind::slice;
     keep_applicable(has_list_methods ? environment.list(type->arguments[0]) : type, found);
-    if (!name.empty())
+    if (!name.empty()) {
         prefer_own(found);
+    }
     return found;
 }
 

@@ -22,17 +22,20 @@ bool is_inside(Struct const* structure, Around const& around)
 PartVerdict zero_value_rule(ValuePart part)
 {
     TypeRef type = part.type;
-    if (part.field && part.field->initial)
+    if (part.field && part.field->initial) {
         return AcceptPart{};
+    }
     // The zero value of a result is a success, so its error type does not matter.
-    while (type->kind == TypeKind::result)
+    while (type->kind == TypeKind::result) {
         type = type->arguments[0];
+    }
     // The first case of an enum is not chosen silently.
     bool const has_none = type->kind == TypeKind::variants || type->kind == TypeKind::one_of ||
                           type->kind == TypeKind::function || type->kind == TypeKind::dyn ||
                           is_library_type(type, {"Nursery", "Reply", "Task"});
-    if (has_none)
+    if (has_none) {
         return RejectPart{fmt::format("`{}` has no zero value", to_string(type))};
+    }
     bool const is_made_of_parts = type->kind == TypeKind::tuple || type->kind == TypeKind::array ||
                                   type->kind == TypeKind::unique ||
                                   (type->structure && !type->structure->builtin);
@@ -44,21 +47,25 @@ void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
     bool const structure = type->kind == TypeKind::structure;
     bool const empty = type->kind == TypeKind::option || type->kind == TypeKind::function ||
                        (structure && type->structure->builtin);
-    if (empty || (structure && is_inside(type->structure, around)))
+    if (empty || (structure && is_inside(type->structure, around))) {
         return;
+    }
     if (structure) {
         around.push_back(type->structure);
         for (Field const& field : type->structure->fields) {
-            if (field.initial)
+            if (field.initial) {
                 found.push_back(field.initial);
-            else if (field.type)
+            } else if (field.type) {
                 add_defaults(field.type, around, found);
+            }
         }
     }
-    for (TypeRef part : type->arguments)
+    for (TypeRef part : type->arguments) {
         add_defaults(part, around, found);
-    if (structure)
+    }
+    if (structure) {
         around.pop_back();
+    }
 }
 
 } // namespace

@@ -33,8 +33,9 @@ void expand(Row const& row, std::vector<Row>& rows)
         rows.push_back(replace_first(row, {first}));
         return;
     }
-    for (Pattern const* alternative : as<ManyPattern>(*first).elements)
+    for (Pattern const* alternative : as<ManyPattern>(*first).elements) {
         expand(replace_first(row, {alternative}), rows);
+    }
 }
 
 class WitnessSearch {
@@ -66,28 +67,34 @@ private:
 void add(std::vector<Witness>& found, std::vector<Witness> more, std::size_t limit)
 {
     for (Witness& witness : more) {
-        if (found.size() >= limit)
+        if (found.size() >= limit) {
             return;
-        if (std::find(found.begin(), found.end(), witness) == found.end())
+        }
+        if (std::find(found.begin(), found.end(), witness) == found.end()) {
             found.push_back(std::move(witness));
+        }
     }
 }
 
 std::vector<Witness> WitnessSearch::find(std::vector<Row> const& rows, Row const& wanted,
                                          std::size_t limit)
 {
-    if (wanted.empty())
+    if (wanted.empty()) {
         return rows.empty() ? std::vector<Witness>{Witness{}} : std::vector<Witness>{};
-    if (++steps_ > step_limit)
+    }
+    if (++steps_ > step_limit) {
         return {Witness(wanted.size(), "_")};
+    }
     std::vector<Row> expanded;
-    for (Row const& row : rows)
+    for (Row const& row : rows) {
         expand(row, expanded);
+    }
     std::vector<Row> alternatives;
     expand(wanted, alternatives);
     std::vector<Witness> found;
-    for (Row const& alternative : alternatives)
+    for (Row const& alternative : alternatives) {
         add(found, find_for(alternative[0], expanded, alternative, limit), limit);
+    }
     return found;
 }
 
@@ -96,27 +103,33 @@ std::vector<Witness> WitnessSearch::find_for(Pattern const* first, std::vector<R
                                              Row const& wanted, std::size_t limit)
 {
     std::vector<Pattern const*> column;
-    if (first)
+    if (first) {
         column.push_back(first);
+    }
     for (Row const& row : rows) {
-        if (row[0])
+        if (row[0]) {
             column.push_back(row[0]);
+        }
     }
     TypeRef type = std::exchange(first_type_, nullptr);
-    if (!type && !column.empty())
+    if (!type && !column.empty()) {
         type = column[0]->type;
+    }
     std::vector<Constructor> constructors;
-    if (type)
+    if (type) {
         constructors = split(type, column);
-    else
+    } else {
         constructors = {{.kind = Constructor::Kind::other}};
+    }
 
     std::vector<Witness> found;
     for (Constructor const& constructor : constructors) {
-        if (found.size() >= limit)
+        if (found.size() >= limit) {
             break;
-        if (!first || covers(*first, constructor))
+        }
+        if (!first || covers(*first, constructor)) {
             add(found, find_under(constructor, type, rows, wanted, limit), limit);
+        }
     }
     return found;
 }
@@ -132,8 +145,9 @@ std::vector<Witness> WitnessSearch::find_under(Constructor const& constructor, T
     };
     std::vector<Row> remaining;
     for (Row const& row : rows) {
-        if (!row[0] || covers(*row[0], constructor))
+        if (!row[0] || covers(*row[0], constructor)) {
             remaining.push_back(specialise(row));
+        }
     }
     std::vector<Witness> found = find(remaining, specialise(wanted), limit);
     for (Witness& witness : found) {
@@ -148,8 +162,9 @@ std::vector<Witness> WitnessSearch::find_under(Constructor const& constructor, T
 /// Returns the case if the pattern matches every value of one case, and null otherwise.
 Case const* whole_case(Pattern const* pattern)
 {
-    if (!pattern || pattern->kind != PatternKind::case_)
+    if (!pattern || pattern->kind != PatternKind::case_) {
         return nullptr;
+    }
     auto const& made = as<CasePattern>(*pattern);
     bool const whole = std::all_of(made.elements.begin(), made.elements.end(),
                                    [](Pattern const* element) { return !strip_bindings(element); });
@@ -162,8 +177,9 @@ bool clearly_reached(std::vector<Row> const& before, Pattern const* pattern)
 {
     Pattern const* const wanted = strip_bindings(pattern);
     Case const* const case_ = whole_case(wanted);
-    if (!case_)
+    if (!case_) {
         return !wanted && before.empty();
+    }
     return std::all_of(before.begin(), before.end(), [&](Row const& row) {
         Pattern const* other = strip_bindings(row[0]);
         return other && other->kind == PatternKind::case_ && as<CasePattern>(*other).case_ != case_;
@@ -177,11 +193,13 @@ bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
     std::vector<Case const*> cases;
     for (Row const& row : rows) {
         Pattern const* pattern = strip_bindings(row[0]);
-        if (!pattern)
+        if (!pattern) {
             return true;
+        }
         if (Case const* case_ = whole_case(pattern);
-            case_ && std::find(cases.begin(), cases.end(), case_) == cases.end())
+            case_ && std::find(cases.begin(), cases.end(), case_) == cases.end()) {
             cases.push_back(case_);
+        }
     }
     TypeRef const type = matched_type(scrutinee);
     return type->kind == TypeKind::variants && type->variants->kind != VariantsKind::flags &&
@@ -192,8 +210,9 @@ bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
 
 bool has_pattern_error(Pattern const& pattern)
 {
-    if (pattern.type->kind == TypeKind::error)
+    if (pattern.type->kind == TypeKind::error) {
         return true;
+    }
     if (pattern.kind == PatternKind::binding) {
         Pattern const* const inner = as<BindingPattern>(pattern).inner;
         return inner && has_pattern_error(*inner);
@@ -201,8 +220,9 @@ bool has_pattern_error(Pattern const& pattern)
     bool const holds = pattern.kind == PatternKind::either || pattern.kind == PatternKind::tuple ||
                        pattern.kind == PatternKind::some || pattern.kind == PatternKind::ok ||
                        pattern.kind == PatternKind::error;
-    if (!holds)
+    if (!holds) {
         return false;
+    }
     auto const& parts = as<ManyPattern>(pattern).elements;
     return std::any_of(parts.begin(), parts.end(),
                        [](Pattern const* part) { return has_pattern_error(*part); });
@@ -215,18 +235,23 @@ Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
     WitnessSearch reachability{scrutinee};
     for (std::size_t i = 0; i < arms.size(); ++i) {
         Row row{arms[i].pattern};
-        if (!clearly_reached(certain, row[0]) && reachability.run(certain, row, 1).empty())
+        if (!clearly_reached(certain, row[0]) && reachability.run(certain, row, 1).empty()) {
             coverage.unreachable.push_back(i);
-        if (!arms[i].has_guard && !is_opaque(*arms[i].pattern))
+        }
+        if (!arms[i].has_guard && !is_opaque(*arms[i].pattern)) {
             certain.push_back(std::move(row));
+        }
     }
-    if (clearly_complete(scrutinee, certain))
+    if (clearly_complete(scrutinee, certain)) {
         return coverage;
+    }
     auto missing = WitnessSearch{scrutinee}.run(certain, {nullptr}, max_shown_witnesses + 1);
-    for (Witness const& witness : missing)
+    for (Witness const& witness : missing) {
         coverage.missing.push_back(witness[0]);
-    if (coverage.missing.size() > max_shown_witnesses)
+    }
+    if (coverage.missing.size() > max_shown_witnesses) {
         coverage.missing.back() = "…";
+    }
     return coverage;
 }
 

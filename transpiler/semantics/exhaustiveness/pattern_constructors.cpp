@@ -18,11 +18,13 @@ std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
     std::set<SortableInteger> starts{min_ordinal(type)};
     for (Pattern const* pattern : column) {
         auto interval = interval_of(type, *pattern);
-        if (!interval || interval->empty)
+        if (!interval || interval->empty) {
             continue;
+        }
         starts.insert(interval->low);
-        if (interval->high < last)
+        if (interval->high < last) {
             starts.insert(interval->high + 1);
+        }
     }
     std::vector<Constructor> constructors;
     for (auto start = starts.begin(); start != starts.end(); ++start) {
@@ -39,11 +41,13 @@ std::vector<Constructor> split_texts(Column const& column)
     std::vector<Constructor> constructors;
     std::set<std::string> seen;
     for (Pattern const* pattern : column) {
-        if (pattern->kind != PatternKind::literal && pattern->kind != PatternKind::not_literal)
+        if (pattern->kind != PatternKind::literal && pattern->kind != PatternKind::not_literal) {
             continue;
+        }
         auto key = text_key(as<LiteralPattern>(*pattern).value);
-        if (key && seen.insert(*key).second)
+        if (key && seen.insert(*key).second) {
             constructors.push_back({.kind = Kind::text, .key = *key});
+        }
     }
     constructors.push_back({.kind = Kind::other});
     return constructors;
@@ -53,31 +57,36 @@ std::vector<Constructor> split_texts(Column const& column)
 /// distinguishes.
 std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
 {
-    if (type->kind == TypeKind::array)
+    if (type->kind == TypeKind::array) {
         return {{.kind = Kind::length, .arity = static_cast<std::size_t>(type->number)}};
+    }
     std::size_t enough = 0;
     for (Pattern const* pattern : column) {
-        if (pattern->kind != PatternKind::list)
+        if (pattern->kind != PatternKind::list) {
             continue;
+        }
         auto const& list = as<ListPattern>(*pattern);
         std::size_t named = list.front.size() + list.back.size();
         enough = std::max(enough, list.has_rest ? named : named + 1);
     }
     std::vector<Constructor> constructors;
-    for (std::size_t length = 0; length <= enough; ++length)
+    for (std::size_t length = 0; length <= enough; ++length) {
         constructors.push_back({.kind = Kind::length, .arity = length, .open = length == enough});
+    }
     return constructors;
 }
 
 void add_cases(TypeRef type, std::vector<Constructor>& constructors)
 {
-    for (Case const& case_ : type->variants->cases)
+    for (Case const& case_ : type->variants->cases) {
         constructors.push_back({.kind = Kind::case_,
                                 .arity = case_.fields.size(),
                                 .case_ = &case_,
                                 .variants = type->variants});
-    if (type->variants->kind == VariantsKind::flags) // any combination is a value
+    }
+    if (type->variants->kind == VariantsKind::flags) { // any combination is a value
         constructors.push_back({.kind = Kind::other});
+    }
 }
 
 /// Splits the open type `Error` into the cases that the column mentions, and all other errors.
@@ -86,14 +95,16 @@ std::vector<Constructor> split_open_errors(Column const& column)
     std::vector<Constructor> constructors;
     std::set<Case const*> seen;
     for (Pattern const* pattern : column) {
-        if (pattern->kind != PatternKind::case_)
+        if (pattern->kind != PatternKind::case_) {
             continue;
+        }
         auto const& made = as<CasePattern>(*pattern);
-        if (seen.insert(made.case_).second)
+        if (seen.insert(made.case_).second) {
             constructors.push_back({.kind = Kind::case_,
                                     .arity = made.case_->fields.size(),
                                     .case_ = made.case_,
                                     .variants = made.error ? made.error->variants : nullptr});
+        }
     }
     constructors.push_back({.kind = Kind::other});
     return constructors;
@@ -104,10 +115,12 @@ std::vector<Constructor> split_open_errors(Column const& column)
 std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
 {
     for (Pattern const* pattern : column) {
-        if (pattern->kind == PatternKind::list)
+        if (pattern->kind == PatternKind::list) {
             return split_lengths(type, column);
-        if (pattern->kind == PatternKind::structure && type->kind == TypeKind::structure)
+        }
+        if (pattern->kind == PatternKind::structure && type->kind == TypeKind::structure) {
             return {{.kind = Kind::whole, .arity = type->structure->fields.size()}};
+        }
     }
     return split_texts(column);
 }
@@ -153,8 +166,9 @@ bool literal_covers(Pattern const& pattern, Constructor const& constructor)
 
 bool list_covers(ListPattern const& list, Constructor const& constructor)
 {
-    if (constructor.kind != Kind::length)
+    if (constructor.kind != Kind::length) {
         return false;
+    }
     std::size_t named = list.front.size() + list.back.size();
     return list.has_rest ? constructor.arity >= named
                          : constructor.arity == named && !constructor.open;
@@ -164,20 +178,24 @@ bool list_covers(ListPattern const& list, Constructor const& constructor)
 
 Pattern const* strip_bindings(Pattern const* pattern)
 {
-    while (pattern && pattern->kind == PatternKind::binding)
+    while (pattern && pattern->kind == PatternKind::binding) {
         pattern = as<BindingPattern>(*pattern).inner;
-    if (!pattern || pattern->kind == PatternKind::wildcard || is_opaque_leaf(*pattern))
+    }
+    if (!pattern || pattern->kind == PatternKind::wildcard || is_opaque_leaf(*pattern)) {
         return nullptr;
+    }
     return pattern;
 }
 
 bool is_opaque(Pattern const& pattern)
 {
-    if (is_opaque_leaf(pattern))
+    if (is_opaque_leaf(pattern)) {
         return true;
+    }
     auto opaque = [](Pattern const* element) { return element && is_opaque(*element); };
-    if (pattern.kind == PatternKind::binding)
+    if (pattern.kind == PatternKind::binding) {
         return opaque(as<BindingPattern>(pattern).inner);
+    }
     if (pattern.kind == PatternKind::list) {
         auto const& list = as<ListPattern>(pattern);
         return std::any_of(list.front.begin(), list.front.end(), opaque) ||
@@ -206,8 +224,9 @@ std::vector<Constructor> split(TypeRef type, std::vector<Pattern const*> const& 
         add_cases(type, constructors);
         return constructors;
     case TypeKind::one_of:
-        for (TypeRef protocol : type->arguments)
+        for (TypeRef protocol : type->arguments) {
             add_cases(protocol, constructors);
+        }
         return constructors;
     default:
         return is_ordinal(type) ? split_ordinals(type, column) : split_by_patterns(type, column);

@@ -26,14 +26,15 @@ Literal literal_of(Expr const* value)
 {
     Literal literal{value};
     while (true) {
-        if (literal.value->kind == ExprKind::convert)
+        if (literal.value->kind == ExprKind::convert) {
             literal.value = as<Convert>(*literal.value).operand;
-        else if (literal.value->kind == ExprKind::unary &&
-                 as<Unary>(*literal.value).op == UnaryOp::negate) {
+        } else if (literal.value->kind == ExprKind::unary &&
+                   as<Unary>(*literal.value).op == UnaryOp::negate) {
             literal.value = as<Unary>(*literal.value).operand;
             literal.negative = !literal.negative;
-        } else
+        } else {
             return literal;
+        }
     }
 }
 
@@ -41,8 +42,9 @@ Literal literal_of(Expr const* value)
 
 TypeRef matched_type(TypeRef type)
 {
-    while (type && (type->kind == TypeKind::reference || type->kind == TypeKind::unique))
+    while (type && (type->kind == TypeKind::reference || type->kind == TypeKind::unique)) {
         type = type->arguments[0];
+    }
     return type;
 }
 
@@ -53,25 +55,29 @@ bool is_ordinal(TypeRef type)
 
 SortableInteger min_ordinal(TypeRef type)
 {
-    if (!is_signed_integer(type))
+    if (!is_signed_integer(type)) {
         return 0;
+    }
     return bit(127) - bit(integer_bits(type) - 1);
 }
 
 SortableInteger max_ordinal(TypeRef type)
 {
-    if (type->kind == TypeKind::character)
+    if (type->kind == TypeKind::character) {
         return 0x10FFFF;
-    if (is_signed_integer(type))
+    }
+    if (is_signed_integer(type)) {
         return bit(127) + (bit(integer_bits(type) - 1) - 1);
+    }
     return integer_bits(type) == 128 ? ~SortableInteger{0} : bit(integer_bits(type)) - 1;
 }
 
 std::optional<SortableInteger> ordinal(TypeRef type, Expr const* value)
 {
     Literal literal = literal_of(value);
-    if (literal.value->kind != ExprKind::integer && literal.value->kind != ExprKind::boolean)
+    if (literal.value->kind != ExprKind::integer && literal.value->kind != ExprKind::boolean) {
         return std::nullopt;
+    }
     auto const& integer = as<Integer>(*literal.value);
     SortableInteger bits = (SortableInteger{integer.high} << 64) | integer.low;
     return sortable(type, literal.negative ? -bits : bits);
@@ -86,8 +92,9 @@ std::optional<std::string> text_key(Expr const* value)
         return std::string{as<Text>(*literal.value).value};
     case ExprKind::floating: {
         double number = as<Floating>(*literal.value).value;
-        if (number == 0) // minus zero is the same value
+        if (number == 0) { // minus zero is the same value
             number = 0;
+        }
         return std::to_string(std::bit_cast<std::uint64_t>(literal.negative ? -number : number));
     }
     default:
@@ -98,19 +105,24 @@ std::optional<std::string> text_key(Expr const* value)
 std::optional<Interval> interval_of(TypeRef type, Pattern const& pattern)
 {
     if (pattern.kind != PatternKind::literal && pattern.kind != PatternKind::not_literal &&
-        pattern.kind != PatternKind::range)
+        pattern.kind != PatternKind::range) {
         return std::nullopt;
+    }
     auto const& literal = as<LiteralPattern>(pattern);
     auto low = ordinal(type, literal.value);
-    if (!low)
+    if (!low) {
         return std::nullopt;
-    if (pattern.kind != PatternKind::range)
+    }
+    if (pattern.kind != PatternKind::range) {
         return Interval{*low, *low, false};
+    }
     auto high = literal.high ? ordinal(type, literal.high) : std::nullopt;
-    if (!high)
+    if (!high) {
         return std::nullopt;
-    if (literal.exclusive ? *high <= *low : *high < *low)
+    }
+    if (literal.exclusive ? *high <= *low : *high < *low) {
         return Interval{*low, *low, true};
+    }
     return Interval{*low, literal.exclusive ? *high - 1 : *high, false};
 }
 
@@ -121,17 +133,21 @@ bool is_null(Expr const* value)
 
 bool is_opaque_leaf(Pattern const& pattern)
 {
-    if (pattern.kind == PatternKind::bits)
+    if (pattern.kind == PatternKind::bits) {
         return true;
+    }
     if (pattern.kind != PatternKind::literal && pattern.kind != PatternKind::not_literal &&
-        pattern.kind != PatternKind::range)
+        pattern.kind != PatternKind::range) {
         return false;
+    }
     auto const& literal = as<LiteralPattern>(pattern);
     TypeRef type = matched_type(pattern.type);
-    if (is_ordinal(type))
+    if (is_ordinal(type)) {
         return !interval_of(type, pattern);
-    if (pattern.kind == PatternKind::range)
+    }
+    if (pattern.kind == PatternKind::range) {
         return true;
+    }
     return !is_null(literal.value) && !text_key(literal.value) &&
            !(type->kind == TypeKind::boolean && ordinal(type, literal.value));
 }

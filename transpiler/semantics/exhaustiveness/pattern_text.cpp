@@ -18,8 +18,9 @@ bool all_wildcards(std::vector<std::string> const& parts)
 std::string joined(std::vector<std::string> const& parts)
 {
     std::string text;
-    for (std::string const& part : parts)
+    for (std::string const& part : parts) {
         text += (text.empty() ? "" : ", ") + part;
+    }
     return text;
 }
 
@@ -28,11 +29,13 @@ template <class Fields> std::string record(Fields const& fields, std::vector<std
 {
     std::vector<std::string> shown;
     for (std::size_t i = 0; i < parts.size(); ++i) {
-        if (parts[i] != "_")
+        if (parts[i] != "_") {
             shown.push_back(fmt::format("{}: {}", fields[i].name, parts[i]));
+        }
     }
-    if (shown.size() < parts.size())
+    if (shown.size() < parts.size()) {
         shown.push_back("..");
+    }
     return "{ " + joined(shown) + " }";
 }
 
@@ -41,8 +44,9 @@ std::string case_text(Constructor const& constructor, std::vector<std::string> c
     Case const& case_ = *constructor.case_;
     std::string text = constructor.variants ? std::string{constructor.variants->name} : "Error";
     text += "." + std::string{case_.name};
-    if (all_wildcards(parts)) // The name alone matches any payload.
+    if (all_wildcards(parts)) { // The name alone matches any payload.
         return text;
+    }
     return case_.tuple ? fmt::format("{}({})", text, joined(parts))
                        : fmt::format("{} {}", text, record(case_.fields, parts));
 }
@@ -67,8 +71,9 @@ std::string number_text(TypeRef type, SortableInteger value)
 /// programmer will want to cover it with a wildcard.
 std::string interval_text(TypeRef type, Constructor const& interval)
 {
-    if (interval.low == min_ordinal(type) || interval.high == max_ordinal(type))
+    if (interval.low == min_ordinal(type) || interval.high == max_ordinal(type)) {
         return "_";
+    }
     if (type->kind == TypeKind::character) {
         bool plain = interval.low == interval.high && interval.low > ' ' && interval.low < 0x7F;
         return plain ? fmt::format("'{}'", static_cast<char>(interval.low)) : "_";
@@ -87,8 +92,9 @@ std::string pattern_text(TypeRef type, Constructor const& constructor,
     type = matched_type(type);
     switch (constructor.kind) {
     case Kind::whole:
-        if (type->kind == TypeKind::tuple)
+        if (type->kind == TypeKind::tuple) {
             return fmt::format("({})", joined(parts));
+        }
         return all_wildcards(parts) ? "_"
                                     : fmt::format("{} {}", type->structure->name,
                                                   record(type->structure->fields, parts));
@@ -108,8 +114,9 @@ std::string pattern_text(TypeRef type, Constructor const& constructor,
         return interval_text(type, constructor);
     case Kind::length: {
         auto elements = parts;
-        if (constructor.open)
+        if (constructor.open) {
             elements.emplace_back("..");
+        }
         return fmt::format("[{}]", joined(elements));
     }
     case Kind::text:

@@ -30,8 +30,9 @@ bool has_static_receiver(Call const& call)
 bool is_declared_changing(Environment const& environment, Function const& method)
 {
     auto const found = environment.function_syntax.find(&method);
-    if (found == environment.function_syntax.end() || method.is_static)
+    if (found == environment.function_syntax.end() || method.is_static) {
         return false;
+    }
     ast::Parameter const& self = found->second.syntax->parameters[0];
     return self.mut || (self.type && self.type->kind == ast::TypeKind::reference &&
                         ast::as<ast::WrappedType>(*self.type).mut);
@@ -47,17 +48,20 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::spawn_task)
+        if (slot->kind == ExprKind::spawn_task) {
             note_evaluated(as<SpawnTask>(*slot).evaluated);
+        }
         for_each_child(*slot, *this);
-        if (slot->kind == ExprKind::call && has_static_receiver(as<Call>(*slot)))
+        if (slot->kind == ExprKind::call && has_static_receiver(as<Call>(*slot))) {
             visit_call(slot);
+        }
     }
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::defer)
+        if (slot->kind == StmtKind::defer) {
             note_evaluated(as<Defer>(*slot).evaluated);
+        }
         for_each_child(*slot, *this);
     }
 
@@ -83,14 +87,16 @@ private:
     /// The receiver is the first argument, so it is evaluated first if it is evaluated at all.
     void note_evaluated(NodeList<Let*>& evaluated)
     {
-        if (!evaluated.empty())
+        if (!evaluated.empty()) {
             evaluations_[evaluated.front()->local] = &evaluated;
+        }
     }
 
     NodeList<Let*>* evaluation_of(Call const& call) const
     {
-        if (call.arguments[0]->kind != ExprKind::local)
+        if (call.arguments[0]->kind != ExprKind::local) {
             return nullptr;
+        }
         auto const found = evaluations_.find(as<LocalRef>(*call.arguments[0]).local);
         return found == evaluations_.end() ? nullptr : found->second;
     }
@@ -108,8 +114,9 @@ private:
     void visit_call(Expr*& slot) override
     {
         Expr const& root = root_of_receiver(*written_receiver(as<Call>(*slot)));
-        if (root.kind == ExprKind::local && as<LocalRef>(root).local->self)
+        if (root.kind == ExprKind::local && as<LocalRef>(root).local->self) {
             found.push_back(&as<Call>(*slot));
+        }
     }
 };
 
@@ -123,8 +130,9 @@ public:
 
     void visit_initial(Expr*& value)
     {
-        if (value)
+        if (value) {
             visit(value);
+        }
     }
 
 private:
@@ -132,19 +140,24 @@ private:
     {
         auto& call = as<Call>(*slot);
         Function const& method = *call.function;
-        if (!calls_.candidates_.contains(&method) || !(method.changing_form || method.mutates_self))
+        if (!calls_.candidates_.contains(&method) ||
+            !(method.changing_form || method.mutates_self)) {
             return;
-        if (method.changing_form)
+        }
+        if (method.changing_form) {
             call.function = method.changing_form;
+        }
         Expr* const receiver = written_receiver(call);
         if (calls_.changes(method, receiver->type, call.trait)) {
             std::optional<Path> const path = path_of(*receiver);
             if ((path && path->has(PathStep::Kind::view)) ||
-                mark_changed(root_of_receiver(*receiver)))
+                mark_changed(root_of_receiver(*receiver))) {
                 return restore_receiver(call);
+            }
             std::vector<TypeRef> types{receiver->type};
-            if (call.trait)
+            if (call.trait) {
                 types.push_back(call.trait);
+            }
             calls_.requirements_.emplace(
                 &definition_,
                 Requirement{need::UnchangedReceiver{&method, receiver}, types, receiver->span});
@@ -155,10 +168,12 @@ private:
     /// Returns false if `root` is not a variable that may be changed.
     static bool mark_changed(Expr const& root)
     {
-        if (root.kind == ExprKind::global)
+        if (root.kind == ExprKind::global) {
             return as<GlobalRef>(root).global->mutable_;
-        if (root.kind != ExprKind::local || !as<LocalRef>(root).local->mutable_)
+        }
+        if (root.kind != ExprKind::local || !as<LocalRef>(root).local->mutable_) {
             return false;
+        }
         as<LocalRef>(root).local->assigned = true;
         return true;
     }
@@ -194,8 +209,9 @@ ChangingCalls::ChangingCalls(Environment& environment) : environment_(environmen
 {
     find_self_calls();
     find_candidates();
-    if (candidates_.empty())
+    if (candidates_.empty()) {
         return;
+    }
     mark_methods();
     rewrite_calls();
 }
@@ -203,13 +219,16 @@ ChangingCalls::ChangingCalls(Environment& environment) : environment_(environmen
 void ChangingCalls::mark_methods()
 {
     Program& program = environment_.program;
-    for (Function& method : program.functions)
-        if (candidates_.contains(&method) && !is_trait_method(method))
+    for (Function& method : program.functions) {
+        if (candidates_.contains(&method) && !is_trait_method(method)) {
             method.mutates_self = changes(method, method.owner, nullptr);
+        }
+    }
     for (Trait& trait : program.traits) {
         for (Function* const method : trait.methods) {
-            if (!candidates_.contains(method))
+            if (!candidates_.contains(method)) {
                 continue;
+            }
             Function& form = program.functions.emplace_back(*method);
             form.mutates_self = true;
             form.body = nullptr;
@@ -222,9 +241,11 @@ void ChangingCalls::mark_methods()
 void ChangingCalls::rewrite_calls()
 {
     Program& program = environment_.program;
-    for (Function& function : program.functions)
-        if (function.kind != FunctionKind::closure && !is_trait_method(function))
+    for (Function& function : program.functions) {
+        if (function.kind != FunctionKind::closure && !is_trait_method(function)) {
             Rewriter{*this, function}.visit_function(function);
+        }
+    }
     for (Actor& actor : program.actors) {
         Rewriter rewriter{*this, actor};
         for_each_root(actor, rewriter);
@@ -233,27 +254,35 @@ void ChangingCalls::rewrite_calls()
         Rewriter rewriter{*this, supervisor};
         for_each_root(supervisor, rewriter);
     }
-    for (Global& global : program.globals)
+    for (Global& global : program.globals) {
         Rewriter{*this, global}.visit_initial(global.initial);
-    for (Struct& structure : program.structs)
-        for (Field& field : structure.fields)
+    }
+    for (Struct& structure : program.structs) {
+        for (Field& field : structure.fields) {
             Rewriter{*this, structure}.visit_initial(field.initial);
-    for (Variants& variants : program.variants)
-        for (Case& one : variants.cases)
-            for (Field& field : one.fields)
+        }
+    }
+    for (Variants& variants : program.variants) {
+        for (Case& one : variants.cases) {
+            for (Field& field : one.fields) {
                 Rewriter{*this, variants}.visit_initial(field.initial);
+            }
+        }
+    }
 }
 
 void ChangingCalls::find_self_calls()
 {
     for (Function& method : environment_.program.functions) {
         if (method.kind != FunctionKind::method || !method.body || method.mutates_self ||
-            is_trait_method(method))
+            is_trait_method(method)) {
             continue;
+        }
         SelfCallFinder finder;
         finder.visit(method.body);
-        for (Call const* const call : finder.found)
+        for (Call const* const call : finder.found) {
             self_calls_[&method].push_back({call->function, call->arguments[0]->type, call->trait});
+        }
     }
 }
 
@@ -262,31 +291,40 @@ void ChangingCalls::find_candidates()
 {
     std::unordered_multimap<Function const*, Function const*> callers;
     std::vector<Function const*> open;
-    for (auto const& [caller, calls] : self_calls_)
-        for (SelfCall const& call : calls)
+    for (auto const& [caller, calls] : self_calls_) {
+        for (SelfCall const& call : calls) {
             callers.emplace(call.method, caller);
-    for (Trait const& trait : environment_.program.traits)
-        for (Function const* const method : trait.methods)
-            if (is_declared_changing(environment_, *method))
+        }
+    }
+    for (Trait const& trait : environment_.program.traits) {
+        for (Function const* const method : trait.methods) {
+            if (is_declared_changing(environment_, *method)) {
                 open.push_back(method);
+            }
+        }
+    }
     for (Impl const& impl : environment_.program.impls) {
-        if (!impl.trait)
+        if (!impl.trait) {
             continue;
+        }
         for (Function const* const method : impl.trait->methods) {
             Function const* const own = method_of(impl, *method);
-            if (own && own->mutates_self)
+            if (own && own->mutates_self) {
                 open.push_back(method);
-            else if (own)
+            } else if (own) {
                 callers.emplace(own, method);
+            }
         }
     }
     while (!open.empty()) {
         Function const* const method = open.back();
         open.pop_back();
-        if (!candidates_.insert(method).second)
+        if (!candidates_.insert(method).second) {
             continue;
-        for (auto [caller, end] = callers.equal_range(method); caller != end; ++caller)
+        }
+        for (auto [caller, end] = callers.equal_range(method); caller != end; ++caller) {
             open.push_back(caller->second);
+        }
     }
 }
 
@@ -299,22 +337,26 @@ bool ChangingCalls::changes(Function const& method, TypeRef receiver, TypeRef tr
 /// The search ends because each receiver is a part of the one before, and types do not grow.
 bool ChangingCalls::changes(SelfCall call, Visited& visited) const
 {
-    if (!candidates_.contains(call.method))
+    if (!candidates_.contains(call.method)) {
         return call.method->mutates_self;
+    }
     if (is_trait_method(*call.method)) {
         auto const found = find_impl(environment_, call.receiver, call.trait);
-        if (!found)
+        if (!found) {
             return call.receiver->open && call.receiver->kind != TypeKind::dyn;
+        }
         return changes({method_of(*found->impl, *call.method), call.receiver, nullptr}, visited);
     }
-    if (!visited.emplace(call.method, call.receiver).second)
+    if (!visited.emplace(call.method, call.receiver).second) {
         return false;
+    }
     Substitution arguments;
     bind_parameters(call.method->owner, call.receiver, arguments);
     return std::ranges::any_of(self_calls_.at(call.method), [&](SelfCall inner) {
         inner.receiver = substitute(environment_.types, inner.receiver, arguments);
-        if (inner.trait)
+        if (inner.trait) {
             inner.trait = substitute(environment_.types, inner.trait, arguments);
+        }
         return changes(inner, visited);
     });
 }
@@ -323,9 +365,10 @@ bool ChangingCalls::is_known_to_change(Function const& trait_method, Module cons
 {
     // The call may name the changing form of the method, which has no syntax of its own.
     Trait const* const trait = trait_method.owner->bounds[0]->trait;
-    if (is_declared_changing(
-            environment_, **std::ranges::find(trait->methods, trait_method.name, &Function::name)))
+    if (is_declared_changing(environment_, **std::ranges::find(trait->methods, trait_method.name,
+                                                               &Function::name))) {
         return true;
+    }
 
     return std::ranges::any_of(environment_.program.impls, [&](Impl const& impl) {
         Function const* const own = impl.trait == trait ? method_of(impl, trait_method) : nullptr;
@@ -335,8 +378,9 @@ bool ChangingCalls::is_known_to_change(Function const& trait_method, Module cons
 
 void ChangingCalls::add_requirements(Definition& definition) const
 {
-    for (auto [found, end] = requirements_.equal_range(definition.entity); found != end; ++found)
+    for (auto [found, end] = requirements_.equal_range(definition.entity); found != end; ++found) {
         definition.requirements.push_back(found->second);
+    }
 }
 
 Function* method_of(Impl const& impl, Function const& method)
@@ -352,11 +396,13 @@ Diagnostic cannot_change(Function const& method, Expr const& receiver)
     auto const problem = [&](std::string const& what) {
         return Diagnostic{Code::S0004, receiver.span, fmt::format("`{}` {}", method.name, what)};
     };
-    if (root.kind == ExprKind::global)
+    if (root.kind == ExprKind::global) {
         return problem("changes a module-level `let`").suggest("declare it with `var`");
-    if (!local || local->name.empty())
+    }
+    if (!local || local->name.empty()) {
         return problem("would change a copy that is dropped")
             .suggest("put the value into a `var` first");
+    }
     return problem(fmt::format("changes `{}`, which is immutable", local->name))
         .suggest(local->kind == LocalKind::parameter
                      ? "declare the parameter as `&mut`, or put its value into a `var`"

@@ -14,22 +14,27 @@ namespace {
 std::vector<TypeRef> types_of(std::vector<TypeParameter> const& generics)
 {
     std::vector<TypeRef> types;
-    for (TypeParameter const& parameter : generics)
+    for (TypeParameter const& parameter : generics) {
         types.push_back(parameter.type);
+    }
     return types;
 }
 
 /// Returns what a library function requires of its first type argument beyond its declared bounds.
 std::optional<Need> need_of_library(std::string_view cpp_name)
 {
-    if (cpp_name == "janus::zeros<>")
+    if (cpp_name == "janus::zeros<>") {
         return need::ZeroValue{};
-    if (cpp_name == "janus::json_decode<>")
+    }
+    if (cpp_name == "janus::json_decode<>") {
         return need::JsonDecodable{};
+    }
     for (std::string_view const writer :
-         {"janus::json_stringify", "janus::json_pretty", "janus::to_json", "janus::http_json"})
-        if (cpp_name == writer)
+         {"janus::json_stringify", "janus::json_pretty", "janus::to_json", "janus::http_json"}) {
+        if (cpp_name == writer) {
             return need::JsonEncodable{};
+        }
+    }
     return std::nullopt;
 }
 
@@ -42,8 +47,9 @@ public:
                          Entity const& entity, std::vector<TypeRef> parameters)
         : environment_(environment), dropped_(dropped), made_{&entity, std::move(parameters), {}}
     {
-        for (TypeRef const parameter : made_.parameters)
+        for (TypeRef const parameter : made_.parameters) {
             require_bounds(parameter, parameter->bounds);
+        }
     }
 
     void add(Struct& structure);
@@ -63,8 +69,9 @@ public:
 private:
     void require(Need need, std::vector<TypeRef> types, Span span)
     {
-        if (std::ranges::count(types, nullptr) == 0)
+        if (std::ranges::count(types, nullptr) == 0) {
             made_.requirements.push_back({need, std::move(types), span});
+        }
     }
     void require_bounds(TypeRef parameter, std::span<TypeRef const> bounds);
     void mention(TypeRef type, Span span);
@@ -82,47 +89,54 @@ private:
 
 void RequirementCollector::require_bounds(TypeRef parameter, std::span<TypeRef const> bounds)
 {
-    for (TypeRef const bound : bounds)
+    for (TypeRef const bound : bounds) {
         require(need::Bound{made_.entity->name}, {parameter, bound}, made_.entity->span);
+    }
 }
 
 /// Naming a generic type instantiates its declaration.
 void RequirementCollector::mention(TypeRef type, Span span)
 {
-    if (!type || type->arguments.empty() || !mentioned_.insert(type).second)
+    if (!type || type->arguments.empty() || !mentioned_.insert(type).second) {
         return;
-    for (TypeRef const argument : type->arguments)
+    }
+    for (TypeRef const argument : type->arguments) {
         mention(argument, span);
+    }
     std::vector<TypeRef> const arguments{type->arguments.begin(), type->arguments.end()};
-    if (type->kind == TypeKind::structure)
+    if (type->kind == TypeKind::structure) {
         require(need::Instance{type->structure}, arguments, span);
-    else if (type->kind == TypeKind::variants)
+    } else if (type->kind == TypeKind::variants) {
         require(need::Instance{type->variants}, arguments, span);
-    else if (type->kind == TypeKind::result)
+    } else if (type->kind == TypeKind::result) {
         require(need::ErrorType{}, {arguments[1]}, span);
-    else if (type->kind == TypeKind::range)
+    } else if (type->kind == TypeKind::range) {
         require(need::IntegerOperand{".."}, arguments, span);
+    }
 }
 
 void RequirementCollector::add_field(Field& field)
 {
     mention(field.type, field.span);
-    if (field.initial)
+    if (field.initial) {
         visit(field.initial);
+    }
 }
 
 void RequirementCollector::add(Struct& structure)
 {
-    for (Field& field : structure.fields)
+    for (Field& field : structure.fields) {
         add_field(field);
+    }
 }
 
 void RequirementCollector::add(Variants& variants)
 {
     for (Case& one : variants.cases) {
         for (Field& field : one.fields) {
-            if (variants.kind == VariantsKind::message)
+            if (variants.kind == VariantsKind::message) {
                 require(need::Sendable{}, {field.type}, field.span);
+            }
             add_field(field);
         }
     }
@@ -131,11 +145,14 @@ void RequirementCollector::add(Variants& variants)
 void RequirementCollector::add(Function& function)
 {
     if (auto const found = environment_.function_syntax.find(&function);
-        found != environment_.function_syntax.end())
-        for (auto const& [parameter, bounds] : found->second.where)
+        found != environment_.function_syntax.end()) {
+        for (auto const& [parameter, bounds] : found->second.where) {
             require_bounds(parameter.type, bounds);
-    if (function.kind == FunctionKind::builtin)
+        }
+    }
+    if (function.kind == FunctionKind::builtin) {
         return;
+    }
     visit_function(function);
     mention(function.result, function.span);
 }
@@ -145,57 +162,70 @@ void RequirementCollector::add(Actor& actor)
     mention(actor.message, actor.span);
     for (Local* const parameter : actor.parameters) {
         require(need::Sendable{}, {parameter->type}, parameter->span);
-        if (actor.grain)
+        if (actor.grain) {
             require(need::Storable{.is_key = true}, {parameter->type}, parameter->span);
+        }
         bind(*parameter);
     }
     for (Field const& field : actor.state) {
-        if (actor.grain && !field.transient)
+        if (actor.grain && !field.transient) {
             require(need::Storable{.may_be_transient = true}, {field.type}, field.span);
+        }
         // A `Reply` in a grain's state needs no initial value, because it starts out disconnected.
         bool const is_reply = field.type && field.type->structure == environment_.builtins.reply;
-        if (!field.initial && !(actor.grain && is_reply))
+        if (!field.initial && !(actor.grain && is_reply)) {
             require(need::ZeroValue{field.name}, {field.type}, field.span);
+        }
         mention(field.type, field.span);
     }
     // The type arguments of a grain are part of the name that it is stored under.
-    if (actor.grain)
-        for (TypeRef const parameter : made_.parameters)
+    if (actor.grain) {
+        for (TypeRef const parameter : made_.parameters) {
             require(need::Storable{}, {parameter}, actor.span);
-    if (actor.cache_key)
+        }
+    }
+    if (actor.cache_key) {
         require(need::Bound{"Caching"},
                 {actor.cache_key, environment_.types.dyn(environment_.builtins.hash)}, actor.span);
+    }
     for_each_root(actor, *this);
 }
 
 void RequirementCollector::add(Supervisor& supervisor)
 {
-    for (Local* const parameter : supervisor.parameters)
+    for (Local* const parameter : supervisor.parameters) {
         bind(*parameter);
-    for (ChildSpec const& child : supervisor.children)
-        if (!child.type_arguments.empty())
+    }
+    for (ChildSpec const& child : supervisor.children) {
+        if (!child.type_arguments.empty()) {
             require(need::Instance{child.actor}, child.type_arguments, child.span);
+        }
+    }
     for_each_root(supervisor, *this);
 }
 
 void RequirementCollector::add(Global& global)
 {
     mention(global.type, global.span);
-    if (global.initial)
+    if (global.initial) {
         visit(global.initial);
-    else if (!global.deferred)
+    } else if (!global.deferred) {
         require(need::ZeroValue{global.name}, {global.type}, global.span);
+    }
 }
 
 void RequirementCollector::add_use(Function const& function, TypeRef owner,
                                    std::span<TypeRef const> own, Span span)
 {
-    if (std::optional<Need> const need = need_of_library(function.cpp_name); need && !own.empty())
+    if (std::optional<Need> const need = need_of_library(function.cpp_name); need && !own.empty()) {
         require(*need, {own[0]}, span);
-    for (TypeRef const argument : own)
+    }
+    for (TypeRef const argument : own) {
         mention(argument, span);
-    if (Requirement use = instance_of(function, owner, own, span); !use.types.empty())
+    }
+    if (Requirement use = instance_of(function, owner, own, span); !use.types.empty()) {
         made_.requirements.push_back(std::move(use));
+    }
 }
 
 void RequirementCollector::add_call(Call const& call)
@@ -211,8 +241,9 @@ void RequirementCollector::add_call(Call const& call)
         types.insert(types.end(), call.type_arguments.begin(), call.type_arguments.end());
         return require(need::TraitMethod{&function}, std::move(types), call.span);
     }
-    if (function.kind == FunctionKind::builtin && function.name == "join" && owner)
+    if (function.kind == FunctionKind::builtin && function.name == "join" && owner) {
         require(need::Printable{}, {owner}, call.span);
+    }
     add_use(function, owner, call.type_arguments, call.span);
 }
 
@@ -227,8 +258,9 @@ void RequirementCollector::add_intrinsic(IntrinsicCall const& call)
     case Intrinsic::log:
     case Intrinsic::open_error:
     case Intrinsic::to_text:
-        for (Expr const* const argument : call.arguments)
+        for (Expr const* const argument : call.arguments) {
             require(need::Printable{}, {argument->type}, argument->span);
+        }
         return;
     case Intrinsic::min:
     case Intrinsic::max:
@@ -236,21 +268,25 @@ void RequirementCollector::add_intrinsic(IntrinsicCall const& call)
     case Intrinsic::old_field:
         return require(need::Storable{}, {call.type}, call.span);
     default:
-        for (TypeRef const argument : call.type_arguments)
+        for (TypeRef const argument : call.type_arguments) {
             mention(argument, call.span);
-        if (!call.type_arguments.empty())
+        }
+        if (!call.type_arguments.empty()) {
             require(need::Instance{call.actor},
                     {call.type_arguments.begin(), call.type_arguments.end()}, call.span);
+        }
     }
 }
 
 void RequirementCollector::add_operator(BinaryOp op, TypeRef operand, Span span)
 {
     if (op >= BinaryOp::bit_or && op <= BinaryOp::shift_right &&
-        operand->kind == TypeKind::parameter)
+        operand->kind == TypeKind::parameter) {
         require(need::IntegerOperand{name_of(op)}, {operand}, span);
-    if (op > BinaryOp::greater_equal || operand->kind <= TypeKind::never)
+    }
+    if (op > BinaryOp::greater_equal || operand->kind <= TypeKind::never) {
         return;
+    }
     Builtins const& known = environment_.builtins;
     Trait* const trait = op <= BinaryOp::not_equal ? known.eq : known.ord;
     require(need::Bound{name_of(op)}, {operand, environment_.types.dyn(trait)}, span);
@@ -271,10 +307,12 @@ void RequirementCollector::visit(Expr*& slot)
     } else if (node.kind == ExprKind::binary) {
         // A comparison with `null` does not look at the content of the option.
         auto const& binary = as<Binary>(node);
-        if (binary.op == BinaryOp::shift_left || binary.op == BinaryOp::shift_right)
+        if (binary.op == BinaryOp::shift_left || binary.op == BinaryOp::shift_right) {
             add_operator(binary.op, binary.right->type, node.span);
-        if (binary.left->kind != ExprKind::none && binary.right->kind != ExprKind::none)
+        }
+        if (binary.left->kind != ExprKind::none && binary.right->kind != ExprKind::none) {
             add_operator(binary.op, binary.left->type, node.span);
+        }
     } else if (node.kind == ExprKind::unary && as<Unary>(node).op == UnaryOp::bit_not &&
                node.type->kind == TypeKind::parameter) {
         require(need::IntegerOperand{"~"}, {node.type}, node.span);
@@ -282,12 +320,15 @@ void RequirementCollector::visit(Expr*& slot)
                as<Convert>(node).conversion == Conversion::dynamic) {
         require(need::TraitObject{}, {as<Convert>(node).operand->type, node.type}, node.span);
     } else if (node.kind == ExprKind::interpolation) {
-        for (InterpolationPart const& part : as<Interpolation>(node).parts)
-            if (part.value)
+        for (InterpolationPart const& part : as<Interpolation>(node).parts) {
+            if (part.value) {
                 require(need::Printable{part.format}, {part.value->type}, part.value->span);
+            }
+        }
     }
-    if (auto const lost = dropped_.find(&node); lost != dropped_.end())
+    if (auto const lost = dropped_.find(&node); lost != dropped_.end()) {
         require(need::Droppable{}, {lost->second}, node.span);
+    }
     mention(node.type, node.span);
     for_each_child(*slot, *this);
 }
@@ -296,13 +337,15 @@ void RequirementCollector::visit(Stmt*& slot)
 {
     if (slot->kind == StmtKind::let && !as<Let>(*slot).value) {
         auto const& let = as<Let>(*slot);
-        if (let.local)
+        if (let.local) {
             require(need::ZeroValue{let.local->name}, {let.local->type}, let.span);
-        else if (let.global)
+        } else if (let.global) {
             require(need::ZeroValue{let.global->name}, {let.global->type}, let.span);
+        }
     }
-    if (slot->kind == StmtKind::assign && as<Assign>(*slot).compound)
+    if (slot->kind == StmtKind::assign && as<Assign>(*slot).compound) {
         add_operator(as<Assign>(*slot).op, as<Assign>(*slot).target->type, slot->span);
+    }
     for_each_child(*slot, *this);
 }
 
@@ -311,11 +354,13 @@ void RequirementCollector::visit(Stmt*& slot)
 std::vector<TypeRef> parameters_of(Function const& function)
 {
     std::vector<TypeRef> parameters;
-    if (function.actor)
+    if (function.actor) {
         parameters = types_of(function.actor->generics);
+    }
     collect_parameters(function.owner, parameters);
-    for (TypeParameter const& parameter : function.generics)
+    for (TypeParameter const& parameter : function.generics) {
         parameters.push_back(parameter.type);
+    }
     return parameters;
 }
 
@@ -323,15 +368,19 @@ Requirement instance_of(Function const& function, TypeRef owner, std::span<TypeR
                         Span span)
 {
     Substitution arguments;
-    if (function.owner && owner)
+    if (function.owner && owner) {
         bind_parameters(function.owner, owner, arguments);
-    for (std::size_t at = 0; at < own.size() && at < function.generics.size(); ++at)
+    }
+    for (std::size_t at = 0; at < own.size() && at < function.generics.size(); ++at) {
         arguments[function.generics[at].type->number] = own[at];
+    }
     // Inside an actor, the actor's type parameters stand for themselves.
     std::vector<TypeRef> types = parameters_of(function);
-    for (TypeRef& type : types)
-        if (auto const found = arguments.find(type->number); found != arguments.end())
+    for (TypeRef& type : types) {
+        if (auto const found = arguments.find(type->number); found != arguments.end()) {
             type = found->second;
+        }
+    }
     return {need::Instance{&function}, std::move(types), span};
 }
 
@@ -340,27 +389,35 @@ std::vector<Definition> collect_requirements(Environment& environment)
     std::vector<Definition> definitions;
     auto const dropped = dropped_generic_values(environment);
     auto const collect = [&](auto& entity, std::vector<TypeRef> parameters) {
-        if (!entity.module && parameters.empty())
+        if (!entity.module && parameters.empty()) {
             return;
+        }
         RequirementCollector collector{environment, dropped, entity, std::move(parameters)};
         collector.add(entity);
         definitions.push_back(collector.take());
     };
     Program& program = environment.program;
-    for (Struct& structure : program.structs)
+    for (Struct& structure : program.structs) {
         collect(structure, types_of(structure.generics));
-    for (Variants& variants : program.variants)
+    }
+    for (Variants& variants : program.variants) {
         collect(variants, types_of(variants.generics));
-    for (Actor& actor : program.actors)
+    }
+    for (Actor& actor : program.actors) {
         collect(actor, types_of(actor.generics));
-    for (Supervisor& supervisor : program.supervisors)
+    }
+    for (Supervisor& supervisor : program.supervisors) {
         collect(supervisor, {});
-    for (Global& global : program.globals)
+    }
+    for (Global& global : program.globals) {
         collect(global, {});
+    }
     // A closure is part of the code around it, and each impl has its own copy of a default method.
-    for (Function& function : program.functions)
-        if (function.kind != FunctionKind::closure && !is_trait_method(function))
+    for (Function& function : program.functions) {
+        if (function.kind != FunctionKind::closure && !is_trait_method(function)) {
             collect(function, parameters_of(function));
+        }
+    }
     return definitions;
 }
 

@@ -33,8 +33,9 @@ public:
 
     void report(Diagnostic problem)
     {
-        if (places_.emplace(problem.span.file, problem.span.begin, problem.severity).second)
+        if (places_.emplace(problem.span.file, problem.span.begin, problem.severity).second) {
             environment_.report(std::move(problem));
+        }
     }
 
 private:
@@ -56,11 +57,14 @@ public:
 
     void run()
     {
-        for (Definition const& root : definitions_)
-            for (Requirement const& requirement : root.requirements)
+        for (Definition const& root : definitions_) {
+            for (Requirement const& requirement : root.requirements) {
                 if (root.entity->module && !has_type_parameters(requirement) &&
-                    !check_from(*root.entity->module, requirement))
+                    !check_from(*root.entity->module, requirement)) {
                     return;
+                }
+            }
+        }
     }
 
 private:
@@ -102,10 +106,11 @@ bool InstanceCheck::check_from(Module& root, Requirement const& first)
     while (!pending_.empty()) {
         Pending const next = std::move(pending_.back());
         pending_.pop_back();
-        if (!std::holds_alternative<need::Instance>(next.requirement.need))
+        if (!std::holds_alternative<need::Instance>(next.requirement.need)) {
             check(root, next);
-        else if (!instantiate(root, next))
+        } else if (!instantiate(root, next)) {
             return false;
+        }
     }
     return true;
 }
@@ -116,13 +121,15 @@ bool InstanceCheck::instantiate(Module& root, Pending const& use)
     std::vector<TypeRef> const& types = use.requirement.types;
     auto const found = by_entity_.find(generic);
     if (types.empty() || found == by_entity_.end() ||
-        !instantiated_.emplace(&root, generic, types).second)
+        !instantiated_.emplace(&root, generic, types).second) {
         return true;
+    }
     Definition const& definition = *found->second;
 
     std::size_t repeats = 0;
-    for (Instance const* user = use.inside; user; user = user->user)
+    for (Instance const* user = use.inside; user; user = user->user) {
         repeats += user->definition == &definition ? 1 : 0;
+    }
     if (repeats >= max_recursive_instances) {
         problems_.report(
             Diagnostic{Code::S2002, use.requirement.span,
@@ -135,19 +142,23 @@ bool InstanceCheck::instantiate(Module& root, Pending const& use)
     Substitution arguments;
     for (std::size_t at = 0; at < types.size(); ++at) {
         arguments[definition.parameters[at]->number] = types[at];
-        if (generic->module)
+        if (generic->module) {
             environment_.program.type_arguments.emplace(definition.parameters[at], types[at]);
+        }
     }
     // In reverse, so that the first requirement is taken from the stack first.
     for (auto own = definition.requirements.rbegin(); own != definition.requirements.rend();
          ++own) {
-        if (!has_type_parameters(*own))
+        if (!has_type_parameters(*own)) {
             continue;
+        }
         Requirement made = *own;
-        for (TypeRef& type : made.types)
+        for (TypeRef& type : made.types) {
             type = substitute(environment_.types, type, arguments);
-        if (!has_type_parameters(made))
+        }
+        if (!has_type_parameters(made)) {
             pending_.push_back({std::move(made), &instances_.back()});
+        }
     }
     return true;
 }
@@ -156,17 +167,20 @@ void InstanceCheck::check(Module& root, Pending const& next)
 {
     Need const& need = next.requirement.need;
     if (std::holds_alternative<need::Bound>(need) &&
-        !checked_bounds_.insert(next.requirement.types).second)
+        !checked_bounds_.insert(next.requirement.types).second) {
         return;
+    }
     RequirementOutcome outcome = check_requirement(environment_, changing_, next.requirement);
-    if (outcome.problem)
+    if (outcome.problem) {
         return report(std::move(*outcome.problem), next.inside);
+    }
     bool const calls_impl = std::holds_alternative<need::TraitMethod>(need) ||
                             std::holds_alternative<need::TraitObject>(need);
     for (Requirement& consequence : outcome.consequences) {
         if (auto const* const use = std::get_if<need::Instance>(&consequence.need);
-            use && calls_impl)
+            use && calls_impl) {
             note_impl(root, next, static_cast<Function const&>(*use->generic));
+        }
         pending_.push_back({std::move(consequence), next.inside});
     }
 }
@@ -174,14 +188,17 @@ void InstanceCheck::check(Module& root, Pending const& next)
 /// The C++ of `root` instantiates a call of `method`, which belongs to an impl.
 void InstanceCheck::note_impl(Module& root, Pending const& call, Function const& method)
 {
-    if (std::ranges::count(root.impl_modules, method.module) == 0)
+    if (std::ranges::count(root.impl_modules, method.module) == 0) {
         root.impl_modules.push_back(method.module);
+    }
     auto const* const called = std::get_if<need::TraitMethod>(&call.requirement.need);
-    if (!called || !call.inside || !environment_.options.separate_modules || !method.mutates_self)
+    if (!called || !call.inside || !environment_.options.separate_modules || !method.mutates_self) {
         return;
+    }
     Module const& caller = *call.inside->definition->entity->module;
-    if (changing_.is_known_to_change(*called->method, caller))
+    if (changing_.is_known_to_change(*called->method, caller)) {
         return;
+    }
     report(
         Diagnostic{Code::S2031, call.requirement.span,
                    fmt::format("`{}` of `{}` changes `self`, which `{}` cannot know", method.name,
@@ -201,9 +218,10 @@ void InstanceCheck::report(Diagnostic problem, Instance const* inside)
         bool const is_listed = listed++ < max_listed_uses || !instance->user;
         if (is_listed && definition.entity->module) {
             std::vector<std::string> bindings;
-            for (std::size_t at = 0; at < definition.parameters.size(); ++at)
+            for (std::size_t at = 0; at < definition.parameters.size(); ++at) {
                 bindings.push_back(fmt::format("`{}` = `{}`", definition.parameters[at]->name,
                                                to_string(instance->arguments[at])));
+            }
             problem.at(problem.span,
                        fmt::format("required here, in `{}` with {}", definition.entity->name,
                                    fmt::join(bindings, ", ")));
@@ -218,10 +236,13 @@ void InstanceCheck::report(Diagnostic problem, Instance const* inside)
 void check_definitions(Environment& environment)
 {
     OncePerPlace problems{environment};
-    for (Definition const& definition : collect_requirements(environment))
-        for (Requirement const& requirement : definition.requirements)
-            if (std::optional<Diagnostic> problem = check_types(environment, requirement))
+    for (Definition const& definition : collect_requirements(environment)) {
+        for (Requirement const& requirement : definition.requirements) {
+            if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
                 problems.report(std::move(*problem));
+            }
+        }
+    }
 }
 
 void check_instances(Environment& environment, ChangingCalls const& changing)

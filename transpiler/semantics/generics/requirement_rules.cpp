@@ -30,8 +30,9 @@ public:
     {
         Problem found =
             because(why_no_zero_value(environment_.types, type_), Code::S2002, "has no zero value");
-        if (!found)
+        if (!found) {
             return found;
+        }
         std::erase(found->notes, found->message);
         return found->suggest(need.variable.empty()
                                   ? "give the elements an initial value: `[value; count]`"
@@ -46,25 +47,29 @@ public:
     Problem operator()(need::Storable const& need) const
     {
         Problem found = because(why_not_storable(type_), Code::S3002, "cannot be stored");
-        if (found && need.may_be_transient)
+        if (found && need.may_be_transient) {
             found->suggest("write `@transient` before the field to leave it out");
-        if (!found && need.is_key)
+        }
+        if (!found && need.is_key) {
             return because(why_not_grain_key(environment_.types, type_), Code::S3002,
                            "cannot be the key of a grain");
+        }
         return found;
     }
 
     Problem operator()(need::FitsLiteral const& need) const
     {
-        if (literal_fits(*need.literal, type_))
+        if (literal_fits(*need.literal, type_)) {
             return std::nullopt;
+        }
         return problem(Code::S2001, fmt::format("the literal does not fit `{}`", name()));
     }
 
     Problem operator()(need::IntegerOperand const& need) const
     {
-        if (is_integer(type_) || type_->kind == TypeKind::character || is_unknown())
+        if (is_integer(type_) || type_->kind == TypeKind::character || is_unknown()) {
             return std::nullopt;
+        }
         return problem(Code::S0005,
                        fmt::format("`{}` needs an integer, found `{}`", need.operation, name()));
     }
@@ -83,8 +88,9 @@ public:
 
     Problem operator()(need::ErrorType) const
     {
-        if (is_error_type(type_) || is_unknown())
+        if (is_error_type(type_) || is_unknown()) {
             return std::nullopt;
+        }
         return problem(Code::S2001, fmt::format("`{}` is not an error type", name()))
             .note("the second type of a result must be an error type")
             .suggest("declare one with `error Name { … }`, or use `Error.any_name()`");
@@ -92,12 +98,14 @@ public:
 
     Problem operator()(need::Droppable) const
     {
-        if (!may_hold_error(environment_.builtins, type_))
+        if (!may_hold_error(environment_.builtins, type_)) {
             return std::nullopt;
+        }
         Diagnostic found =
             problem(Code::W0008, fmt::format("a `{}` is dropped, so its error is ignored", name()));
-        if (environment_.options.strict)
+        if (environment_.options.strict) {
             found.severity = diagnostics::Severity::error;
+        }
         return found.suggest("handle the error first, or write `_ = …` where the value is dropped");
     }
 
@@ -118,8 +126,9 @@ private:
 
     Problem because(std::optional<std::string> reason, Code code, std::string_view lack) const
     {
-        if (!reason)
+        if (!reason) {
             return std::nullopt;
+        }
         return problem(code, fmt::format("`{}` {}", name(), lack)).note(std::move(*reason));
     }
 
@@ -139,8 +148,9 @@ public:
 
     void operator()(need::Printable const& need)
     {
-        if (std::string wrong = format_error(need.format, type_); !wrong.empty())
+        if (std::string wrong = format_error(need.format, type_); !wrong.empty()) {
             return fail({Code::S2001, span_, std::move(wrong)});
+        }
         use_own_operations(environment_.builtins.display);
         use_own_operations(environment_.builtins.show);
     }
@@ -148,54 +158,68 @@ public:
     void operator()(need::Bound const& need)
     {
         TypeRef const trait = types_[1];
-        if (!implements(trait))
+        if (!implements(trait)) {
             return fail(unsatisfied(trait, need.required_by));
-        if (is_built_in(*trait->trait))
+        }
+        if (is_built_in(*trait->trait)) {
             return use_built_in_trait(*trait->trait);
-        if (auto const found = find_impl(environment_, type_, trait))
-            for (TypeParameter const& parameter : found->impl->generics)
-                for (TypeRef const bound : parameter.type->bounds)
+        }
+        if (auto const found = find_impl(environment_, type_, trait)) {
+            for (TypeParameter const& parameter : found->impl->generics) {
+                for (TypeRef const bound : parameter.type->bounds) {
                     follow(need, {substitute(environment_.types, parameter.type, found->arguments),
                                   substitute(environment_.types, bound, found->arguments)});
-        for (TypeRef const super : supertraits(trait))
+                }
+            }
+        }
+        for (TypeRef const super : supertraits(trait)) {
             follow(need::Bound{trait->trait->name}, {type_, super});
+        }
     }
 
     void operator()(need::TraitObject)
     {
         TypeRef const trait = types_[1];
         follow(need::Bound{"&dyn"}, types_);
-        for (Function const* const method : trait->trait->methods)
-            if (is_dynamic(*method))
-                if (Function const* const own = implementation(*method, trait))
+        for (Function const* const method : trait->trait->methods) {
+            if (is_dynamic(*method)) {
+                if (Function const* const own = implementation(*method, trait)) {
                     outcome.consequences.push_back(instance_of(*own, type_, {}, span_));
-        for (TypeRef const super : supertraits(trait))
-            if (!is_built_in(*super->trait))
+                }
+            }
+        }
+        for (TypeRef const super : supertraits(trait)) {
+            if (!is_built_in(*super->trait)) {
                 follow(need::TraitObject{}, {type_, super});
+            }
+        }
     }
 
     void operator()(need::TraitMethod const& need)
     {
         Function const& method = *need.method;
         if (type_->kind == TypeKind::dyn && implies(*type_->trait, *types_[1]->trait)) {
-            if (!is_dynamic(method))
+            if (!is_dynamic(method)) {
                 fail(Diagnostic{Code::S2001, span_,
                                 fmt::format("`{}` cannot be called through `{}`", method.name,
                                             to_string(type_))}
                          .note("it has type parameters, mentions `Self` or takes no `self`"));
+            }
             return;
         }
         Function const* const own = implementation(method, types_[1]);
-        if (!own)
+        if (!own) {
             return fail(unsatisfied(types_[1], method.name));
+        }
         outcome.consequences.push_back(
             instance_of(*own, type_, std::span{types_}.subspan(2), span_));
     }
 
     void operator()(need::UnchangedReceiver const& need)
     {
-        if (changing_.changes(*need.method, type_, types_.size() > 1 ? types_[1] : nullptr))
+        if (changing_.changes(*need.method, type_, types_.size() > 1 ? types_[1] : nullptr)) {
             fail(cannot_change(*need.method, *need.receiver));
+        }
     }
 
     template <class Other> void operator()(Other const&) {}
@@ -231,8 +255,9 @@ private:
     std::vector<TypeRef> supertraits(TypeRef trait) const
     {
         std::vector<TypeRef> found;
-        for (TypeRef const super : trait->trait->supertraits)
+        for (TypeRef const super : trait->trait->supertraits) {
             found.push_back(substitute(environment_.types, super, trait_arguments(trait)));
+        }
         return found;
     }
 
@@ -245,8 +270,9 @@ private:
     void use_built_in_trait(Trait const& trait)
     {
         use_own_operations(&trait);
-        if (&trait == environment_.builtins.hash)
+        if (&trait == environment_.builtins.hash) {
             use_own_operations(environment_.builtins.eq);
+        }
     }
 
     /// Comparing, hashing or printing a value calls the methods that its parts have for that.
@@ -281,8 +307,9 @@ std::optional<Diagnostic> check_types(Environment& environment, Requirement cons
 RequirementOutcome check_requirement(Environment& environment, ChangingCalls const& changing,
                                      Requirement const& requirement)
 {
-    if (std::optional<Diagnostic> problem = check_types(environment, requirement))
+    if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
         return {std::move(problem), {}};
+    }
     ImplRules rules{environment, changing, requirement};
     std::visit(rules, requirement.need);
     return std::move(rules.outcome);

@@ -24,11 +24,13 @@ ast::Module const& parse_part(Environment& environment, std::string name, std::s
         prelude_file, name, name, std::string(text));
     environment.program.prelude_syntax.push_back(syntax::parse(file, problems));
     // P0015 reports a method without a body, which the prelude is allowed to have.
-    for (Diagnostic const& problem : problems.sorted())
-        if (problem.code != Code::P0015)
+    for (Diagnostic const& problem : problems.sorted()) {
+        if (problem.code != Code::P0015) {
             throw std::logic_error(fmt::format("the prelude does not parse at line {}: {}",
                                                file.position(problem.span.begin).line,
                                                problem.message));
+        }
+    }
     return environment.program.prelude_syntax.back();
 }
 
@@ -46,8 +48,9 @@ void declare_computations(Environment& environment, Declarations& declarations, 
     auto& functions = environment.program.functions;
     std::size_t const first = functions.size();
     declare_part(environment, declarations, std::move(name), text);
-    for (std::size_t at = first; at < functions.size(); ++at)
+    for (std::size_t at = first; at < functions.size(); ++at) {
         functions[at].only_computes = true;
+    }
 }
 
 } // namespace

@@ -102,8 +102,9 @@ TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& sco
 {
     Builtins const& known = environment.builtins;
     std::vector<TypeRef> parameters;
-    for (TypeParameter const& parameter : owner.generics)
+    for (TypeParameter const& parameter : owner.generics) {
         parameters.push_back(parameter.type);
+    }
     TypeRef const self = environment.types.structure(&owner, parameters);
     TypeRef const item = element_type(environment, self);
     Struct* const adapted = &owner == known.iter ? known.iter : known.list;
@@ -125,8 +126,9 @@ void add_methods(Environment& environment, Struct& owner, ast::Struct const& sha
 {
     std::vector<Function*> const own = owner.methods;
     for (ast::Function const* syntax : shared.methods) {
-        if (std::ranges::count(own, syntax->name.text, &Function::name) != 0)
+        if (std::ranges::count(own, syntax->name.text, &Function::name) != 0) {
             continue;
+        }
         Function* method = make_builtin_method(environment, *syntax, environment.prelude);
         method->owner = context.self;
         environment.function_syntax[method].outer_generics = owner.generics;
@@ -144,14 +146,17 @@ void add_shared_methods(Environment& environment, ast::Module const& shared)
                           known.priority_queue, known.hash_map, known.sorted_map}) {
         ModuleScope scope;
         TypeContext const context = context_of(environment, *owner, scope);
-        if (is_map(context.self))
+        if (is_map(context.self)) {
             add_methods(environment, *owner, struct_at(shared, 1), context);
+        }
         std::size_t const first_adapter = owner->methods.size();
         add_methods(environment, *owner, struct_at(shared, 0), context);
         // The language defines `map`, `sum` and the like only for lists, ranges and iterators.
-        if (owner != known.list && owner != known.range && owner != known.iter)
-            for (Function* adapter : std::span(owner->methods).subspan(first_adapter))
+        if (owner != known.list && owner != known.range && owner != known.iter) {
+            for (Function* adapter : std::span(owner->methods).subspan(first_adapter)) {
                 adapter->yields = true;
+            }
+        }
     }
 }
 

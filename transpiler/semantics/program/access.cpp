@@ -8,9 +8,11 @@ namespace janus::semantics {
 
 bool Path::has(PathStep::Kind kind, std::size_t from) const
 {
-    for (std::size_t at = from; at < steps.size(); ++at)
-        if (steps[at].kind == kind)
+    for (std::size_t at = from; at < steps.size(); ++at) {
+        if (steps[at].kind == kind) {
             return true;
+        }
+    }
     return false;
 }
 
@@ -23,8 +25,9 @@ bool Path::is_fixed() const
 std::optional<Path> Path::after_view() const
 {
     for (std::size_t at = steps.size(); at-- > 0;) {
-        if (steps[at].kind != PathStep::Kind::view)
+        if (steps[at].kind != PathStep::Kind::view) {
             continue;
+        }
         Path rest{nullptr, nullptr, type_after(at), {}};
         rest.steps.assign(steps.begin() + static_cast<std::ptrdiff_t>(at), steps.end());
         if (rest.type->kind == TypeKind::slice) {
@@ -61,22 +64,26 @@ static PathStep step_to(Expr const& part, Expr const& whole)
 
 std::optional<Path> path_of(Expr const& place)
 {
-    if (place.kind == ExprKind::global)
+    if (place.kind == ExprKind::global) {
         return Path{nullptr, as<GlobalRef>(place).global, place.type, {}};
+    }
     if (place.kind == ExprKind::local) {
         Local* const local = as<LocalRef>(place).local;
         return local->stands_for ? path_of(*local->stands_for)
                                  : Path{local, nullptr, local->type, {}};
     }
     Expr const* const whole = whole_of(place);
-    if (!whole)
+    if (!whole) {
         return std::nullopt;
+    }
     std::optional<Path> path = path_of(*whole);
     // The elements of a slice that a call returned belong to some list all the same.
-    if (!path && whole->type->kind == TypeKind::slice)
+    if (!path && whole->type->kind == TypeKind::slice) {
         path = Path{nullptr, nullptr, whole->type, {}};
-    if (path)
+    }
+    if (path) {
         path->steps.push_back(step_to(place, *whole));
+    }
     return path;
 }
 

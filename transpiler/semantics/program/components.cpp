@@ -20,8 +20,9 @@ public:
 
     void from(std::size_t start)
     {
-        if (order_[start] != none)
+        if (order_[start] != none) {
             return;
+        }
         enter(start);
         while (!steps_.empty()) {
             auto& [node, next] = steps_.back();
@@ -30,10 +31,11 @@ public:
                 continue;
             }
             std::size_t const target = edges_[node][next++];
-            if (order_[target] == none)
+            if (order_[target] == none) {
                 enter(target);
-            else if (component[target] == none)
+            } else if (component[target] == none) {
                 lowest_[node] = std::min(lowest_[node], order_[target]);
+            }
         }
     }
 
@@ -60,8 +62,9 @@ private:
             std::size_t& outer = lowest_[steps_.back().node];
             outer = std::min(outer, lowest_[node]);
         }
-        if (lowest_[node] != order_[node])
+        if (lowest_[node] != order_[node]) {
             return;
+        }
         std::size_t member = none;
         while (member != node) {
             member = open_.back();
@@ -85,8 +88,9 @@ private:
 std::vector<std::size_t> components(Edges const& edges)
 {
     Search search{edges};
-    for (std::size_t node = 0; node < edges.size(); ++node)
+    for (std::size_t node = 0; node < edges.size(); ++node) {
         search.from(node);
+    }
     return std::move(search.component);
 }
 

@@ -21,19 +21,24 @@ public:
 
     bool finds(TypeRef type, bool is_declared)
     {
-        if (!type || (is_declared && type->kind == TypeKind::parameter))
+        if (!type || (is_declared && type->kind == TypeKind::parameter)) {
             return false;
-        if (predicate_(type))
+        }
+        if (predicate_(type)) {
             return true;
+        }
         if (type->kind == TypeKind::function || type->kind == TypeKind::slice ||
-            type->kind == TypeKind::dyn)
+            type->kind == TypeKind::dyn) {
             return false;
+        }
         if (std::ranges::any_of(held_types(type),
-                                [&](TypeRef part) { return finds(part, is_declared); }))
+                                [&](TypeRef part) { return finds(part, is_declared); })) {
             return true;
+        }
         auto const in_field = [&](Field const& field) { return finds(field.type, true); };
-        if (type->kind == TypeKind::structure)
+        if (type->kind == TypeKind::structure) {
             return enter(type->structure) && std::ranges::any_of(type->structure->fields, in_field);
+        }
         return type->kind == TypeKind::variants && enter(type->variants) &&
                std::ranges::any_of(type->variants->cases, [&](Case const& one) {
                    return std::ranges::any_of(one.fields, in_field);
@@ -43,8 +48,9 @@ public:
 private:
     bool enter(Entity const* entity)
     {
-        if (std::ranges::count(entered_, entity) != 0)
+        if (std::ranges::count(entered_, entity) != 0) {
             return false;
+        }
         entered_.push_back(entity);
         return true;
     }
@@ -57,11 +63,13 @@ private:
 
 bool may_be_same(TypeRef left, TypeRef right)
 {
-    if (left == right || left->kind == TypeKind::parameter || right->kind == TypeKind::parameter)
+    if (left == right || left->kind == TypeKind::parameter || right->kind == TypeKind::parameter) {
         return true;
-    if (left->kind == TypeKind::slice || right->kind == TypeKind::slice)
+    }
+    if (left->kind == TypeKind::slice || right->kind == TypeKind::slice) {
         return can_be_viewed(left) && can_be_viewed(right) &&
                may_be_same(left->arguments[0], right->arguments[0]);
+    }
     return left->kind == right->kind && left->structure == right->structure &&
            left->variants == right->variants && left->trait == right->trait &&
            left->extern_type == right->extern_type && left->number == right->number &&

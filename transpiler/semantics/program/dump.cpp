@@ -24,8 +24,9 @@ private:
     }
     void option(std::string const& name, Expr const* value)
     {
-        if (value)
+        if (value) {
             line(fmt::format("{}: {}", name, dump_expression(value, depth_)));
+        }
     }
     void declaration(Declaration const& declaration);
     void structure(Struct const& structure);
@@ -51,8 +52,9 @@ std::string generics_text(std::vector<TypeParameter> const& generics)
         text += text.empty() ? "[" : ", ";
         text += each.name;
         bool first = true;
-        if (!each.type)
+        if (!each.type) {
             continue;
+        }
         for (TypeRef const bound : each.type->bounds) {
             text += first ? ": " : " + ";
             text += trait_name(bound);
@@ -74,15 +76,19 @@ std::string field_text(Field const& field, int depth)
 std::string case_text(Case const& case_, int depth)
 {
     std::string text{case_.name};
-    if (case_.number)
+    if (case_.number) {
         text += " = " + std::to_string(*case_.number);
+    }
     std::string fields;
-    for (Field const& field : case_.fields)
+    for (Field const& field : case_.fields) {
         fields += (fields.empty() ? "" : ", ") + field_text(field, depth);
-    if (!fields.empty())
+    }
+    if (!fields.empty()) {
         text += case_.tuple ? fmt::format("({})", fields) : " { " + fields + " }";
-    if (case_.reply_field >= 0)
+    }
+    if (case_.reply_field >= 0) {
         text += " asks " + std::to_string(case_.reply_field);
+    }
     return text;
 }
 
@@ -106,8 +112,9 @@ std::string_view kind_name(VariantsKind kind)
 std::string locals_text(std::vector<Local*> const& locals)
 {
     std::string text;
-    for (Local const* local : locals)
+    for (Local const* local : locals) {
         text += (text.empty() ? "" : ", ") + dump_local(*local);
+    }
     return fmt::format("({})", text);
 }
 
@@ -121,16 +128,21 @@ void ProgramDump::module(Module const& module)
 {
     line("module " + module.path);
     ++depth_;
-    for (Module const* import : module.imports)
+    for (Module const* import : module.imports) {
         line("import " + import->path);
-    for (std::string_view include : module.cpp_includes)
+    }
+    for (std::string_view include : module.cpp_includes) {
         line("use cpp " + std::string{include});
-    for (Declaration const& each : module.declarations)
+    }
+    for (Declaration const& each : module.declarations) {
         declaration(each);
-    for (Test const& test : module.tests)
+    }
+    for (Test const& test : module.tests) {
         code(fmt::format("test \"{}\"", test.title), test.function->body);
-    if (module.main)
+    }
+    if (module.main) {
         line("entry " + dump_function_name(*module.main));
+    }
     --depth_;
 }
 
@@ -182,10 +194,12 @@ void ProgramDump::structure(Struct const& structure)
 {
     line(fmt::format("struct {}{}", structure.name, generics_text(structure.generics)));
     ++depth_;
-    for (Field const& each : structure.fields)
+    for (Field const& each : structure.fields) {
         field(each);
-    for (Function const* method : structure.methods)
+    }
+    for (Function const* method : structure.methods) {
         function(*method);
+    }
     --depth_;
 }
 
@@ -194,22 +208,26 @@ void ProgramDump::variants(Variants const& variants)
     line(fmt::format("{}{} {}{}", variants.recursive ? "recursive " : "", kind_name(variants.kind),
                      variants.name, generics_text(variants.generics)));
     ++depth_;
-    for (Case const& case_ : variants.cases)
+    for (Case const& case_ : variants.cases) {
         line(case_text(case_, depth_));
-    for (Function const* method : variants.methods)
+    }
+    for (Function const* method : variants.methods) {
         function(*method);
+    }
     --depth_;
 }
 
 void ProgramDump::trait(Trait const& trait)
 {
     std::string text = fmt::format("trait {}{}", trait.name, generics_text(trait.generics));
-    for (std::size_t i = 0; i < trait.supertraits.size(); ++i)
+    for (std::size_t i = 0; i < trait.supertraits.size(); ++i) {
         text += (i == 0 ? ": " : ", ") + trait_name(trait.supertraits[i]);
+    }
     line(text);
     ++depth_;
-    for (Function const* method : trait.methods)
+    for (Function const* method : trait.methods) {
         function(*method);
+    }
     --depth_;
 }
 
@@ -218,8 +236,9 @@ void ProgramDump::impl(Impl const& impl)
     std::string trait = impl.trait ? trait_name(impl.as_trait) + " for " : "";
     line(fmt::format("impl{} {}{}", generics_text(impl.generics), trait, dump_type(impl.type)));
     ++depth_;
-    for (Function const* method : impl.methods)
+    for (Function const* method : impl.methods) {
         function(*method);
+    }
     --depth_;
 }
 
@@ -229,21 +248,25 @@ void ProgramDump::function(Function const& function)
                                    function.is_static ? "static " : "",
                                    dump_function_name(function), generics_text(function.generics),
                                    dump_parameters(function, depth_), dump_type(function.result));
-    if (!function.cpp_name.empty())
+    if (!function.cpp_name.empty()) {
         head += " = " + function.cpp_name;
-    if (function.body)
+    }
+    if (function.body) {
         code(head, function.body);
-    else
+    } else {
         line(head);
+    }
 }
 
 void ProgramDump::grain_options(ActorOptions const& options)
 {
     line(fmt::format("stored as {} revision {}", options.stored_name, options.revision));
-    if (options.idle_timeout_ms)
+    if (options.idle_timeout_ms) {
         line("idle timeout " + std::to_string(*options.idle_timeout_ms));
-    for (std::string_view capability : options.capabilities)
+    }
+    for (std::string_view capability : options.capabilities) {
         line("requires ." + std::string{capability});
+    }
 }
 
 void ProgramDump::actor(Actor const& actor)
@@ -252,16 +275,20 @@ void ProgramDump::actor(Actor const& actor)
     line((actor.grain ? "grain " : "actor ") + std::string{actor.name} +
          locals_text(actor.parameters) + message);
     ++depth_;
-    if (actor.grain)
+    if (actor.grain) {
         grain_options(actor.options);
-    for (Field const& each : actor.state)
+    }
+    for (Field const& each : actor.state) {
         line((each.mutable_ ? "var " : "let ") + field_text(each, depth_));
-    for (Function const* each : actor.functions)
+    }
+    for (Function const* each : actor.functions) {
         function(*each);
-    for (Hook const& hook : actor.hooks)
+    }
+    for (Hook const& hook : actor.hooks) {
         code(waiting(hook.suspends) + std::string{ast::to_string(hook.kind)} +
                  locals_text(hook.parameters),
              hook.body);
+    }
     receive(actor);
     --depth_;
 }
@@ -270,10 +297,12 @@ void ProgramDump::receive(Actor const& actor)
 {
     for (Arm const& arm : actor.arms) {
         std::string head = fmt::format("{}| {}", waiting(arm.suspends), dump_pattern(arm.pattern));
-        if (arm.guard)
+        if (arm.guard) {
             head += " when " + dump_expression(arm.guard, depth_);
-        if (arm.acknowledgement)
+        }
+        if (arm.acknowledgement) {
             head += " acknowledged by " + dump_local(*arm.acknowledgement);
+        }
         code(head + " =>", arm.body);
     }
     if (actor.message_body) {
@@ -281,10 +310,11 @@ void ProgramDump::receive(Actor const& actor)
         code(fmt::format("{}receive {}", waiting(actor.message_suspends), name),
              actor.message_body);
     }
-    if (actor.after_body)
+    if (actor.after_body) {
         code(fmt::format("{}after {} =>", waiting(actor.after_suspends),
                          dump_expression(actor.after_timeout, depth_)),
              actor.after_body);
+    }
 }
 
 void ProgramDump::supervisor(Supervisor const& supervisor)
@@ -297,14 +327,17 @@ void ProgramDump::supervisor(Supervisor const& supervisor)
     line(std::string{"auto_shutdown: "} + shutdowns[static_cast<int>(supervisor.auto_shutdown)]);
     option("max_restarts", supervisor.max_restarts);
     option("max_seconds", supervisor.max_seconds);
-    if (supervisor.no_backoff)
+    if (supervisor.no_backoff) {
         line("backoff: none");
-    for (Expr const* part : supervisor.backoff)
+    }
+    for (Expr const* part : supervisor.backoff) {
         option("backoff", part);
+    }
     option("jitter", supervisor.backoff_jitter);
     option("reset_after", supervisor.backoff_reset_ms);
-    for (ChildSpec const& each : supervisor.children)
+    for (ChildSpec const& each : supervisor.children) {
         child(each);
+    }
     --depth_;
 }
 
@@ -313,16 +346,19 @@ void ProgramDump::child(ChildSpec const& child)
     constexpr char const* restarts[] = {"permanent", "transient", "temporary"};
     Entity const* entity = child.actor ? static_cast<Entity const*>(child.actor) : child.supervisor;
     std::string text = fmt::format("child {}(", entity ? std::string{entity->name} : "os_process");
-    for (std::size_t i = 0; i < child.arguments.size(); ++i)
+    for (std::size_t i = 0; i < child.arguments.size(); ++i) {
         text += (i == 0 ? "" : ", ") + dump_expression(child.arguments[i], depth_);
+    }
     text += fmt::format(") id \"{}\" {}", child.id, restarts[static_cast<int>(child.restart)]);
     text += child.significant ? " significant" : "";
     text += child.pool ? " pool" : "";
     text += child.restart_on_pledge ? " restart_on_pledge" : "";
-    if (child.shutdown == ChildSpec::Shutdown::brutal_kill)
+    if (child.shutdown == ChildSpec::Shutdown::brutal_kill) {
         text += " brutal_kill";
-    if (child.shutdown == ChildSpec::Shutdown::infinity)
+    }
+    if (child.shutdown == ChildSpec::Shutdown::infinity) {
         text += " infinity";
+    }
     line(text);
     ++depth_;
     option("shutdown", child.shutdown_ms);
@@ -336,8 +372,9 @@ std::string dump(Program const& program)
 {
     ProgramDump dump;
     for (Module const* module : program.modules) {
-        if (module->to_emit)
+        if (module->to_emit) {
             dump.module(*module);
+        }
     }
     return dump.take();
 }

@@ -22,22 +22,24 @@ std::string escaped(std::string_view text)
     std::string made = "\"";
     for (char each : text) {
         auto code = static_cast<unsigned char>(each);
-        if (each == '"' || each == '\\')
+        if (each == '"' || each == '\\') {
             made += std::string{"\\"} + each;
-        else if (each == '\n')
+        } else if (each == '\n') {
             made += "\\n";
-        else if (code < 0x20)
+        } else if (code < 0x20) {
             made += std::string{"\\x"} + digits[code >> 4] + digits[code & 15];
-        else
+        } else {
             made += each;
+        }
     }
     return made + "\"";
 }
 
 std::string name_of(Local const* local)
 {
-    if (!local)
+    if (!local) {
         return "_";
+    }
     return local->name.empty() ? "(unnamed)" : std::string{local->name};
 }
 
@@ -47,8 +49,9 @@ std::string integer_text(Integer const& integer)
         is_integer(integer.type) && is_signed_integer(integer.type) && integer.high >> 63 != 0;
     __extension__ typedef unsigned __int128 Wide;
     Wide magnitude = (Wide{integer.high} << 64) | integer.low;
-    if (negative)
+    if (negative) {
         magnitude = -magnitude;
+    }
     std::string text;
     do {
         text.insert(text.begin(), static_cast<char>('0' + static_cast<int>(magnitude % 10)));
@@ -80,20 +83,24 @@ template <class List> std::string joined(List const& list, int depth)
 std::string type_arguments(NodeList<TypeRef> arguments)
 {
     std::string text;
-    for (TypeRef argument : arguments)
+    for (TypeRef argument : arguments) {
         text += (text.empty() ? "[" : ", ") + dump_type(argument);
+    }
     return text.empty() ? text : text + "]";
 }
 
 std::string intrinsic_text(IntrinsicCall const& call, int depth)
 {
     std::string text = "@" + name_text(call.intrinsic);
-    if (call.actor)
+    if (call.actor) {
         text += " " + std::string{call.actor->name};
-    if (call.supervisor)
+    }
+    if (call.supervisor) {
         text += " " + std::string{call.supervisor->name};
-    if (!call.text.empty())
+    }
+    if (!call.text.empty()) {
         text += " " + escaped(call.text);
+    }
     return fmt::format("{}{}({})", text, call.in_loop ? " in loop" : "",
                        joined(call.arguments, depth));
 }
@@ -102,12 +109,14 @@ std::string intrinsic_text(IntrinsicCall const& call, int depth)
 std::string block_text(Block const& block, int depth)
 {
     std::string text = "do\n";
-    for (Stmt const* statement : block.statements)
+    for (Stmt const* statement : block.statements) {
         text += fmt::format("{}{}\n", dump_indentation(depth + 1),
                             dump_statement(*statement, depth + 1));
-    if (block.value)
+    }
+    if (block.value) {
         text += fmt::format("{}{}\n", dump_indentation(depth + 1),
                             dump_expression(block.value, depth + 1));
+    }
     return fmt::format("{}{}end", text, dump_indentation(depth));
 }
 
@@ -117,8 +126,9 @@ std::string match_text(Match const& match, int depth)
     text += dump_expression(match.value, depth) + " {\n";
     for (MatchArm const& arm : match.arms) {
         text += dump_indentation(depth + 1) + dump_pattern(arm.pattern);
-        if (arm.guard)
+        if (arm.guard) {
             text += " when " + dump_expression(arm.guard, depth + 1);
+        }
         text += fmt::format(" => {}\n", dump_expression(arm.body, depth + 1));
     }
     return text + dump_indentation(depth) + "}";
@@ -127,20 +137,23 @@ std::string match_text(Match const& match, int depth)
 std::string if_text(If const& node, int depth)
 {
     std::string text = "if ";
-    if (node.pattern)
+    if (node.pattern) {
         text += fmt::format("let {} = ", dump_pattern(node.pattern));
+    }
     text += fmt::format("{} then {}", dump_expression(node.condition, depth),
                         dump_expression(node.then, depth));
-    if (node.otherwise)
+    if (node.otherwise) {
         text += " else " + dump_expression(node.otherwise, depth);
+    }
     return text;
 }
 
 std::string closure_text(Closure const& closure, int depth)
 {
     std::string captures;
-    for (Local const* local : closure.captures)
+    for (Local const* local : closure.captures) {
         captures += (captures.empty() ? "" : ", ") + name_of(local);
+    }
     Function const& function = *closure.function;
     return fmt::format("{}fn[{}]{} -> {} {}", function.suspends ? "async " : "", captures,
                        dump_parameters(function, depth), dump_type(function.result),
@@ -155,8 +168,9 @@ std::string interpolation_text(Interpolation const& node, int depth)
         text += first ? "" : ", ";
         first = false;
         text += part.value ? dump_expression(part.value, depth) : escaped(part.text);
-        if (!part.format.empty())
+        if (!part.format.empty()) {
             text += ":" + std::string{part.format};
+        }
     }
     return text + ")";
 }
@@ -316,16 +330,19 @@ std::string control_text(Expr const& node, int depth)
     case ExprKind::select: {
         auto const& select = as<Select>(node);
         std::string text = "select";
-        for (SelectCase const& one : select.cases)
+        for (SelectCase const& one : select.cases) {
             text += fmt::format(
                 " case {} = {}{} {}", name_of(one.local), dump_expression(one.channel, depth),
                 one.value ? " <- " + dump_expression(one.value, depth) : std::string{},
                 dump_expression(one.body, depth));
-        if (select.timeout)
+        }
+        if (select.timeout) {
             text += fmt::format(" timeout {} {}", dump_expression(select.timeout, depth),
                                 dump_expression(select.timeout_body, depth));
-        if (select.default_body)
+        }
+        if (select.default_body) {
             text += " default " + dump_expression(select.default_body, depth);
+        }
         return text;
     }
     case ExprKind::spawn_task:
@@ -334,11 +351,13 @@ std::string control_text(Expr const& node, int depth)
         auto const& nursery = as<NurseryBlock>(node);
         std::string text = fmt::format("nursery |{}| {}", name_of(nursery.nursery),
                                        dump_expression(nursery.body, depth));
-        if (nursery.context)
+        if (nursery.context) {
             text += " with " + dump_expression(nursery.context->value, depth);
-        if (nursery.handler)
+        }
+        if (nursery.handler) {
             text += fmt::format(" catch |{}| {}", name_of(nursery.error),
                                 dump_expression(nursery.handler, depth));
+        }
         return text;
     }
     default:
@@ -350,11 +369,13 @@ std::string control_text(Expr const& node, int depth)
 
 std::string dump_expression(Expr const* expression, int depth)
 {
-    if (!expression)
+    if (!expression) {
         return "_";
+    }
     for (auto* text : {place_text, construction_text, operator_text, control_text}) {
-        if (std::string made = text(*expression, depth); !made.empty())
+        if (std::string made = text(*expression, depth); !made.empty()) {
             return made;
+        }
     }
     return "unknown";
 }
@@ -378,8 +399,9 @@ std::string dump_local(Local const& local)
 std::string dump_function_name(Function const& function)
 {
     std::string name = function.name.empty() ? "(unnamed)" : std::string{function.name};
-    if (function.owner)
+    if (function.owner) {
         return fmt::format("{}.{}", dump_type(function.owner), name);
+    }
     return function.actor ? fmt::format("{}.{}", function.actor->name, name) : name;
 }
 
@@ -388,8 +410,9 @@ std::string dump_parameters(Function const& function, int depth)
     std::string text;
     for (std::size_t i = 0; i < function.parameters.size(); ++i) {
         text += (i == 0 ? "" : ", ") + dump_local(*function.parameters[i]);
-        if (i < function.defaults.size() && function.defaults[i])
+        if (i < function.defaults.size() && function.defaults[i]) {
             text += " = " + dump_expression(function.defaults[i], depth);
+        }
     }
     return fmt::format("({})", text);
 }

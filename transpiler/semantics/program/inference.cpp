@@ -14,8 +14,9 @@ TypeRef Inference::fresh(VariableKind kind, source::Span origin)
 
 TypeRef Inference::resolve(TypeRef type) const
 {
-    while (type && type->kind == TypeKind::variable && variables_[type->number].bound)
+    while (type && type->kind == TypeKind::variable && variables_[type->number].bound) {
         type = variables_[type->number].bound;
+    }
     return type;
 }
 
@@ -28,13 +29,17 @@ bool Inference::is_variable(TypeRef type, VariableKind kind) const
 bool Inference::occurs(TypeRef variable, TypeRef type) const
 {
     type = resolve(type);
-    if (type == variable)
+    if (type == variable) {
         return true;
-    if (!type->open)
+    }
+    if (!type->open) {
         return false;
-    for (TypeRef argument : type->arguments)
-        if (occurs(variable, argument))
+    }
+    for (TypeRef argument : type->arguments) {
+        if (occurs(variable, argument)) {
             return true;
+        }
+    }
     return false;
 }
 
@@ -73,48 +78,60 @@ bool Inference::unify(TypeRef left, TypeRef right)
 {
     left = resolve(left);
     right = resolve(right);
-    if (left == right || left->kind == TypeKind::error || right->kind == TypeKind::error)
+    if (left == right || left->kind == TypeKind::error || right->kind == TypeKind::error) {
         return true;
-    if (right->kind == TypeKind::variable && left->kind != TypeKind::variable)
+    }
+    if (right->kind == TypeKind::variable && left->kind != TypeKind::variable) {
         std::swap(left, right);
+    }
     if (left->kind == TypeKind::variable) {
         Variable& variable = variables_[left->number];
         if (right->kind == TypeKind::variable) {
             Variable& other = variables_[right->number];
             bool const keep_left = other.kind == VariableKind::any;
-            if (!keep_left && variable.kind != VariableKind::any && variable.kind != other.kind)
+            if (!keep_left && variable.kind != VariableKind::any && variable.kind != other.kind) {
                 return false;
+            }
             (keep_left ? other : variable).bound = keep_left ? left : right;
             return true;
         }
-        if (!kind_admits(variable.kind, right) || occurs(left, right))
+        if (!kind_admits(variable.kind, right) || occurs(left, right)) {
             return false;
+        }
         variable.bound = right;
         return true;
     }
-    if (!same_head(left, right))
+    if (!same_head(left, right)) {
         return false;
-    for (std::size_t at = 0; at < left->arguments.size(); ++at)
-        if (!unify(left->arguments[at], right->arguments[at]))
+    }
+    for (std::size_t at = 0; at < left->arguments.size(); ++at) {
+        if (!unify(left->arguments[at], right->arguments[at])) {
             return false;
+        }
+    }
     return left->kind != TypeKind::parameter;
 }
 
 TypeRef Inference::rebuild(TypeRef type, std::vector<source::Span>* unresolved)
 {
     type = resolve(type);
-    if (!type->open)
+    if (!type->open) {
         return type;
+    }
     if (type->kind == TypeKind::variable) {
-        if (!unresolved)
+        if (!unresolved) {
             return type;
+        }
         Variable& variable = variables_[type->number];
-        if (variable.kind == VariableKind::integer)
+        if (variable.kind == VariableKind::integer) {
             return types_.scalar(TypeKind::i64);
-        if (variable.kind == VariableKind::floating)
+        }
+        if (variable.kind == VariableKind::floating) {
             return types_.scalar(TypeKind::f64);
-        if (!variable.reported)
+        }
+        if (!variable.reported) {
             unresolved->push_back(variable.origin);
+        }
         variable.reported = true;
         return types_.scalar(TypeKind::error);
     }
@@ -129,10 +146,12 @@ TypeRef Inference::deep(TypeRef type)
 TypeRef Inference::shown(TypeRef type)
 {
     type = resolve(type);
-    if (!type->open)
+    if (!type->open) {
         return type;
-    if (type->kind != TypeKind::variable)
+    }
+    if (type->kind != TypeKind::variable) {
         return rebuild_arguments(types_, type, [&](TypeRef part) { return shown(part); });
+    }
     VariableKind const kind = variables_[type->number].kind;
     return kind == VariableKind::integer    ? types_.scalar(TypeKind::i64)
            : kind == VariableKind::floating ? types_.scalar(TypeKind::f64)
@@ -142,11 +161,13 @@ TypeRef Inference::shown(TypeRef type)
 void Inference::poison(TypeRef type, TypeRef error)
 {
     TypeRef const known = resolve(type);
-    if (is_variable(known, VariableKind::any))
+    if (is_variable(known, VariableKind::any)) {
         bind(known, error);
-    else if (known->open)
-        for (TypeRef const argument : known->arguments)
+    } else if (known->open) {
+        for (TypeRef const argument : known->arguments) {
             poison(argument, error);
+        }
+    }
 }
 
 TypeRef Inference::finish(TypeRef type, std::vector<source::Span>& unresolved)

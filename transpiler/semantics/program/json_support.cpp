@@ -24,44 +24,54 @@ bool is_left_out_of_json(Field const* field)
 
 bool may_be_written_as_null(TypeRef type)
 {
-    if (type->kind == TypeKind::unique)
+    if (type->kind == TypeKind::unique) {
         return may_be_written_as_null(type->arguments[0]);
+    }
     return type->kind == TypeKind::option || type->kind == TypeKind::void_;
 }
 
 PartVerdict json_encoding_rule(ValuePart part)
 {
     TypeRef const type = part.type;
-    if (is_left_out_of_json(part.field))
+    if (is_left_out_of_json(part.field)) {
         return AcceptPart{};
-    if (type->kind == TypeKind::function)
+    }
+    if (type->kind == TypeKind::function) {
         return reject_for_json(type, "is a function");
-    if (type->kind == TypeKind::dyn || type->kind == TypeKind::extern_type)
+    }
+    if (type->kind == TypeKind::dyn || type->kind == TypeKind::extern_type) {
         return reject_for_json(type, "is opaque, so its fields are unknown");
-    if (is_handle(type))
+    }
+    if (is_handle(type)) {
         return reject_for_json(type, "has a meaning only in the running program");
+    }
     return InspectPart{};
 }
 
 PartVerdict json_decoding_rule(ValuePart part)
 {
     TypeRef const type = part.type;
-    if (is_left_out_of_json(part.field) && !part.field->initial)
+    if (is_left_out_of_json(part.field) && !part.field->initial) {
         return reject_for_json(type, "is not part of the JSON, and the field has no default");
-    if (type->kind == TypeKind::result)
+    }
+    if (type->kind == TypeKind::result) {
         return reject_for_json(type,
                                "is written without a tag that distinguishes a value from an error");
-    if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0]))
+    }
+    if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0])) {
         return reject_for_json(type, "has two values that are both written as `null`");
-    if (type->kind == TypeKind::slice)
+    }
+    if (type->kind == TypeKind::slice) {
         return reject_for_json(type, "is a view, so it cannot own the decoded elements");
+    }
     bool const is_text =
         type->kind == TypeKind::open_error || type->kind == TypeKind::range ||
         type->kind == TypeKind::one_of || is_library_type(type, {"Pid"}) ||
         (type->variants && type->variants->builtin && type->variants->name == "ExitReason");
-    if (is_text)
+    if (is_text) {
         return reject_for_json(type,
                                "is written as a string from which the value cannot be restored");
+    }
     return json_encoding_rule(part);
 }
 

@@ -14,8 +14,9 @@ bool leaves(Expr& expression)
             ExprKind const kind = slot->kind;
             found = found || kind == ExprKind::return_ || kind == ExprKind::propagate ||
                     kind == ExprKind::break_ || kind == ExprKind::continue_;
-            if (!found && kind != ExprKind::closure)
+            if (!found && kind != ExprKind::closure) {
                 for_each_child(*slot, *this);
+            }
         }
         bool found = false;
     };

@@ -4,20 +4,24 @@ namespace janus::semantics {
 
 bool literal_fits(Integer const& literal, TypeRef type)
 {
-    if (!is_integer(type) && type->kind != TypeKind::character)
+    if (!is_integer(type) && type->kind != TypeKind::character) {
         return true;
+    }
     int const bits = type->kind == TypeKind::character ? 32 : integer_bits(type);
     bool const is_signed = is_signed_integer(type);
     int const value_bits = is_signed ? bits - 1 : bits;
-    if (literal.huge)
+    if (literal.huge) {
         return value_bits == 128;
+    }
     bool const negative = (literal.high >> 63) != 0;
-    if (negative && !is_signed)
+    if (negative && !is_signed) {
         return false;
+    }
     // All bits from the sign bit up must equal the sign bit.
     std::uint64_t const sign = negative ? ~std::uint64_t{0} : 0;
-    if (value_bits < 64)
+    if (value_bits < 64) {
         return literal.high == sign && ((literal.low ^ sign) >> value_bits) == 0;
+    }
     return value_bits >= 127 || ((literal.high ^ sign) >> (value_bits - 64)) == 0;
 }
 

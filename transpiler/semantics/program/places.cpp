@@ -21,16 +21,19 @@ Expr const* around(Expr const& place)
 Expr const& changed_root(Expr const& place)
 {
     Expr const* node = &place;
-    while (Expr const* whole = around(*node))
+    while (Expr const* whole = around(*node)) {
         node = whole;
+    }
     return *node;
 }
 
 bool is_inside_option(Expr const& place)
 {
-    for (Expr const* node = &place; node; node = around(*node))
-        if (node->kind == ExprKind::call && around(*node))
+    for (Expr const* node = &place; node; node = around(*node)) {
+        if (node->kind == ExprKind::call && around(*node)) {
             return true;
+        }
+    }
     return false;
 }
 
@@ -64,10 +67,12 @@ Expr const& variable_of(Expr const& place)
 
 Expr const* viewed_by(Expr const& view)
 {
-    if (view.kind == ExprKind::slice)
+    if (view.kind == ExprKind::slice) {
         return view.type->kind == TypeKind::slice ? as<Slice>(view).base : nullptr;
-    if (view.kind != ExprKind::convert)
+    }
+    if (view.kind != ExprKind::convert) {
         return nullptr;
+    }
     auto const& conversion = as<Convert>(view);
     bool const refers = conversion.shares || conversion.conversion == Conversion::to_slice;
     return refers ? conversion.operand : nullptr;
@@ -75,8 +80,9 @@ Expr const* viewed_by(Expr const& view)
 
 std::span<Expr* const> arguments_of(Expr const& call)
 {
-    if (call.kind == ExprKind::call)
+    if (call.kind == ExprKind::call) {
         return as<Call>(call).arguments;
+    }
     return call.kind == ExprKind::call_value ? as<CallValue>(call).arguments : NodeList<Expr*>();
 }
 
@@ -91,8 +97,9 @@ std::vector<Expr*> changed_arguments(Expr const& call)
                                     : borrows(*as<Call>(call).function, at) ||
                                           (at == 0 && as<Call>(call).function->mutates_self &&
                                            type != TypeKind::slice && type != TypeKind::dyn);
-        if (is_changed)
+        if (is_changed) {
             changed.push_back(arguments[at]);
+        }
     }
     return changed;
 }

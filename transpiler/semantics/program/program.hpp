@@ -376,10 +376,13 @@ struct Module {
 inline bool sees(Module const& module, Module const& other)
 {
     std::vector<Module const*> seen{&module};
-    for (std::size_t at = 0; at < seen.size() && seen[at] != &other; ++at)
-        for (Module const* const imported : seen[at]->imports)
-            if (std::ranges::count(seen, imported) == 0)
+    for (std::size_t at = 0; at < seen.size() && seen[at] != &other; ++at) {
+        for (Module const* const imported : seen[at]->imports) {
+            if (std::ranges::count(seen, imported) == 0) {
                 seen.push_back(imported);
+            }
+        }
+    }
     return std::ranges::count(seen, &other) != 0;
 }
 

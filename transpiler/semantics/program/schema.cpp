@@ -41,8 +41,9 @@ public:
     std::string type(TypeRef written, Bound const& bound)
     {
         Texts parts;
-        for (TypeRef const argument : written->arguments)
+        for (TypeRef const argument : written->arguments) {
             parts.push_back(type(argument, bound));
+        }
         switch (written->kind) {
         case TypeKind::isize:
             return json_string("i64");
@@ -78,9 +79,10 @@ public:
     {
         Texts members;
         for (Field const& field : all) {
-            if (!field.transient && !is_local_object(field.type))
+            if (!field.transient && !is_local_object(field.type)) {
                 members.push_back(
                     stored_member(field.name, type(field.type, bound), field.stored_as));
+            }
         }
         return members;
     }
@@ -88,10 +90,12 @@ public:
 private:
     static std::string of_library(std::string_view name, Texts const& parts)
     {
-        if (name == "HashMap" || name == "SortedMap")
+        if (name == "HashMap" || name == "SortedMap") {
             return formed("map", {formed("tuple", parts)});
-        if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set")
+        }
+        if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set") {
             return formed(name == "Set" ? "set" : "list", parts);
+        }
         return name == "JsonValue" ? R"(["struct", ["json", "String"]])" : json_string(name);
     }
 
@@ -104,8 +108,9 @@ private:
         // The arguments of a type that holds itself may grow without end.
         if (name.size() < 500 && declared.try_emplace(name).second) {
             Bound bound;
-            for (std::size_t i = 0; i < arguments.size(); ++i)
+            for (std::size_t i = 0; i < arguments.size(); ++i) {
                 bound[entity.generics[i].type] = arguments[i];
+            }
             declared[name] = definition(entity, bound);
         }
         return json_string(name);
@@ -119,12 +124,13 @@ private:
     std::string definition(Variants const& entity, Bound const& bound)
     {
         Texts cases;
-        for (Case const& one : entity.cases)
+        for (Case const& one : entity.cases) {
             cases.push_back(
                 entity.payload_free
                     ? formed(one.name, {std::to_string(one.number.value_or(std::ssize(cases)))})
                     : stored_member(one.name, formed("struct", fields(one.fields, bound)),
                                     one.stored_as));
+        }
         return formed(entity.kind == VariantsKind::flags ? "flags"
                       : entity.payload_free              ? "enum"
                                                          : "union",
@@ -136,21 +142,27 @@ private:
 
 std::string schema_of(Actor const& actor)
 {
-    if (!actor.grain || actor.options.persist == Persist::never)
+    if (!actor.grain || actor.options.persist == Persist::never) {
         return {};
+    }
     SchemaWriter writer;
     Texts const state = writer.fields(actor.state, {});
-    if (state.empty() && !actor.has_hook(ast::HookKind::on_reminder))
+    if (state.empty() && !actor.has_hook(ast::HookKind::on_reminder)) {
         return {};
+    }
     Texts older, migrates, key, types;
-    for (std::string_view const name : actor.options.former_names)
+    for (std::string_view const name : actor.options.former_names) {
         older.push_back(json_string(name));
-    for (Migration const& step : actor.migrations)
+    }
+    for (Migration const& step : actor.migrations) {
         migrates.push_back(std::to_string(step.from));
-    for (Local const* const parameter : actor.parameters)
+    }
+    for (Local const* const parameter : actor.parameters) {
         key.push_back(writer.type(parameter->type, {}));
-    for (auto const& [name, definition] : writer.declared)
+    }
+    for (auto const& [name, definition] : writer.declared) {
         types.push_back(fmt::format("\n    {}: {}", json_string(name), definition));
+    }
     return fmt::format(R"({{
   "name": {}, "was": {}, "revision": {}, "migrates": {},
   "key": {},

@@ -40,8 +40,9 @@ private:
 
 bool Check::enter(void const* entity)
 {
-    if (std::find(entered_.begin(), entered_.end(), entity) != entered_.end())
+    if (std::find(entered_.begin(), entered_.end(), entity) != entered_.end()) {
         return false;
+    }
     entered_.push_back(entity);
     return true;
 }
@@ -68,8 +69,9 @@ Reason Check::of(TypeRef type)
     case TypeKind::dyn:
         return rejection(type, "is a reference to a value of unknown type");
     case TypeKind::extern_type:
-        if (type->extern_type->serializable)
+        if (type->extern_type->serializable) {
             return std::nullopt;
+        }
         return rejection(type, "is a C++ type that is not declared `@serializable`");
     case TypeKind::supervisor_ref:
         return rejection(type, "is a supervisor; send its children instead");
@@ -81,8 +83,9 @@ Reason Check::of(TypeRef type)
 Reason Check::of_arguments(TypeRef type)
 {
     for (TypeRef argument : type->arguments) {
-        if (Reason reason = of(argument))
+        if (Reason reason = of(argument)) {
             return reason;
+        }
     }
     return std::nullopt;
 }
@@ -90,12 +93,14 @@ Reason Check::of_arguments(TypeRef type)
 template <class Fields> Reason Check::of_fields(Fields const& fields, std::string const& owner)
 {
     for (Field const& field : fields) {
-        if (field.transient || !field.type)
+        if (field.transient || !field.type) {
             continue;
+        }
         if (Reason reason = of(field.type)) {
             bool positional = field.name.empty() || (field.name[0] >= '0' && field.name[0] <= '9');
-            if (positional)
+            if (positional) {
                 return fmt::format("in `{}`: {}", owner, *reason);
+            }
             return fmt::format("field `{}` of `{}`: {}", field.name, owner, *reason);
         }
     }
@@ -106,34 +111,42 @@ Reason Check::of_structure(TypeRef type)
 {
     Struct const& structure = *type->structure;
     if (structure.builtin) {
-        if (structure.name == "Task")
+        if (structure.name == "Task") {
             return rejection(type, "is a running task");
-        if (structure.name == "Iter")
+        }
+        if (structure.name == "Iter") {
             return rejection(type, "iterates over elements that it does not own");
-        if (structure.name == "ActorRef") // its protocol is checked where it is declared
+        }
+        if (structure.name == "ActorRef") { // its protocol is checked where it is declared
             return storable_ ? Reason(rejection(
                                    type, "may refer to an actor that does not outlive the process"))
                              : std::nullopt;
-        if (storable_ && (is_handle(type) || structure.name == "Pid"))
+        }
+        if (storable_ && (is_handle(type) || structure.name == "Pid")) {
             return rejection(type, "does not outlive the process");
+        }
     }
-    if (Reason reason = of_arguments(type))
+    if (Reason reason = of_arguments(type)) {
         return reason;
+    }
     return enter(&structure) ? of_fields(structure.fields, std::string{structure.name})
                              : std::nullopt;
 }
 
 Reason Check::of_variants(TypeRef type)
 {
-    if (Reason reason = of_arguments(type))
+    if (Reason reason = of_arguments(type)) {
         return reason;
+    }
     Variants const& variants = *type->variants;
-    if (!enter(&variants))
+    if (!enter(&variants)) {
         return std::nullopt;
+    }
     for (Case const& case_ : variants.cases) {
         std::string const owner = fmt::format("{}.{}", variants.name, case_.name);
-        if (Reason reason = of_fields(case_.fields, owner))
+        if (Reason reason = of_fields(case_.fields, owner)) {
             return reason;
+        }
     }
     return std::nullopt;
 }
@@ -159,8 +172,9 @@ std::optional<std::string> why_not_storable(TypeRef type)
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
 {
     return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
-        if (part.type->kind != TypeKind::extern_type)
+        if (part.type->kind != TypeKind::extern_type) {
             return InspectPart{};
+        }
         return RejectPart{
             rejection(part.type, "is a C++ type, whose encoding changes with its class version")};
     });

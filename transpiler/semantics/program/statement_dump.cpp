@@ -27,8 +27,9 @@ std::string assign_text(Assign const& assign, int depth)
 std::string while_text(While const& loop, int depth)
 {
     std::string text = "while ";
-    if (loop.pattern)
+    if (loop.pattern) {
         text += fmt::format("let {} = ", dump_pattern(loop.pattern));
+    }
     text += loop.condition ? dump_expression(loop.condition, depth) : "true";
     return fmt::format("{} {}", text, dump_expression(loop.body, depth));
 }
@@ -36,8 +37,9 @@ std::string while_text(While const& loop, int depth)
 std::string defer_text(Defer const& defer, int depth)
 {
     std::string text = defer.on_error ? "errdefer " : "defer ";
-    for (Let const* let : defer.evaluated)
+    for (Let const* let : defer.evaluated) {
         text += fmt::format("[{}] ", let_text(*let, depth));
+    }
     return text + dump_expression(defer.body, depth);
 }
 
@@ -45,8 +47,9 @@ template <class List> std::string joined(List const& patterns, std::string_view 
 {
     std::string text;
     for (Pattern const* pattern : patterns) {
-        if (!text.empty())
+        if (!text.empty()) {
             text += separator;
+        }
         text += dump_pattern(pattern);
     }
     return text;
@@ -59,32 +62,37 @@ std::string list_text(ListPattern const& list)
         text += text.empty() ? ".." : ", ..";
         text += list.rest ? dump_local(*list.rest) : "";
     }
-    if (!list.back.empty())
+    if (!list.back.empty()) {
         text += ", " + joined(list.back);
+    }
     return fmt::format("[{}]", text);
 }
 
 std::string bits_text(BitsPattern const& bits)
 {
     std::string text;
-    for (BitsPart const& part : bits.parts)
+    for (BitsPart const& part : bits.parts) {
         text += fmt::format("{}{}: {}", text.empty() ? "" : ", ",
                             part.constant ? dump_expression(part.constant, 0)
                             : part.local  ? dump_local(*part.local)
                                           : "_",
                             part.width);
-    if (bits.has_rest)
+    }
+    if (bits.has_rest) {
         text += (text.empty() ? "..." : ", ...") + (bits.rest ? dump_local(*bits.rest) : "_");
+    }
     return fmt::format("<<{}>>", text);
 }
 
 std::string literal_text(LiteralPattern const& literal)
 {
     std::string text = dump_expression(literal.value, 0);
-    if (literal.kind == PatternKind::not_literal)
+    if (literal.kind == PatternKind::not_literal) {
         return "!" + text;
-    if (literal.kind == PatternKind::range)
+    }
+    if (literal.kind == PatternKind::range) {
         text += (literal.exclusive ? "..<" : "..=") + dump_expression(literal.high, 0);
+    }
     return text;
 }
 
@@ -115,8 +123,9 @@ std::string dump_statement(Stmt const& statement, int depth)
 
 std::string dump_pattern(Pattern const* pattern)
 {
-    if (!pattern)
+    if (!pattern) {
         return "_";
+    }
     switch (pattern->kind) {
     case PatternKind::wildcard:
         return "_";

@@ -78,8 +78,9 @@ std::string joined(std::span<TypeRef const> types, std::string_view separator)
 {
     std::string text;
     for (TypeRef type : types) {
-        if (!text.empty())
+        if (!text.empty()) {
             text += separator;
+        }
         text += to_string(type);
     }
     return text;
@@ -88,8 +89,9 @@ std::string joined(std::span<TypeRef const> types, std::string_view separator)
 std::string with_arguments(std::string_view name, std::span<TypeRef const> arguments)
 {
     std::string text{name};
-    if (!arguments.empty())
+    if (!arguments.empty()) {
         text += fmt::format("[{}]", joined(arguments, ", "));
+    }
     return text;
 }
 
@@ -103,8 +105,9 @@ std::string enclosed(TypeRef type, bool function_too)
 
 std::string function_text(Type const& type)
 {
-    if (type.arguments.empty())
+    if (type.arguments.empty()) {
         return "fn()";
+    }
     auto parameters = type.arguments.first(type.arguments.size() - 1);
     return fmt::format("{}{}) -> {}", type.flag ? "async fn(" : "fn(", joined(parameters, ", "),
                        to_string(type.arguments.back()));
@@ -113,8 +116,9 @@ std::string function_text(Type const& type)
 std::string reference_text(Type const& type)
 {
     TypeRef inner = type.arguments[0];
-    if (inner->kind == TypeKind::dyn) // a trait object prints its own `&`
+    if (inner->kind == TypeKind::dyn) { // a trait object prints its own `&`
         return to_string(inner);
+    }
     return (type.flag ? "&mut " : "&") + enclosed(inner, true);
 }
 
@@ -194,8 +198,9 @@ std::string to_string(TypeRef type)
     switch (type->kind) {
     case TypeKind::structure:
         if (type->structure->builtin && type->structure->name == "List" &&
-            type->arguments.size() == 1)
+            type->arguments.size() == 1) {
             return fmt::format("[{}]", to_string(type->arguments[0]));
+        }
         return type->structure->implied ? std::string{type->structure->name}
                                         : with_arguments(type->structure->name, type->arguments);
     case TypeKind::variants:
@@ -239,19 +244,22 @@ std::size_t TypeTable::Hash::operator()(Type const* type) const
 {
     std::size_t hash = static_cast<std::size_t>(type->kind);
     mix(hash, type->number);
-    if (is_numbered(*type))
+    if (is_numbered(*type)) {
         return hash;
+    }
     mix(hash, address(type->structure) ^ address(type->variants) ^ address(type->trait) ^
                   address(type->supervisor) ^ address(type->extern_type));
-    for (TypeRef argument : type->arguments)
+    for (TypeRef argument : type->arguments) {
         mix(hash, address(argument));
+    }
     return hash;
 }
 
 bool TypeTable::Same::operator()(Type const* left, Type const* right) const
 {
-    if (left->kind != right->kind || left->number != right->number)
+    if (left->kind != right->kind || left->number != right->number) {
         return false;
+    }
     return is_numbered(*left) ||
            (left->flag == right->flag && left->structure == right->structure &&
             left->variants == right->variants && left->trait == right->trait &&
@@ -272,22 +280,27 @@ TypeTable::TypeTable()
         scalars_[static_cast<std::size_t>(kind)] = intern(type);
     };
     for (auto kind = TypeKind::i8; kind <= TypeKind::usize;
-         kind = static_cast<TypeKind>(static_cast<int>(kind) + 1))
+         kind = static_cast<TypeKind>(static_cast<int>(kind) + 1)) {
         add(kind);
-    for (TypeKind kind : other_scalars)
+    }
+    for (TypeKind kind : other_scalars) {
         add(kind);
+    }
 }
 
 TypeRef TypeTable::intern(Type const& type)
 {
-    if (auto found = interned_.find(&type); found != interned_.end())
+    if (auto found = interned_.find(&type); found != interned_.end()) {
         return *found;
+    }
     Type& stored = types_.emplace_back(type);
-    if (!type.arguments.empty())
+    if (!type.arguments.empty()) {
         stored.arguments =
             argument_lists_.emplace_back(type.arguments.begin(), type.arguments.end());
-    if (!type.bounds.empty())
+    }
+    if (!type.bounds.empty()) {
         stored.bounds = argument_lists_.emplace_back(type.bounds.begin(), type.bounds.end());
+    }
     stored.open = type.kind == TypeKind::variable || type.kind == TypeKind::parameter ||
                   std::any_of(type.arguments.begin(), type.arguments.end(),
                               [](TypeRef argument) { return argument->open; });
@@ -317,9 +330,10 @@ TypeRef TypeTable::composite(TypeKind kind, std::vector<TypeRef> arguments, bool
 {
     Type type;
     type.kind = kind;
-    if (kind == TypeKind::one_of) // Sort, so that `A | B` and `B | A` are the same type.
+    if (kind == TypeKind::one_of) { // Sort, so that `A | B` and `B | A` are the same type.
         std::sort(arguments.begin(), arguments.end(),
                   [](TypeRef left, TypeRef right) { return to_string(left) < to_string(right); });
+    }
     type.arguments = arguments;
     type.flag = flag;
     return intern(type);

@@ -25,19 +25,25 @@ public:
     Reason search(ValuePart part)
     {
         PartVerdict verdict = rule_(part);
-        if (auto* const rejected = std::get_if<RejectPart>(&verdict))
+        if (auto* const rejected = std::get_if<RejectPart>(&verdict)) {
             return std::move(rejected->reason);
+        }
         TypeRef const type = part.type;
         if (std::holds_alternative<AcceptPart>(verdict) || is_growing_ ||
-            !inspected_.insert(type).second)
+            !inspected_.insert(type).second) {
             return std::nullopt;
-        if (type->structure && (!type->structure->builtin || type->arguments.empty()))
+        }
+        if (type->structure && (!type->structure->builtin || type->arguments.empty())) {
             return search_declared(type, *type->structure);
-        if (type->variants)
+        }
+        if (type->variants) {
             return search_declared(type, *type->variants);
-        for (TypeRef const held : held_types(type))
-            if (Reason reason = search({held}))
+        }
+        for (TypeRef const held : held_types(type)) {
+            if (Reason reason = search({held})) {
                 return reason;
+            }
+        }
         return std::nullopt;
     }
 
@@ -45,8 +51,10 @@ private:
     template <class Declared> Reason search_declared(TypeRef type, Declared const& declared)
     {
         Substitution arguments;
-        for (std::size_t at = 0; at < type->arguments.size() && at < declared.generics.size(); ++at)
+        for (std::size_t at = 0; at < type->arguments.size() && at < declared.generics.size();
+             ++at) {
             arguments[declared.generics[at].type->number] = type->arguments[at];
+        }
         is_growing_ = ++nesting_[&declared] > max_self_nesting;
         Reason reason = search_members(declared, arguments);
         --nesting_[&declared];
@@ -60,10 +68,12 @@ private:
 
     Reason search_members(Variants const& declared, Substitution const& arguments)
     {
-        for (Case const& one : declared.cases)
+        for (Case const& one : declared.cases) {
             if (Reason reason = search_fields(one.fields, arguments,
-                                              fmt::format("{}.{}", declared.name, one.name)))
+                                              fmt::format("{}.{}", declared.name, one.name))) {
                 return reason;
+            }
+        }
         return std::nullopt;
     }
 
@@ -72,10 +82,12 @@ private:
                          std::string_view owner)
     {
         for (Field const& field : fields) {
-            if (!field.type)
+            if (!field.type) {
                 continue;
-            if (Reason const reason = search({substitute(types_, field.type, arguments), &field}))
+            }
+            if (Reason const reason = search({substitute(types_, field.type, arguments), &field})) {
                 return fmt::format("field `{}` of `{}`: {}", field.name, owner, *reason);
+            }
         }
         return std::nullopt;
     }

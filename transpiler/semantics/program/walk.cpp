@@ -6,20 +6,23 @@ namespace {
 
 template <class Node> void child(Node*& slot, Visitor& visitor)
 {
-    if (slot)
+    if (slot) {
         visitor.visit(slot);
+    }
 }
 
 template <class Node> void children(NodeList<Node*> slots, Visitor& visitor)
 {
-    for (Node*& slot : slots)
+    for (Node*& slot : slots) {
         child(slot, visitor);
+    }
 }
 
 void bound(Local* local, Visitor& visitor)
 {
-    if (local)
+    if (local) {
         visitor.bind(*local);
+    }
 }
 
 void match_children(Match& node, Visitor& visitor)
@@ -131,8 +134,9 @@ bool construction_children(Expr& node, Visitor& visitor)
         child(as<RangeValue>(node).high, visitor);
         return true;
     case ExprKind::interpolation:
-        for (InterpolationPart& part : as<Interpolation>(node).parts)
+        for (InterpolationPart& part : as<Interpolation>(node).parts) {
             child(part.value, visitor);
+        }
         return true;
     default:
         return false;
@@ -160,10 +164,12 @@ void Visitor::bind(Local&) {}
 
 void Visitor::visit_function(Function& function)
 {
-    for (Local* parameter : function.parameters)
+    for (Local* parameter : function.parameters) {
         bind(*parameter);
-    for (Expr*& value : function.defaults)
+    }
+    for (Expr*& value : function.defaults) {
         child(value, *this);
+    }
     child(function.body, *this);
 }
 
@@ -204,8 +210,9 @@ void select_children(Select& node, Visitor& visitor)
 void nursery_children(NurseryBlock& node, Visitor& visitor)
 {
     child(node.limit, visitor);
-    if (Stmt* context = node.context)
+    if (Stmt* context = node.context) {
         visitor.visit(context);
+    }
     bound(node.nursery, visitor);
     child(node.body, visitor);
     bound(node.error, visitor);
@@ -217,8 +224,9 @@ void nursery_children(NurseryBlock& node, Visitor& visitor)
 void for_each_child(Expr& node, Visitor& visitor)
 {
     if (is_leaf(node.kind) || operator_children(node, visitor) ||
-        construction_children(node, visitor))
+        construction_children(node, visitor)) {
         return;
+    }
     switch (node.kind) {
     case ExprKind::if_:
         child(as<If>(node).condition, visitor);
@@ -335,8 +343,9 @@ void for_each_child(Pattern& node, Visitor& visitor)
     case PatternKind::bits:
         for (BitsPart& part : as<BitsPattern>(node).parts) {
             bound(part.local, visitor);
-            if (part.constant)
+            if (part.constant) {
                 visitor.visit(part.constant);
+            }
         }
         bound(as<BitsPattern>(node).rest, visitor);
         break;
@@ -348,12 +357,15 @@ void for_each_child(Pattern& node, Visitor& visitor)
 
 void for_each_root(Actor& actor, Visitor& visitor)
 {
-    for (Field& field : actor.state)
+    for (Field& field : actor.state) {
         child(field.initial, visitor);
-    for (Hook& hook : actor.hooks)
+    }
+    for (Hook& hook : actor.hooks) {
         child(hook.body, visitor);
-    for (Migration& migration : actor.migrations)
+    }
+    for (Migration& migration : actor.migrations) {
         child(migration.body, visitor);
+    }
     for (Arm& arm : actor.arms) {
         child(arm.pattern, visitor);
         child(arm.guard, visitor);
@@ -368,13 +380,15 @@ void for_each_root(Supervisor& supervisor, Visitor& visitor)
 {
     child(supervisor.max_restarts, visitor);
     child(supervisor.max_seconds, visitor);
-    for (Expr*& part : supervisor.backoff)
+    for (Expr*& part : supervisor.backoff) {
         child(part, visitor);
+    }
     child(supervisor.backoff_jitter, visitor);
     child(supervisor.backoff_reset_ms, visitor);
     for (ChildSpec& spec : supervisor.children) {
-        for (Expr*& argument : spec.arguments)
+        for (Expr*& argument : spec.arguments) {
             child(argument, visitor);
+        }
         child(spec.shutdown_ms, visitor);
         child(spec.start_timeout_ms, visitor);
     }
@@ -383,25 +397,31 @@ void for_each_root(Supervisor& supervisor, Visitor& visitor)
 void for_each_root(Program& program, Visitor& visitor)
 {
     for (Struct& structure : program.structs) {
-        for (Field& field : structure.fields)
+        for (Field& field : structure.fields) {
             child(field.initial, visitor);
+        }
     }
     for (Variants& variants : program.variants) {
         for (Case& case_ : variants.cases) {
-            for (Field& field : case_.fields)
+            for (Field& field : case_.fields) {
                 child(field.initial, visitor);
+            }
         }
     }
-    for (Global& global : program.globals)
+    for (Global& global : program.globals) {
         child(global.initial, visitor);
-    for (Function& function : program.functions) {
-        if (function.kind != FunctionKind::closure)
-            visitor.visit_function(function);
     }
-    for (Actor& actor : program.actors)
+    for (Function& function : program.functions) {
+        if (function.kind != FunctionKind::closure) {
+            visitor.visit_function(function);
+        }
+    }
+    for (Actor& actor : program.actors) {
         for_each_root(actor, visitor);
-    for (Supervisor& supervisor : program.supervisors)
+    }
+    for (Supervisor& supervisor : program.supervisors) {
         for_each_root(supervisor, visitor);
+    }
 }
 
 } // namespace janus::semantics

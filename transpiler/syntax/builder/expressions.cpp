@@ -156,8 +156,9 @@ private:
             pipe->right = right;
             return finish(pipe, ExprKind::pipe, left, right);
         }
-        if (!check(left, op, op_span))
+        if (!check(left, op, op_span)) {
             return finish(b_.arena_.make<ast::Expr>(), ExprKind::error, left, right);
+        }
         auto* const result = b_.arena_.make<ast::Binary>();
         result->op = op.op;
         result->op_span = op_span;

@@ -53,11 +53,12 @@ ast::Function* Builder::function(NodeView node)
             if (auto const given = child.find(K::closure_parameters)) {
                 // In `-> fn(i64) -> i64 do |x| x + n end`, the body is the closure that is
                 // returned.
-                if (may_be_function(result->result))
+                if (may_be_function(result->result)) {
                     result->body = block_of(closure(child));
-                else
+                } else {
                     report(Code::P0006, span(given),
                            "the parameters of a function are written after its name");
+                }
             }
             break;
         case K::error_head:

@@ -82,10 +82,11 @@ ast::List<ast::BitsPart> Builder::bits_parts(NodeView node)
 {
     std::vector<ast::BitsPart> parts;
     for (std::uint32_t token = node.first(); token < node.last(); ++token) {
-        if (is(token, T::integer))
+        if (is(token, T::integer)) {
             parts.back().width = integer(token);
-        else if (is_word(kind(token)))
+        } else if (is_word(kind(token))) {
             parts.push_back({name(token), nullptr});
+        }
     }
     return list(parts);
 }

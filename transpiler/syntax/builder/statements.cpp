@@ -54,10 +54,12 @@ ast::Stmt* Builder::error_statement(NodeView node)
     if (is(node.first(), T::keyword_let) || is(node.first(), T::keyword_var) ||
         is(node.first(), T::keyword_const)) {
         for (auto at = node.first() + 1; at <= node.last(); ++at) {
-            if (is(at, T::equal) || is(at, T::colon) || is(at, T::newline))
+            if (is(at, T::equal) || is(at, T::colon) || is(at, T::newline)) {
                 break;
-            if (is(at, T::identifier))
+            }
+            if (is(at, T::identifier)) {
                 names.push_back(name(at));
+            }
         }
     }
     result->names = list(names);

@@ -199,8 +199,9 @@ void Dumper::pattern(ast::Pattern const* node)
         return;
     case PatternKind::bits:
         put("(bits");
-        for (ast::BitsPart const& part : ast::as<ast::BitsPattern>(*node).parts)
+        for (ast::BitsPart const& part : ast::as<ast::BitsPattern>(*node).parts) {
             named(part.width ? " " : " ...", part.name);
+        }
         put(")");
         return;
     case PatternKind::error:

@@ -184,11 +184,13 @@ inline bool tuple_type_ahead(TokenInput const& in)
         T const next = in.kind(at + 1);
         if (first && (next == T::question || next == T::keyword_fn ||
                       (next == T::square_open && in.kind(at + 2) == T::square_close &&
-                       syntax::is_name(in.kind(at + 3)))))
+                       syntax::is_name(in.kind(at + 3))))) {
             return true;
+        }
         depth += in.kind(at) == T::paren_open ? 1 : in.kind(at) == T::paren_close ? -1 : 0;
-        if (depth == 0)
+        if (depth == 0) {
             return false;
+        }
     }
     return false;
 }

@@ -85,8 +85,9 @@ struct item_recovery {
     {
         auto const start = in.token();
         auto index = start;
-        if (resume_at_declaration(in, error))
+        if (resume_at_declaration(in, error)) {
             return true;
+        }
         bool const declaration = declaration_ahead(in) || in.kind() == T::at;
         do {
             index = skip_statement(in, index);

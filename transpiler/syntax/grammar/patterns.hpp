@@ -28,8 +28,9 @@ struct pattern_literal : node<K::pattern_literal, pattern_literal_value, opt<pat
 inline bool constant_range_ahead(TokenInput const& in)
 {
     std::uint32_t next = 1;
-    while (in.kind(next) == T::dot && syntax::is_word(in.kind(next + 1)))
+    while (in.kind(next) == T::dot && syntax::is_word(in.kind(next + 1))) {
         next += 2;
+    }
     return syntax::is_name(in.kind()) &&
            (in.kind(next) == T::dot_dot || in.kind(next) == T::dot_dot_less ||
             in.kind(next) == T::dot_dot_equal);

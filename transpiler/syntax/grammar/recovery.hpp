@@ -40,12 +40,14 @@ inline bool let_else_at(TokenInput const& in, std::uint32_t index)
 {
     constexpr std::uint32_t max_line_tokens = 200; // keeps parsing linear on very long lines
     for (auto const from = index; !in.list().first_on_line(index);) {
-        if (from - --index > max_line_tokens)
+        if (from - --index > max_line_tokens) {
             return false;
+        }
         auto const kind = in.kind_at(index);
         if (kind == T::keyword_if || kind == T::keyword_do || kind == T::word_then ||
-            kind == T::keyword_end || kind == T::brace_close)
+            kind == T::keyword_end || kind == T::brace_close) {
             return false;
+        }
     }
     return in.kind_at(index) == T::keyword_let || in.kind_at(index) == T::keyword_var;
 }
@@ -152,8 +154,9 @@ inline bool resume_at_declaration(TokenInput& in, SyntaxError const& error)
 {
     bool const found = error.token > in.token() && in.list().first_on_line(error.token) &&
                        declaration_at(in, error.token);
-    if (found)
+    if (found) {
         in.move_to(error.token);
+    }
     return found;
 }
 
@@ -163,8 +166,9 @@ template <bool (*Begins)(TokenInput const&, std::uint32_t)> struct member_recove
     {
         auto const start = in.token();
         auto index = start;
-        if (resume_at_declaration(in, error))
+        if (resume_at_declaration(in, error)) {
             return true;
+        }
         while (in.kind_at(index) != T::end_of_file) {
             index = skip_statement(in, index);
             bool const closer = in.kind_at(index) == T::keyword_end ||

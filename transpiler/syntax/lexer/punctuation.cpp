@@ -71,9 +71,11 @@ std::string_view invisible_character(std::string_view character)
         {"\xE3\x80\x80", "U+3000"},
         {"\xEF\xBB\xBF", "U+FEFF"},
     });
-    for (auto const& [bytes, code] : invisible)
-        if (character == bytes)
+    for (auto const& [bytes, code] : invisible) {
+        if (character == bytes) {
             return code;
+        }
+    }
     return {};
 }
 
@@ -159,11 +161,13 @@ bool Lexer::lex_foreign_string()
     constexpr auto quotes = std::to_array<std::pair<std::string_view, std::string_view>>(
         {{"\xE2\x80\x9C", "\xE2\x80\x9D"}, {"\xE2\x80\x9E", "\xE2\x80\x9C"}, {"`", "`"}});
     for (auto const& [open, close] : quotes) {
-        if (!starts_with(open))
+        if (!starts_with(open)) {
             continue;
+        }
         auto const end = text_.find(close, at_ + open.size());
-        if (end == std::string_view::npos || end > text_.find('\n', at_))
+        if (end == std::string_view::npos || end > text_.find('\n', at_)) {
             return false;
+        }
         report(Code::L0001, at_, at_ + static_cast<std::uint32_t>(open.size()),
                fmt::format("{} does not begin a string; enclose strings in `\"`",
                            open == "`" ? "a backtick" : fmt::format("`{}`", open)));
@@ -179,8 +183,9 @@ bool Lexer::lex_foreign_string()
 
 void Lexer::lex_bad_character()
 {
-    if (lex_foreign_string())
+    if (lex_foreign_string()) {
         return;
+    }
     std::uint32_t const begin = at_;
     auto const size = static_cast<std::uint32_t>(source::code_point_size(text_[at_]));
     std::string const character(text_.substr(begin, size));

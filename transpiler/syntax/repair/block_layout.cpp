@@ -79,8 +79,9 @@ void BlockRepair::repair_chunk(Chunk const& chunk)
             copy(token);
             continue;
         }
-        if (first_on_line(token) && kind(token) != T::end_of_file)
+        if (first_on_line(token) && kind(token) != T::end_of_file) {
             begin_line(token);
+        }
         take(token);
     }
     // Missing closers are inserted before the end-of-file token, so it is removed temporarily.
@@ -114,8 +115,9 @@ void BlockRepair::begin_line(std::uint32_t token)
                                  kind(token) == T::bar || kind(token) == T::dot;
     for (auto& block : open_) {
         bool const next_arm = kind(token) == T::bar && kind(block.line) == T::bar;
-        if ((!is_continuation || next_arm) && block.dedent == 0 && block.indent >= indent)
+        if ((!is_continuation || next_arm) && block.dedent == 0 && block.indent >= indent) {
             block.dedent = result_.list.size();
+        }
     }
     line_ = token;
     open_at_line_ = open_.size();
@@ -154,10 +156,11 @@ void BlockRepair::note_head(std::uint32_t token)
         first_on_line(token) || before == T::keyword_pub || before == T::keyword_async;
     bool const operand =
         is_word(next) || is_string(next) || next == T::newline || next == T::paren_open;
-    if ((begins_block(one) && before != T::dot) || (first && line_begins_block(one) && operand))
+    if ((begins_block(one) && before != T::dot) || (first && line_begins_block(one) && operand)) {
         head_ = token;
-    else if (one == T::fat_arrow || one == T::keyword_return)
+    } else if (one == T::fat_arrow || one == T::keyword_return) {
         head_ = no_token; // `if x return`, or the body of an arm
+    }
 }
 
 /// Called at a line break. Records a missing opener if this line should have opened a block and the
@@ -166,8 +169,9 @@ void BlockRepair::end_line(std::uint32_t token)
 {
     bool const inside = token + 1 < list_.size() && kind(token + 1) != T::end_of_file &&
                         grammar::indentation(in_, token + 1) > grammar::indentation(in_, line_);
-    if (head_ == no_token || !inside || open_.size() > open_at_line_)
+    if (head_ == no_token || !inside || open_.size() > open_at_line_) {
         return;
+    }
     bool const chained = head_ > 1 && kind(head_) == T::keyword_if &&
                          kind(head_ - 1) == T::keyword_else && kind(head_ - 2) == T::newline;
     if (chained) {
@@ -210,10 +214,12 @@ void BlockRepair::open(std::uint32_t token)
 /// Returns whether the closer has no block to close.
 bool BlockRepair::superfluous(std::uint32_t token) const
 {
-    if (open_.empty())
+    if (open_.empty()) {
         return true;
-    if (balance_ >= 0)
+    }
+    if (balance_ >= 0) {
         return false;
+    }
     return first_on_line(token) ? grammar::indentation(in_, token) > open_.back().indent
                                 : open_.back().line != line_;
 }
@@ -227,11 +233,13 @@ bool BlockRepair::confirm_missing_opener(std::uint32_t token)
         bool const here = balance_ < 0 && first_on_line(token) &&
                           grammar::indentation(in_, token) == missing.indent &&
                           kind(token) == T::keyword_end;
-        if (!here)
+        if (!here) {
             continue;
+        }
         ++balance_;
-        if (!missing.understood)
+        if (!missing.understood) {
             insert_opener(missing);
+        }
         return true;
     }
     return false;
@@ -273,8 +281,9 @@ void BlockRepair::close(std::uint32_t token)
         close_with(token, brace ? T::keyword_end : T::brace_close);
         open_.pop_back();
     }
-    if (block.receive && !open_.empty() && open_.back().actor)
+    if (block.receive && !open_.empty() && open_.back().actor) {
         open_.back().may_share_end = true;
+    }
 }
 
 /// Closes the unclosed blocks inside the block with which this closer is aligned.
@@ -289,8 +298,9 @@ void BlockRepair::close_inner(std::uint32_t token)
         !closes_this(open_.back()) && (!first_on_line(token) || open_.back().indent > indent ||
                                        open_.back().kind == T::brace_open);
     auto const outer = std::find_if(open_.rbegin(), open_.rend(), closes_this);
-    if (!deeper || outer == open_.rend())
+    if (!deeper || outer == open_.rend()) {
         return;
+    }
     auto const keep = static_cast<std::size_t>(open_.rend() - outer);
     while (open_.size() > keep && (balance_ > 0 || open_.back().head != no_token)) {
         close_before(open_.back());
@@ -310,13 +320,15 @@ void BlockRepair::close_with(std::uint32_t token, TokenKind closer)
 /// Inserts the closer of a block before the first line outside it, or else at the current position.
 void BlockRepair::close_before(OpenBlock const& block)
 {
-    if (block.head != no_token)
+    if (block.head != no_token) {
         return; // its opener was only a guess
+    }
     --balance_;
     // The `end` of a `receive` may be that of the actor too.
     bool const within_actor = open_.size() > 1 && open_[open_.size() - 2].actor;
-    if (block.may_share_end || (block.receive && within_actor))
+    if (block.may_share_end || (block.receive && within_actor)) {
         return;
+    }
     auto const at = block.dedent != 0 ? block.dedent : result_.list.size();
     bool const brace = block.kind == T::brace_open;
     auto const opening = block.opening;

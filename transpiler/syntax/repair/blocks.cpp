@@ -25,14 +25,16 @@ Repaired BlockRepair::run() &&
         if (odd || has_error(one)) {
             repair_chunk(one);
         } else {
-            for (auto at = one.first; at < one.last; ++at)
+            for (auto at = one.first; at < one.last; ++at) {
                 copy(at);
+            }
         }
         token = one.last;
     }
     for (SyntaxError error : before_.errors) {
-        for (auto* const token : {&error.token, &error.opening, &error.after})
+        for (auto* const token : {&error.token, &error.opening, &error.after}) {
             *token = *token == no_token ? no_token : new_index_[*token];
+        }
         result_.errors.push_back(error);
     }
     pair_brackets();
@@ -43,16 +45,20 @@ Repaired BlockRepair::run() &&
 
 bool BlockRepair::opens(std::uint32_t token) const
 {
-    if (kind(token) == T::brace_open)
+    if (kind(token) == T::brace_open) {
         return true;
+    }
     bool const word = kind(token) == T::keyword_do || kind(token) == T::word_then;
-    if (!word || (token > 0 && kind(token - 1) == T::dot))
+    if (!word || (token > 0 && kind(token - 1) == T::dot)) {
         return false;
+    }
     for (auto at = token; at-- > 0 && kind(at) != T::newline;) {
-        if (kind(at) == T::keyword_do || kind(at) == T::keyword_end)
+        if (kind(at) == T::keyword_do || kind(at) == T::keyword_end) {
             break;
-        if (kind(at) != T::keyword_else)
+        }
+        if (kind(at) != T::keyword_else) {
             continue;
+        }
         // After a closer, `else` opens a new block. Otherwise it shares the `end` of its `if`.
         bool const closed =
             at > 0 && (kind(at - 1) == T::keyword_end || kind(at - 1) == T::brace_close);
@@ -64,10 +70,12 @@ bool BlockRepair::opens(std::uint32_t token) const
 
 bool BlockRepair::closes(std::uint32_t token) const
 {
-    if (kind(token) == T::brace_close)
+    if (kind(token) == T::brace_close) {
         return true;
-    if (kind(token) != T::keyword_end || (token > 0 && kind(token - 1) == T::dot))
+    }
+    if (kind(token) != T::keyword_end || (token > 0 && kind(token - 1) == T::dot)) {
         return false;
+    }
     auto const next = kind(token + 1);
     bool const name = next == T::colon || next == T::equal || next == T::minus || next == T::plus;
     return first_on_line(token) ? next != T::colon : !name;
@@ -83,8 +91,9 @@ bool BlockRepair::is_end_before_else(std::uint32_t token) const
 /// Returns whether the token begins both a line and a declaration.
 bool BlockRepair::declares(std::uint32_t token) const
 {
-    if (!first_on_line(token))
+    if (!first_on_line(token)) {
         return false;
+    }
     bool const async = kind(token) == T::keyword_async && is_word(kind(token + 1));
     return async || grammar::declaration_at(in_, token);
 }
@@ -93,10 +102,12 @@ Chunk BlockRepair::chunk(std::uint32_t first) const
 {
     auto last = first + 1;
     // Annotations on lines of their own belong to what follows them.
-    for (bool annotated = kind(first) == T::at; annotated && last < list_.size(); ++last)
+    for (bool annotated = kind(first) == T::at; annotated && last < list_.size(); ++last) {
         annotated = !(first_on_line(last) && kind(last) != T::at);
-    while (last < list_.size() && !(declares(last) && grammar::indentation(in_, last) == 0))
+    }
+    while (last < list_.size() && !(declares(last) && grammar::indentation(in_, last) == 0)) {
         ++last;
+    }
     return {first, last, 0, false};
 }
 
@@ -104,10 +115,11 @@ void BlockRepair::measure(Chunk& chunk) const
 {
     for (auto at = chunk.first; at < chunk.last; ++at) {
         chunk.has_receive = chunk.has_receive || kind(at) == T::word_receive;
-        if (opens(at))
+        if (opens(at)) {
             ++chunk.balance;
-        else if (closes(at) && !is_end_before_else(at))
+        } else if (closes(at) && !is_end_before_else(at)) {
             --chunk.balance;
+        }
     }
 }
 
@@ -172,20 +184,23 @@ void BlockRepair::insert(std::uint32_t at, TokenKind kind)
     list.kinds.insert(list.kinds.end(), kinds.begin(), kinds.end());
     list.tokens.insert(list.tokens.end(), tokens.begin(), tokens.end());
     auto const move = [&](std::uint32_t& token) {
-        if (token != no_token && token >= at)
+        if (token != no_token && token >= at) {
             token += shift;
+        }
     };
     for (auto& error : result_.errors) {
         move(error.token);
         move(error.opening);
         move(error.after);
     }
-    for (auto& index : new_index_)
+    for (auto& index : new_index_) {
         move(index);
+    }
     for (auto& block : open_) {
         move(block.opening);
-        if (block.dedent != 0)
+        if (block.dedent != 0) {
             move(block.dedent);
+        }
     }
 }
 
@@ -211,8 +226,9 @@ void BlockRepair::pair_brackets()
             auto at = open.size();
             auto const floor = at > max_unclosed ? at - max_unclosed : 0;
             while (at > floor && list.kinds[open[at - 1]] != wanted &&
-                   list.kinds[open[at - 1]] != T::interpolation_begin)
+                   list.kinds[open[at - 1]] != T::interpolation_begin) {
                 --at;
+            }
             if (at > floor && list.kinds[open[at - 1]] == wanted) {
                 if (one != T::interpolation_end) {
                     list.tokens[token].partner = open[at - 1];
@@ -223,8 +239,9 @@ void BlockRepair::pair_brackets()
         } else if (!open.empty() && list.first_on_line(token) &&
                    grammar::declaration_at(in, token)) {
             auto const indent = grammar::indentation(in, token);
-            while (!open.empty() && grammar::indentation(in, open.back()) >= indent)
+            while (!open.empty() && grammar::indentation(in, open.back()) >= indent) {
                 open.pop_back();
+            }
         }
     }
 }

@@ -20,36 +20,44 @@ public:
 
     std::optional<Diagnostic> operator()() const
     {
-        if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::equal_equal)
+        if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::equal_equal) {
             return not_janus(at_ - 1, at_, "write `==`", "==");
-        if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::not_equal)
+        }
+        if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::not_equal) {
             return not_janus(at_ - 1, at_, "write `!=`", "!=");
+        }
         if (touches(at_, T::greater) && kind(at_ - 1) == T::less) {
             bool const text = at_ > 1 && is_string(kind(at_ - 2));
             return text ? not_janus(at_ - 1, at_, "strings are joined with `++`", "++")
                         : not_janus(at_ - 1, at_, "write `!=`", "!=");
         }
-        if (auto const sign = increment_operator(); sign != 0)
+        if (auto const sign = increment_operator(); sign != 0) {
             return not_janus(sign, kind(sign) == T::minus ? sign + 1 : sign,
                              kind(sign) == T::minus ? "write `-= 1`" : "write `+= 1`");
+        }
         if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
-            kind(at_ + 1) == T::paren_open)
+            kind(at_ + 1) == T::paren_open) {
             return not_janus(at_ - 1, at_, fmt::format("write `{}`", text(at_ - 1, at_ - 1)),
                              text(at_ - 1, at_ - 1));
+        }
         bool const counts =
             kind(at_) == T::semicolon || kind(at_) == T::keyword_var ||
             kind(at_) == T::keyword_let || kind(at_) == T::walrus ||
             (kind(line() + 1) == T::paren_open && is_name(kind(at_)) && is_name(kind(at_ - 1)));
-        if (counts && kind(line()) == T::keyword_for)
+        if (counts && kind(line()) == T::keyword_for) {
             return Diagnostic(Code::P0018, span(line(), line()),
                               "`for` iterates over ranges and collections")
                 .suggest("write `for i in 0..<n do` or `while … do`");
-        if (auto const mark = ternary(); mark != 0)
+        }
+        if (auto const mark = ternary(); mark != 0) {
             return not_janus(mark, mark, "write `if … do … else … end`");
-        if (auto block = foreign_block())
+        }
+        if (auto block = foreign_block()) {
             return block;
-        if (auto value = foreign_value())
+        }
+        if (auto value = foreign_value()) {
             return value;
+        }
         return missing_colon();
     }
 
@@ -75,8 +83,9 @@ private:
     [[nodiscard]] std::uint32_t line() const
     {
         auto token = at_;
-        while (!list_.first_on_line(token))
+        while (!list_.first_on_line(token)) {
             --token;
+        }
         return token;
     }
 
@@ -92,12 +101,15 @@ private:
     [[nodiscard]] std::uint32_t increment_operator() const
     {
         auto const end = at_ > 0 && kind(at_ - 1) == T::newline ? at_ - 1 : at_;
-        if (error_.code != Code::P0002 || end < 2)
+        if (error_.code != Code::P0002 || end < 2) {
             return 0;
-        if (touches(at_, T::minus) && touches(at_ - 1, T::minus))
+        }
+        if (touches(at_, T::minus) && touches(at_ - 1, T::minus)) {
             return at_ - 1;
-        if (touches(end - 1, T::plus_plus))
+        }
+        if (touches(end - 1, T::plus_plus)) {
             return end - 1;
+        }
         bool const minus = touches(end - 1, T::minus) && touches(end - 2, T::minus);
         return minus ? end - 2 : 0;
     }
@@ -112,8 +124,9 @@ private:
     /// Returns the `try` of `try:` or of `try {` at the end of a line, or 0 if there is none.
     [[nodiscard]] std::uint32_t foreign_try() const
     {
-        if (at_ > 0 && kind(at_) == T::colon && kind(at_ - 1) == T::keyword_try)
+        if (at_ > 0 && kind(at_) == T::colon && kind(at_ - 1) == T::keyword_try) {
             return at_ - 1;
+        }
         bool const braces = at_ > 2 && list_.first_on_line(at_) && kind(at_ - 2) == T::brace_open &&
                             kind(at_ - 3) == T::keyword_try;
         return braces ? at_ - 3 : 0;
@@ -125,80 +138,106 @@ private:
     {
         auto const first = line();
         std::string const word = text(first, first);
-        if (at_ == first && kind(at_) == T::keyword_unless)
+        if (at_ == first && kind(at_) == T::keyword_unless) {
             return Diagnostic(Code::P0018, span(at_, at_), "`unless` can only follow a statement")
                 .suggest("write `if not … do`, or `println(x) unless x > 4`");
-        if (word == "until" && kind(at_) == T::keyword_do)
+        }
+        if (word == "until" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `while not … do`");
-        if (word == "case" && kind(at_) == T::keyword_do)
+        }
+        if (word == "case" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `match`", "match");
-        if (word == "cond" && kind(at_) == T::keyword_do)
+        }
+        if (word == "cond" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `if … do … else if … do … end`");
-        if (word == "defmodule" && kind(at_) == T::keyword_do)
+        }
+        if (word == "defmodule" && kind(at_) == T::keyword_do) {
             return not_janus(first, first,
                              "every file is already a module; remove `defmodule` and its `end`");
-        if (word == "type" && kind(at_) == T::keyword_struct)
+        }
+        if (word == "type" && kind(at_) == T::keyword_struct) {
             return not_janus(first, at_, fmt::format("write `struct {}`", text(at_ - 1, at_ - 1)));
+        }
         bool const binding = kind(first) == T::keyword_let || kind(first) == T::keyword_var;
-        if (kind(at_) == T::keyword_else && binding)
+        if (kind(at_) == T::keyword_else && binding) {
             return Diagnostic(Code::P0018, span(at_, at_), "a `let` cannot have an `else`")
                 .suggest("write `let value = … ?? return`, or `if let Some(value) = … do`");
-        if (auto const word_try = foreign_try(); word_try != 0)
+        }
+        if (auto const word_try = foreign_try(); word_try != 0) {
             return not_janus(word_try, word_try + 1,
                              "write `call() catch |error| do … end`, or `try call()` to pass the "
                              "error on");
-        if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with)
+        }
+        if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with) {
             return not_janus(at_ - 1, at_ - 1, "write `do`", "do");
-        if (word == "import" && kind(at_) == T::dot && kind(at_ + 1) == T::brace_open)
+        }
+        if (word == "import" && kind(at_) == T::dot && kind(at_ + 1) == T::brace_open) {
             return not_janus(first, first, "import individual names with `use`", "use");
+        }
         if (kind(at_) == T::colon && at_ > first && kind(at_ - 1) == T::paren_close &&
-            (kind(first) == T::keyword_func || kind(first + 1) == T::keyword_func))
+            (kind(first) == T::keyword_func || kind(first + 1) == T::keyword_func)) {
             return not_janus(at_, at_, "write the return type after `->`", " ->");
-        if (text(at_, at_) == "elif" || text(at_, at_) == "elsif")
+        }
+        if (text(at_, at_) == "elif" || text(at_, at_) == "elsif") {
             return not_janus(at_, at_, "write `else if`", "else if");
-        if (text(at_, at_) == "extends")
+        }
+        if (text(at_, at_) == "extends") {
             return not_janus(at_, at_,
                              "Janus has no inheritance; write `impl Trait for Type { … }`");
+        }
         if (kind(at_) == T::keyword_else && at_ == first && at_ > 1 &&
-            kind(at_ - 2) == T::keyword_end)
+            kind(at_ - 2) == T::keyword_end) {
             return Diagnostic(Code::P0001, span(at_ - 2, at_ - 2), "this `end` closes the `if`")
                 .suggest("remove it, because `else` comes before the `end`")
                 .at(span(at_, at_), "`else` has no `if`");
-        if (word == "class")
+        }
+        if (word == "class") {
             return not_janus(first, first, "write `struct Name { field: Type }`, or an `actor`");
+        }
         // `int add(int a)`; a call has one name before its parenthesis.
         if (is_name(kind(first)) && is_name(kind(first + 1)) && kind(first + 2) == T::paren_open &&
-            error_.code == Code::P0001)
+            error_.code == Code::P0001) {
             return not_janus(
                 first, first + 1,
                 fmt::format("write `func {}(x: i64) -> i64 do`", text(first + 1, first + 1)));
-        if (word == "def" && kind(at_) == T::colon)
+        }
+        if (word == "def" && kind(at_) == T::colon) {
             return not_janus(first, first, "write `func name(x: Type) do … end`", "func");
-        if (word == "public" || word == "private" || word == "protected" || word == "static")
+        }
+        if (word == "public" || word == "private" || word == "protected" || word == "static") {
             return not_janus(first, first, "remove it; `pub` makes a name visible to other files");
+        }
         return std::nullopt;
     }
 
     /// Recognises forms such as `f(var x: i64)`, `f"{x}"`, `x => x + 1` and `fn(x) -> x + 1`.
     [[nodiscard]] std::optional<Diagnostic> foreign_value() const
     {
-        if (at_ == 0)
+        if (at_ == 0) {
             return std::nullopt;
-        if (error_.expected == std::string_view("a `receive` arm") && kind(at_) == T::fat_arrow)
+        }
+        if (error_.expected == std::string_view("a `receive` arm") && kind(at_) == T::fat_arrow) {
             return not_janus(at_, at_, "put each arm on a line of its own, or a `,` between them");
+        }
         bool const sends = kind(at_) == T::exclamation || kind(at_) == T::back_arrow;
-        if (sends && (kind(at_ + 1) == T::dot || is_name(kind(at_ + 1))))
+        if (sends && (kind(at_ + 1) == T::dot || is_name(kind(at_ + 1)))) {
             return not_janus(at_, at_, "write `actor.send(.Message)`");
-        if (kind(at_) == T::back_arrow)
+        }
+        if (kind(at_) == T::back_arrow) {
             return not_janus(at_, at_, "write `channel.send(value)`");
-        if (kind(at_) == T::less && touches(at_ + 1, T::minus))
+        }
+        if (kind(at_) == T::less && touches(at_ + 1, T::minus)) {
             return not_janus(at_, at_ + 1, "write `channel.recv()`");
-        if (touches(at_, T::arrow) && is_word(kind(at_ + 1)))
+        }
+        if (touches(at_, T::arrow) && is_word(kind(at_ + 1))) {
             return not_janus(at_, at_, "write `.`", ".");
-        if (kind(at_) == T::colon_colon && kind(at_ + 1) == T::less)
+        }
+        if (kind(at_) == T::colon_colon && kind(at_ + 1) == T::less) {
             return not_janus(at_, at_, "write type arguments as `f[i64](…)`");
-        if (kind(at_) == T::exclamation && kind(at_ + 1) == T::square_open)
+        }
+        if (kind(at_) == T::exclamation && kind(at_ + 1) == T::square_open) {
             return not_janus(at_ - 1, at_, "a list is written `[1, 2, 3]`");
+        }
         if (kind(at_) == T::equal && at_ == line() + 2 && is_name(kind(at_ - 1)) &&
             is_name(kind(at_ - 2))) {
             std::string const type = text(at_ - 2, at_ - 2);
@@ -207,33 +246,40 @@ private:
                 .suggest(fmt::format("write `let {}{} = …`", text(at_ - 1, at_ - 1),
                                      type == "auto" ? "" : fmt::format(": {}", type)));
         }
-        if (kind(at_) == T::comma && at_ == line() + 1 && is_name(kind(at_ - 1)))
+        if (kind(at_) == T::comma && at_ == line() + 1 && is_name(kind(at_ - 1))) {
             return Diagnostic(Code::P0018, span(at_, at_),
                               "declaring several names requires a pattern")
                 .suggest("write `let (a, b) = …`");
-        if (auto value = foreign_collection())
+        }
+        if (auto value = foreign_collection()) {
             return value;
+        }
         bool const begins = kind(at_ - 1) == T::paren_open || kind(at_ - 1) == T::comma;
-        if (kind(at_) == T::keyword_var && begins)
+        if (kind(at_) == T::keyword_var && begins) {
             return Diagnostic(Code::P0018, span(at_, at_),
                               "a parameter cannot be declared with `var`")
                 .suggest("remove `var`, and copy the value in the body: `var x = x`");
+        }
         bool const field = kind(at_) == T::keyword_var || kind(at_) == T::keyword_let;
-        if (field && error_.expected == std::string_view("`:` and the type of the field"))
+        if (field && error_.expected == std::string_view("`:` and the type of the field")) {
             return not_janus(at_, at_,
                              "remove it; fields are mutable when the struct is in a `var`");
-        if (touches(at_, T::string) && text(at_ - 1, at_ - 1) == "f")
+        }
+        if (touches(at_, T::string) && text(at_ - 1, at_ - 1) == "f") {
             return not_janus(at_ - 1, at_ - 1, "write `$`", "$");
+        }
         // `(x: i64) => x + 1`
         if (kind(at_) == T::colon && on_line(T::fat_arrow) &&
-            (kind(at_ - 2) == T::paren_open || kind(at_ - 2) == T::comma))
+            (kind(at_ - 2) == T::paren_open || kind(at_ - 2) == T::comma)) {
             return not_janus(at_, at_, "write a closure as `|x: i64| x + 1`");
+        }
         bool const arrow = kind(at_) == T::fat_arrow &&
                            (kind(at_ - 1) == T::paren_close || is_name(kind(at_ - 1)));
         bool const closure =
             kind(at_) == T::keyword_fn && (error_.code == Code::P0002 || kind(at_ + 1) == T::arrow);
-        if (arrow || closure)
+        if (arrow || closure) {
             return not_janus(at_, at_, "write a closure as `|x| x + 1`");
+        }
         return std::nullopt;
     }
 
@@ -242,19 +288,24 @@ private:
     {
         bool const inside = error_.expected == std::string_view("`,` or `]`") ||
                             error_.expected == std::string_view("`,` or `)`");
-        if (kind(at_) == T::keyword_for && inside)
+        if (kind(at_) == T::keyword_for && inside) {
             return Diagnostic(Code::P0018, span(at_, at_), "Janus has no list comprehensions")
                 .suggest("write `xs.map(|x| …)`, or `xs.filter(|x| …)`");
-        if (kind(at_) == T::keyword_if && on_line(T::keyword_else))
+        }
+        if (kind(at_) == T::keyword_if && on_line(T::keyword_else)) {
             return not_janus(at_, at_, "write `if … do … else … end`");
-        if (kind(at_) == T::percent && kind(at_ + 1) == T::brace_open)
+        }
+        if (kind(at_) == T::percent && kind(at_ + 1) == T::brace_open) {
             return not_janus(at_, at_, "a map is written `{\"a\": 1}`");
-        if (kind(at_) == T::comma && kind(line()) == T::keyword_return)
+        }
+        if (kind(at_) == T::comma && kind(line()) == T::keyword_return) {
             return Diagnostic(Code::P0018, span(at_, at_),
                               "several results must be returned as a tuple")
                 .suggest("write `return (a, b)`");
-        if (text(at_ - 1, at_ - 1) == "chan")
+        }
+        if (text(at_ - 1, at_ - 1) == "chan") {
             return not_janus(at_ - 1, at_ - 1, "write `Channel[i64].new()`");
+        }
         return std::nullopt;
     }
 
@@ -262,8 +313,10 @@ private:
     [[nodiscard]] bool on_line(T wanted) const
     {
         auto token = at_;
-        while (kind(token) != wanted && kind(token) != T::newline && kind(token) != T::end_of_file)
+        while (kind(token) != wanted && kind(token) != T::newline &&
+               kind(token) != T::end_of_file) {
             ++token;
+        }
         return kind(token) == wanted;
     }
 
@@ -272,23 +325,27 @@ private:
     {
         bool const named = kind(at_) == T::equal && at_ > 0 && is_name(kind(at_ - 1)) &&
                            error_.expected == std::string_view("`,` or `)`");
-        if (named)
+        if (named) {
             return Diagnostic(Code::P0018, span(at_, at_), "an argument is not named with `=`")
                 .suggest("write `:`", ":");
+        }
         auto const first = line();
         bool const parameter = is_name(kind(at_)) && at_ > 0 && is_name(kind(at_ - 1)) &&
                                kind(first) == T::keyword_func && kind(at_ + 1) != T::colon &&
                                error_.expected == std::string_view("`,` or `)`");
-        if (parameter)
+        if (parameter) {
             return without_colon(text(at_ - 1, at_ - 1), text(at_, at_));
+        }
         bool const field = error_.expected == std::string_view("`:` and the type of the field");
-        if (field && at_ == first + 1 && is_name(kind(at_)) && is_name(kind(first)))
+        if (field && at_ == first + 1 && is_name(kind(at_)) && is_name(kind(first))) {
             return without_colon(text(first, first), text(at_, at_));
+        }
         bool const declared = at_ == first + 2 && is_name(kind(first + 1)) && is_name(kind(at_)) &&
                               (kind(first) == T::keyword_var || kind(first) == T::keyword_let ||
                                kind(first) == T::keyword_const);
-        if (declared)
+        if (declared) {
             return without_colon(text(at_ - 1, at_ - 1), text(at_, at_));
+        }
         return missing_name();
     }
 
@@ -297,10 +354,13 @@ private:
     {
         constexpr std::string_view known =
             " i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 bool char int float double string ";
-        if (name.front() <= 'Z' || known.find(fmt::format(" {} ", name)) != std::string_view::npos)
+        if (name.front() <= 'Z' ||
+            known.find(fmt::format(" {} ", name)) != std::string_view::npos) {
             std::swap(name, type);
-        if (type == "map")
+        }
+        if (type == "map") {
             type = "Map[…]";
+        }
         return Diagnostic(Code::P0006, span(at_, at_),
                           fmt::format("expected `:` before the type, found `{}`", text(at_, at_)))
             .suggest(fmt::format("write `{}: {}`", name, type));
@@ -309,13 +369,15 @@ private:
     /// Recognises a declaration without a name, such as `actor do` or `test do`.
     [[nodiscard]] std::optional<Diagnostic> missing_name() const
     {
-        if (!opens_block(kind(at_)) || at_ == 0 || !list_.first_on_line(at_ - 1))
+        if (!opens_block(kind(at_)) || at_ == 0 || !list_.first_on_line(at_ - 1)) {
             return std::nullopt;
+        }
         auto const word = kind(at_ - 1);
         bool const named = word == T::word_actor || word == T::word_grain ||
                            word == T::word_supervisor || word == T::word_message;
-        if (!named && word != T::word_test)
+        if (!named && word != T::word_test) {
             return std::nullopt;
+        }
         return Diagnostic(Code::P0004, span(at_, at_),
                           fmt::format("expected a {} after `{}`, found `{}`",
                                       named ? "name" : "string", text(at_ - 1, at_ - 1),

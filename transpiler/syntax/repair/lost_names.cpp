@@ -63,8 +63,9 @@ public:
 
     void member(SkippedTokens const& skipped)
     {
-        for (auto token = skipped.first; token < skipped.last; ++token)
+        for (auto token = skipped.first; token < skipped.last; ++token) {
             add(token);
+        }
         for (auto token = skipped.first; token-- > 0;) {
             if (declares_members(list_.kinds[token]) && is_name(list_.kinds[token + 1])) {
                 add(token + 1);
@@ -79,12 +80,14 @@ public:
         for (; token < list_.size(); ++token) {
             bool const function =
                 list_.kinds[token] == T::keyword_func || list_.kinds[token] == T::keyword_fn;
-            if (function && list_.first_on_line(token))
+            if (function && list_.first_on_line(token)) {
                 return;
+            }
             auto const before = list_.kinds[token - 1];
             bool const plain = before != T::dot && list_.kinds[token + 1] != T::paren_open;
-            if (list_.kinds[token] == T::identifier && plain)
+            if (list_.kinds[token] == T::identifier && plain) {
                 add(token);
+            }
         }
     }
 
@@ -94,25 +97,31 @@ public:
         bool const binds = word == T::keyword_let || word == T::keyword_var;
         auto const next = list_.kinds[std::min(skipped.first + 1, list_.size() - 1)];
         if (binds &&
-            (next == T::equal || next == T::walrus || next == T::colon || next == T::semicolon))
+            (next == T::equal || next == T::walrus || next == T::colon || next == T::semicolon)) {
             nameless(skipped.first + 1);
+        }
         bool several = false;
         // Begin at the start of the line, because a function's name precedes an error in its head.
         auto first = skipped.first;
-        while (!list_.first_on_line(first))
+        while (!list_.first_on_line(first)) {
             --first;
+        }
         // `def greet(name):`, `class Dog {`
-        if (is_foreign_declaration(first))
-            for (auto token = first + 1; token < skipped.first; ++token)
+        if (is_foreign_declaration(first)) {
+            for (auto token = first + 1; token < skipped.first; ++token) {
                 add(token);
+            }
+        }
         for (auto token = first; token < skipped.last && token < list_.size(); ++token) {
             TokenKind const kind = list_.kinds[token];
             several = declares_several(kind) || (several && !ends_names(kind));
             if (token == skipped.first || several ||
-                (token > 0 && declares_next(list_.kinds[token - 1])))
+                (token > 0 && declares_next(list_.kinds[token - 1]))) {
                 add(token);
-            if (kind == T::equal && token > first + 1)
+            }
+            if (kind == T::equal && token > first + 1) {
                 add(token - 1); // `int x = 5`
+            }
         }
     }
 
@@ -128,8 +137,9 @@ private:
     void add(std::uint32_t token)
     {
         auto const& where = list_.tokens[token];
-        if (token < list_.size() && is_name(list_.kinds[token]))
+        if (token < list_.size() && is_name(list_.kinds[token])) {
             names.insert(text_.substr(where.begin, where.end - where.begin));
+        }
     }
 
     TokenList const& list_;
@@ -143,10 +153,11 @@ std::unordered_set<std::string_view> lost_names(TokenList const& list, std::stri
 {
     LostNames lost(list, text);
     for (auto const& one : skipped) {
-        if (one.member)
+        if (one.member) {
             lost.member(one);
-        else
+        } else {
             lost.part(one);
+        }
     }
     return std::move(lost.names);
 }

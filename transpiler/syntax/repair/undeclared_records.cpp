@@ -19,15 +19,19 @@ public:
 
     std::unordered_set<std::string_view> find()
     {
-        for (std::uint32_t at = 0; at < list_.size(); ++at)
-            if (list_.kinds[at] == T::identifier && list_.kinds[at + 1] == T::brace_open)
+        for (std::uint32_t at = 0; at < list_.size(); ++at) {
+            if (list_.kinds[at] == T::identifier && list_.kinds[at + 1] == T::brace_open) {
                 note_literal(at);
+            }
+        }
         std::erase_if(records_, [](auto const& record) { return record.second.empty(); });
-        if (!records_.empty())
+        if (!records_.empty()) {
             drop_other_uses();
+        }
         std::unordered_set<std::string_view> names;
-        for (auto const& [name, fields] : records_)
+        for (auto const& [name, fields] : records_) {
             names.insert(name);
+        }
         return names;
     }
 
@@ -49,11 +53,13 @@ private:
         FieldNames names;
         std::uint32_t const close = list_.tokens[open].partner;
         for (std::uint32_t at = after_newline(open + 1); at < close;) {
-            if (!is_word(list_.kinds[at]) || list_.kinds[at + 1] != T::colon)
+            if (!is_word(list_.kinds[at]) || list_.kinds[at + 1] != T::colon) {
                 return {};
+            }
             names.push_back(word(at));
-            while (at < close && list_.kinds[at] != T::comma)
+            while (at < close && list_.kinds[at] != T::comma) {
                 at = is_open(at) ? list_.tokens[at].partner + 1 : at + 1;
+            }
             at = at < close ? after_newline(at + 1) : close;
         }
         std::sort(names.begin(), names.end());
@@ -69,8 +75,9 @@ private:
     /// Returns false for braces that are not a literal, as in `struct Point {` or `impl Point {`.
     bool begins_literal(std::uint32_t at) const
     {
-        if (at == 0 || is_name(list_.kinds[at - 1]))
+        if (at == 0 || is_name(list_.kinds[at - 1])) {
             return at == 0;
+        }
         switch (list_.kinds[at - 1]) {
         case T::dot:
         case T::keyword_let:
@@ -92,15 +99,18 @@ private:
         bool const closed = list_.tokens[at + 1].partner != no_token;
         FieldNames names = closed && begins_literal(at) ? fields(at + 1) : FieldNames{};
         auto const [known, first] = records_.try_emplace(word(at), std::move(names));
-        if (!first && known->second != names)
+        if (!first && known->second != names) {
             known->second.clear();
+        }
     }
 
     void drop_other_uses()
     {
-        for (std::uint32_t at = 0; at < list_.size(); ++at)
-            if (list_.kinds[at] == T::identifier && list_.kinds[at + 1] != T::brace_open)
+        for (std::uint32_t at = 0; at < list_.size(); ++at) {
+            if (list_.kinds[at] == T::identifier && list_.kinds[at + 1] != T::brace_open) {
                 records_.erase(word(at));
+            }
+        }
     }
 
     TokenList const& list_;

@@ -49,10 +49,12 @@ class WordRepair {
 public:
     WordRepair(Repaired before, std::string_view text) : text_(text), result_(std::move(before))
     {
-        for (auto const kind : first_words)
+        for (auto const kind : first_words) {
             starters_.push_back(spelling(kind));
-        for (auto const kind : first_keywords)
+        }
+        for (auto const kind : first_keywords) {
             starters_.push_back(spelling(kind));
+        }
     }
 
     Repaired run(std::vector<SyntaxError> const& errors) &&
@@ -64,11 +66,13 @@ public:
                 repair_line(error.opening);
             }
             repair_line(error.token);
-            if (error.token > 0)
+            if (error.token > 0) {
                 repair_line(error.token - 1); // the cause may be on the previous line
+            }
         }
-        if (unclosed)
+        if (unclosed) {
             repair_ends();
+        }
         repair_else_if();
         return std::move(result_);
     }
@@ -88,21 +92,24 @@ private:
     {
         constexpr std::uint32_t max_line_tokens = 200;
         auto first = token;
-        while (first > 0 && kind(first - 1) != T::newline && token - first < max_line_tokens)
+        while (first > 0 && kind(first - 1) != T::newline && token - first < max_line_tokens) {
             --first;
+        }
         for (auto at = first; at <= token; ++at) {
             auto const before = at == first ? T::newline : kind(at - 1);
             bool const begins = before == T::newline || before == T::keyword_pub ||
                                 before == T::keyword_async || before == T::semicolon ||
                                 before == T::fat_arrow || before == T::keyword_do ||
                                 before == T::equal || before == T::keyword_else;
-            if (begins && kind(at) == T::identifier)
+            if (begins && kind(at) == T::identifier) {
                 repair_word(at);
-            else if (begins && kind(at) == T::keyword_try)
+            } else if (begins && kind(at) == T::keyword_try) {
                 repair_try(at);
+            }
         }
-        if (kind(token) == T::colon && kind(token + 1) == T::newline && has_block(kind(first)))
+        if (kind(token) == T::colon && kind(token + 1) == T::newline && has_block(kind(first))) {
             replace(token, T::keyword_do);
+        }
     }
 
     void repair_word(std::uint32_t token)
@@ -114,16 +121,21 @@ private:
                             next == T::keyword_do || next == T::square_open || next == T::newline ||
                             next == T::minus;
         auto const word = written(token);
-        if (!starts)
+        if (!starts) {
             return;
-        for (auto const& [foreign, meant] : foreign_words)
-            if (word == foreign && next != T::paren_open && next != T::newline)
+        }
+        for (auto const& [foreign, meant] : foreign_words) {
+            if (word == foreign && next != T::paren_open && next != T::newline) {
                 return replace(token, meant);
-        if (word.size() < 3 || word == "int") // `int` resembles `init`, but is not a typo
+            }
+        }
+        if (word.size() < 3 || word == "int") { // `int` resembles `init`, but is not a typo
             return;
+        }
         auto const near = diagnostics::nearest_name(word, starters_);
-        if (!near.empty())
+        if (!near.empty()) {
             replace(token, word_kind(near));
+        }
     }
 
     /// Reports `try do … catch e do … end` and similar blocks, and blanks them out up to their
@@ -132,19 +144,23 @@ private:
     {
         auto& list = result_.list;
         if (found_unclosed_try_ ||
-            (kind(token + 1) != T::keyword_do && kind(token + 1) != T::newline))
+            (kind(token + 1) != T::keyword_do && kind(token + 1) != T::newline)) {
             return;
+        }
         grammar::TokenInput const in(list, text_);
         auto const indent = grammar::indentation(in, token);
         auto end = token + 1;
         while (end < list.size() && !(kind(end) == T::keyword_end && list.first_on_line(end) &&
-                                      grammar::indentation(in, end) <= indent))
+                                      grammar::indentation(in, end) <= indent)) {
             ++end;
+        }
         found_unclosed_try_ = end >= list.size();
-        if (found_unclosed_try_)
+        if (found_unclosed_try_) {
             return;
-        for (auto at = token; at <= end; ++at)
+        }
+        for (auto at = token; at <= end; ++at) {
             list.kinds[at] = T::semicolon;
+        }
         result_.errors.push_back({diagnostics::Code::P0018, token, no_token,
                                   "does not begin a block; write `call() catch |error| do … end`",
                                   no_token, true});
@@ -164,8 +180,9 @@ private:
             bool const alone = kind(token) == T::identifier && kind(token - 1) == T::newline &&
                                (kind(token + 1) == T::newline || kind(token + 1) == T::end_of_file);
             if (alone && written(token).size() > 2 &&
-                !diagnostics::nearest_name(written(token), {"end"}).empty())
+                !diagnostics::nearest_name(written(token), {"end"}).empty()) {
                 replace(token, T::keyword_end);
+            }
         }
     }
 
@@ -183,11 +200,13 @@ private:
         for (std::uint32_t token = 1; token < list.size(); ++token) {
             bool const first = kind(token) == T::identifier && list.first_on_line(token) &&
                                kind(token + 1) != T::equal && kind(token + 1) != T::walrus;
-            if (!first || result_.errors.size() >= max_repairs)
+            if (!first || result_.errors.size() >= max_repairs) {
                 continue;
+            }
             auto const word = written(token);
-            if (word == "elif" || word == "elsif" || word == "elseif")
+            if (word == "elif" || word == "elsif" || word == "elseif") {
                 split_else_if(token);
+            }
         }
     }
 
@@ -198,10 +217,12 @@ private:
         list.kinds[token] = T::keyword_else;
         list.kinds.insert(list.kinds.begin() + token + 1, T::keyword_if);
         list.tokens.insert(list.tokens.begin() + token + 1, Token{end, end, no_token});
-        for (auto& where : list.tokens)
+        for (auto& where : list.tokens) {
             where.partner += where.partner != no_token && where.partner > token ? 1 : 0;
-        for (auto& error : result_.errors)
+        }
+        for (auto& error : result_.errors) {
             error.token += error.token > token ? 1 : 0;
+        }
         result_.errors.push_back({diagnostics::Code::P0018, token, no_token, "else if"});
     }
 

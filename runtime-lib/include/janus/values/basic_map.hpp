@@ -19,12 +19,12 @@ namespace detail {
 // A key with the source location of its use, so that `operator[]` can report where it panicked.
 template <class K> struct KeyAt {
     template <class U>
-        requires std::is_convertible_v<U const&, K> KeyAt(
-            U const& value, std::source_location at = std::source_location::current())
-            : key(value), where(at)
-        {}
-        K key;
-        std::source_location where;
+        requires std::is_convertible_v<U const&, K>
+    KeyAt(U const& value, std::source_location at = std::source_location::current())
+        : key(value), where(at)
+    {}
+    K key;
+    std::source_location where;
 };
 
 template <class K> [[noreturn]] void panic_key(K const& key, std::source_location where);

@@ -92,10 +92,7 @@ template <class Out, class Items> void add_all(Out& out, Items const& items)
 
 // A collection knows its length, whereas an iterator or a fused chain has to count.
 template <class Items>
-concept HasLength = requires(Items const& items)
-{
-    items.is_empty();
-};
+concept HasLength = requires(Items const& items) { items.is_empty(); };
 
 } // namespace detail
 

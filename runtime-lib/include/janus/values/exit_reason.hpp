@@ -54,10 +54,7 @@ struct ExitReason {
     Variant<normal, shutdown, killed, error, panic, noproc, pledge> value;
 
     /// Returns true for every reason except `normal` and `shutdown`.
-    bool is_abnormal() const
-    {
-        return value.index() >= 2;
-    }
+    bool is_abnormal() const { return value.index() >= 2; }
     /// Returns `normal`, `shutdown`, `killed`, `error(name)`, `panic(code)`, `noproc` or `pledge`.
     String to_text() const;
 

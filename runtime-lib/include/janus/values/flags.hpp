@@ -14,10 +14,7 @@ namespace janus {
 namespace detail {
 
 template <class F>
-concept Flags = std::is_enum_v<F> && requires
-{
-    requires type_info<F>::is_flags;
-};
+concept Flags = std::is_enum_v<F> && requires { requires type_info<F>::is_flags; };
 
 template <class F> constexpr std::int64_t flag_bits(F flags)
 {

@@ -17,8 +17,9 @@ namespace detail {
 // A closure that returns void is accepted for the result Unit, which is how generic code spells
 // void.
 template <class F, class R, class... Arguments>
-concept InvocableAs = std::is_invocable_r_v<R, F, Arguments...> ||
-    (std::is_same_v<R, Unit>&& std::is_void_v<std::invoke_result_t<F, Arguments...>>);
+concept InvocableAs =
+    std::is_invocable_r_v<R, F, Arguments...> ||
+    (std::is_same_v<R, Unit> && std::is_void_v<std::invoke_result_t<F, Arguments...>>);
 
 } // namespace detail
 
@@ -30,7 +31,8 @@ public:
     template <class F>
         requires(!std::is_same_v<std::remove_cvref_t<F>, Function> &&
                  detail::InvocableAs<std::decay_t<F>&, R, Arguments...>)
-    Function(F&& closure) : closure_(new Holder<std::decay_t<F>>(std::forward<F>(closure))) {}
+    Function(F&& closure) : closure_(new Holder<std::decay_t<F>>(std::forward<F>(closure)))
+    {}
     /// Creates an empty function, which must be assigned before it is called.
     Function() noexcept {}
     /// Wraps a closure that receives the resulting function as its first argument. The closure does

@@ -33,10 +33,7 @@ std::uint64_t hash_bytes(std::string_view bytes) noexcept;
 
 // A type that implements Janus's `Hash` has a `janus_hash`, found by argument-dependent lookup.
 template <class T>
-concept HasCustomHash = requires(T const& value)
-{
-    janus_hash(value);
-};
+concept HasCustomHash = requires(T const& value) { janus_hash(value); };
 
 template <class T> std::uint64_t hash_number(T value)
 {

@@ -15,8 +15,7 @@
 namespace janus::detail {
 
 template <class T>
-concept Collection = !std::is_same_v<T, String> && requires(T const& collection)
-{
+concept Collection = !std::is_same_v<T, String> && requires(T const& collection) {
     collection.len();
     &*collection.begin();
 };
@@ -72,11 +71,9 @@ template <class T> bool identical(T const& a, T const& b)
     } else if constexpr (Collection<T> || ArrayShape<T>) {
         return detail::identical_elements(a, b);
     } else if constexpr (TupleShape<T>) {
-        return [&]<std::size_t... at>(std::index_sequence<at...>)
-        {
+        return [&]<std::size_t... at>(std::index_sequence<at...>) {
             return (detail::identical(std::get<at>(a), std::get<at>(b)) && ...);
-        }
-        (std::make_index_sequence<std::tuple_size_v<T>>());
+        }(std::make_index_sequence<std::tuple_size_v<T>>());
     } else if constexpr (Sum<T>) {
         bool same = a.value.index() == b.value.index();
         visit_case(a, [&]<class Case>(Case const& payload) {

@@ -15,7 +15,8 @@ __extension__ typedef unsigned __int128 u128;
 
 /// An integer type of Janus. `bool` and the Unicode character types are excluded.
 template <class T>
-concept Integer = std::same_as<T, i128> || std::same_as<T, u128> ||
+concept Integer =
+    std::same_as<T, i128> || std::same_as<T, u128> ||
     (std::integral<T> && !std::same_as<T, bool> && !std::same_as<T, char32_t> &&
      !std::same_as<T, wchar_t> && !std::same_as<T, char16_t> && !std::same_as<T, char8_t>);
 
@@ -44,9 +45,9 @@ template <class T> inline constexpr int width_of = static_cast<int>(sizeof(T) * 
 
 /// The largest value of an integer type, as in `i64.MAX`.
 template <Integer T>
-inline constexpr T max_of = detail::is_signed<T>
-                                ? static_cast<T>(static_cast<detail::unsigned_of<T>>(-1) >> 1)
-                                : static_cast<T>(-1);
+inline constexpr T max_of =
+    detail::is_signed<T> ? static_cast<T>(static_cast<detail::unsigned_of<T>>(-1) >> 1)
+                         : static_cast<T>(-1);
 /// The smallest value of an integer type, as in `i64.MIN`.
 template <Integer T>
 inline constexpr T min_of = detail::is_signed<T> ? static_cast<T>(-max_of<T> - 1) : T{};

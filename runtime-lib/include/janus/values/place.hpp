@@ -106,7 +106,7 @@ template <class Outer, class Whole, class Field> struct FieldRoute {
     }
 
     Outer outer;
-    Field Whole::*member;
+    Field Whole::* member;
 };
 
 template <class Outer, std::size_t n> struct TupleRoute {
@@ -224,7 +224,7 @@ public:
     PlaceOf(Route route, std::source_location where) : route_(std::move(route)), where_(where) {}
 
     /// Returns the place of a field.
-    template <class Whole, class Field> auto field(Field Whole::*member) &&
+    template <class Whole, class Field> auto field(Field Whole::* member) &&
     {
         return step(detail::FieldRoute<Route, Whole, Field>{std::move(route_), member});
     }

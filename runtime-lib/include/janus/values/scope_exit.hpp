@@ -15,10 +15,7 @@ namespace janus {
 namespace detail {
 
 template <class T>
-concept HasIsError = requires(T const& value)
-{
-    value.is_error();
-};
+concept HasIsError = requires(T const& value) { value.is_error(); };
 
 } // namespace detail
 

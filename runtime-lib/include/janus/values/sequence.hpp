@@ -40,10 +40,7 @@ public:
     /// Returns the elements for which `keep` is true. A set stays a set, and a map stays a map.
     template <class F> auto filter(F keep) const
     {
-        constexpr bool has_keys = requires
-        {
-            typename Self::key_type;
-        };
+        constexpr bool has_keys = requires { typename Self::key_type; };
         return keep_if<std::conditional_t<has_keys, Self, List<T>>>(std::move(keep));
     }
     /// Returns the contents of the options that `function` returns, without the empty ones.

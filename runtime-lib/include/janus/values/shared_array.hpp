@@ -252,7 +252,7 @@ private:
         }
         std::size_t const bytes = offset + capacity * sizeof(T);
         char* const memory =
-            static_cast<char*>(is_over_aligned ? ::operator new (bytes, std::align_val_t{alignment})
+            static_cast<char*>(is_over_aligned ? ::operator new(bytes, std::align_val_t{alignment})
                                                : ::operator new(bytes));
         ::new (memory) Header;
         return reinterpret_cast<T*>(memory + offset);
@@ -262,7 +262,7 @@ private:
         auto* const header = reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - offset);
         delete header->viewing;
         header->~Header();
-        is_over_aligned ? ::operator delete (header, std::align_val_t{alignment})
+        is_over_aligned ? ::operator delete(header, std::align_val_t{alignment})
                         : ::operator delete(header);
     }
     void copy_from(T const* source)
@@ -357,11 +357,9 @@ public:
     T* current() const noexcept
     {
         T* data = data_;
-        while (data && header_of(data)->viewing->successor)
-            [[unlikely]]
-            {
-                data = static_cast<T*>(header_of(data)->viewing->successor);
-            }
+        while (data && header_of(data)->viewing->successor) [[unlikely]] {
+            data = static_cast<T*>(header_of(data)->viewing->successor);
+        }
         return data;
     }
     /// Returns whether the array has left the storage `current` to rearrange its elements.

@@ -37,26 +37,17 @@ void write_bytes(std::string& out, std::string_view bytes);
 template <class T> void write_text(std::string& out, T const& value, bool nested);
 
 template <class T>
-concept HasToText = requires(T const& value)
-{
-    {
-        value.to_text()
-        } -> std::convertible_to<String>;
+concept HasToText = requires(T const& value) {
+    { value.to_text() } -> std::convertible_to<String>;
 };
 
 // A type that implements Janus's `Display` has a `janus_text`, found by argument-dependent lookup.
 template <class T>
-concept HasCustomText = requires(T const& value)
-{
-    janus_text(value);
-};
+concept HasCustomText = requires(T const& value) { janus_text(value); };
 
 template <class T>
-concept HasErrorName = requires(T const& value)
-{
-    {
-        value.name()
-        } -> std::convertible_to<String>;
+concept HasErrorName = requires(T const& value) {
+    { value.name() } -> std::convertible_to<String>;
 };
 
 template <class T> void write_elements(std::string& out, T const& elements, char open, char close)

@@ -27,10 +27,7 @@ template <class T> struct type_info;
 template <class Case> struct reply_field;
 /// Handles a case of a generic message, which declares `reply_pointer` itself.
 template <class Case>
-    requires requires
-    {
-        Case::reply_pointer;
-    }
+    requires requires { Case::reply_pointer; }
 struct reply_field<Case> {
     /// Points to the `Reply` field of the case.
     static constexpr auto pointer = Case::reply_pointer;
@@ -48,34 +45,22 @@ struct RenamedInJson {
 
 /// A sum type: it has an `enum class Case`, and a `Variant` or `std::variant` named `value`.
 template <class T>
-concept Sum = requires(T& sum)
-{
+concept Sum = requires(T& sum) {
     typename T::Case;
-    {
-        sum.value.index()
-        } -> std::convertible_to<std::size_t>;
+    { sum.value.index() } -> std::convertible_to<std::size_t>;
 };
 
 /// A type for which `type_info` is specialized.
 template <class T>
-concept HasTypeInfo = requires
-{
-    std::string_view{type_info<T>::name};
-};
+concept HasTypeInfo = requires { std::string_view{type_info<T>::name}; };
 
 /// A type whose `type_info` marks it as an error.
 template <class T>
-concept ErrorType = HasTypeInfo<T> && requires
-{
-    requires type_info<T>::is_error;
-};
+concept ErrorType = HasTypeInfo<T> && requires { requires type_info<T>::is_error; };
 
 /// A message case for which `reply_field` is specialized.
 template <class Case>
-concept HasReplyField = requires
-{
-    reply_field<Case>::pointer;
-};
+concept HasReplyField = requires { reply_field<Case>::pointer; };
 
 namespace detail {
 

@@ -93,9 +93,12 @@ template <template <class...> class G, class... Parts> struct Spelled<G<Parts...
     }
 };
 
-#define JANUS_SPELLED(type, text)                                           \
-    template <> struct Spelled<type> {                                      \
-        static constexpr void write(SpellingBuffer& out) { out.add(text); } \
+#define JANUS_SPELLED(type, text)                        \
+    template <> struct Spelled<type> {                   \
+        static constexpr void write(SpellingBuffer& out) \
+        {                                                \
+            out.add(text);                               \
+        }                                                \
     };
 JANUS_SPELLED(std::int8_t, "i8")
 JANUS_SPELLED(std::int16_t, "i16")

@@ -29,10 +29,8 @@ public:
         return a.value_ == b.value_;
     }
     template <std::same_as<Unique> Same>
-    friend auto operator<=>(Same const& a, Same const& b) requires requires(T const& x)
-    {
-        x <=> x;
-    }
+    friend auto operator<=>(Same const& a, Same const& b)
+        requires requires(T const& x) { x <=> x; }
     {
         return a.value_ <=> b.value_;
     }

@@ -59,10 +59,8 @@ struct AnyArchive {
 };
 
 template <class T>
-concept Record = !Sum<T> && requires(T & value, AnyArchive& archive)
-{
-    value.serialize(archive, 0u);
-};
+concept Record =
+    !Sum<T> && requires(T& value, AnyArchive& archive) { value.serialize(archive, 0u); };
 
 // An archive that calls `function(name, field)` for each field.
 template <class Function> class FieldVisitor {

@@ -115,35 +115,26 @@ public:
         unsigned i = 0;
         (void)((i++ == held && (static_cast<Cases*>(data())->~Cases(), true)) || ...);
     }
-        // clang-format on
+    // clang-format on
 
-        /// Returns the position of the current case in `Cases`.
-        std::size_t index() const noexcept
-        {
-            return index_;
-        }
-        /// Returns the address of the current case.
-        void* data() noexcept
-        {
-            return bytes_;
-        }
-        void const* data() const noexcept
-        {
-            return bytes_;
-        }
+    /// Returns the position of the current case in `Cases`.
+    std::size_t index() const noexcept { return index_; }
+    /// Returns the address of the current case.
+    void* data() noexcept { return bytes_; }
+    void const* data() const noexcept { return bytes_; }
 
-        friend bool operator==(Variant const& a, Variant const& b)
-        {
-            unsigned i = 0;
-            return a.index_ == b.index_ &&
-                   ((i++ == a.index_ && *static_cast<Cases const*>(a.data()) ==
-                                            *static_cast<Cases const*>(b.data())) ||
-                    ...);
-        }
+    friend bool operator==(Variant const& a, Variant const& b)
+    {
+        unsigned i = 0;
+        return a.index_ == b.index_ &&
+               ((i++ == a.index_ &&
+                 *static_cast<Cases const*>(a.data()) == *static_cast<Cases const*>(b.data())) ||
+                ...);
+    }
 
-    private:
-        alignas(Cases...) unsigned char bytes_[detail::largest_size<Cases...>()];
-        std::uint8_t index_;
+private:
+    alignas(Cases...) unsigned char bytes_[detail::largest_size<Cases...>()];
+    std::uint8_t index_;
 };
 
 /// Returns the case at `index`. The behaviour is undefined if the variant holds another case.

@@ -20,7 +20,7 @@ timespec change_time(struct stat const& status) noexcept
 
 bool is_on_network_file_system(char const* path) noexcept
 {
-    struct statfs facts {};
+    struct statfs facts{};
     if (::statfs(path, &facts) != 0) {
         return false;
     }

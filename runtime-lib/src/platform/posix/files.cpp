@@ -38,7 +38,7 @@ LockTable& lock_table()
 
 std::pair<dev_t, ino_t> identity_of(int file)
 {
-    struct stat status {};
+    struct stat status{};
     ::fstat(file, &status);
     return {status.st_dev, status.st_ino};
 }
@@ -113,7 +113,7 @@ timespec change_time(struct stat const& status) noexcept
 
 bool is_on_network_file_system(char const* path) noexcept
 {
-    struct statfs facts {};
+    struct statfs facts{};
     return ::statfs(path, &facts) == 0 && (facts.f_flags & MNT_LOCAL) == 0;
 }
 

@@ -102,8 +102,7 @@ Pipeline::Pipeline(std::string const& url) : connection_(connect_to(url), pq().f
     PGconn* const made = connection_.get();
     check(pq().status(made) == CONNECTION_OK && pq().setnonblocking(made, 1) == 0 &&
           pq().enterPipelineMode(made) == 1);
-    pq().setNoticeProcessor(
-        made, [](void*, char const*) {}, nullptr);
+    pq().setNoticeProcessor(made, [](void*, char const*) {}, nullptr);
 }
 
 void Pipeline::check(bool succeeded) const

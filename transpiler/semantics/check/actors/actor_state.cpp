@@ -16,8 +16,9 @@ void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryT
     FieldAnnotations const from_annotations =
         read_field_annotations(environment_, syntax.annotations);
     field.tag = from_annotations.tag != MemoryTag::none ? from_annotations.tag : written;
-    if (field.tag == MemoryTag::none && !from_annotations.persists)
+    if (field.tag == MemoryTag::none && !from_annotations.persists) {
         field.tag = actor_.options.memory;
+    }
     field.transient = field.tag != MemoryTag::none || !field.mutable_;
     field.stored_as = read_stored_name(environment_, syntax.annotations);
 }
@@ -34,8 +35,9 @@ void ActorState::state(ast::StateField const& syntax)
     auto const* var = ast::get_if<ast::Var>(syntax.statement);
     auto const* let = ast::get_if<ast::Let>(syntax.statement);
     auto const* path = let ? ast::get_if<ast::PathPattern>(let->pattern) : nullptr;
-    if (!var && (!path || path->path.size() != 1 || path->positional || path->named))
+    if (!var && (!path || path->path.size() != 1 || path->positional || path->named)) {
         return state_parts(*let);
+    }
     ast::Name const name = var ? var->name : path->path[0];
     ast::Type const* written = var ? var->type : let->type;
     ast::Expr const* value = var ? var->value : let->value;
@@ -57,11 +59,13 @@ void ActorState::state(ast::StateField const& syntax)
     field.type = type;
     field.mutable_ = var != nullptr;
     storage_of(field, syntax, tag);
-    for (Local const* earlier : actor_.state_locals)
-        if (earlier->name == name.text)
+    for (Local const* earlier : actor_.state_locals) {
+        if (earlier->name == name.text) {
             environment_.report(
                 Diagnostic{Code::S0008, name.span, fmt::format("`{}` is declared twice", name.text)}
                     .at(earlier->span, "first declared here"));
+        }
+    }
     add_state(environment_, actor_, field)->constant = let && let->constant;
 }
 
@@ -90,9 +94,11 @@ void ActorState::state_parts(ast::Let const& syntax)
 void ActorState::check_names()
 {
     std::vector<StoredName> stored;
-    for (Field const& field : actor_.state)
-        if (actor_.grain && !field.transient)
+    for (Field const& field : actor_.state) {
+        if (actor_.grain && !field.transient) {
             stored.push_back({field.name, field.stored_as, field.span});
+        }
+    }
     check_stored_names(environment_, stored);
 }
 

@@ -11,28 +11,35 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
                  ModuleScope& scope)
 {
     ActorState state{environment, actor, scope};
-    for (ast::ActorMember const& member : syntax.members)
-        if (member.state)
+    for (ast::ActorMember const& member : syntax.members) {
+        if (member.state) {
             state.state(*member.state);
+        }
+    }
     state.check_names();
-    for (Function* function : actor.functions)
+    for (Function* function : actor.functions) {
         check_function(environment, *function);
+    }
     Hooks hooks{environment, actor, scope};
     ast::Receive const* handler = nullptr;
     for (ast::ActorMember const& member : syntax.members) {
-        if (member.hook)
+        if (member.hook) {
             hooks.hook(*member.hook);
-        if (member.migrate)
+        }
+        if (member.migrate) {
             hooks.migration(*member.migrate);
-        if (!member.receive)
+        }
+        if (!member.receive) {
             continue;
-        if (handler)
+        }
+        if (handler) {
             environment.report(
                 Diagnostic{Code::S0008, member.receive->span, "this actor has a second `receive`"}
                     .at(handler->span, "the first `receive` is here")
                     .suggest("move these arms into the first `receive`"));
-        else
+        } else {
             Handlers{environment, actor, scope}.receive(*(handler = member.receive));
+        }
     }
 }
 

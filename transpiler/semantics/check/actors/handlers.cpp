@@ -16,21 +16,25 @@ void Handlers::cases_of(Arm& arm)
     while (!open.empty()) {
         Pattern const* pattern = open.back();
         open.pop_back();
-        if (pattern->kind == PatternKind::either)
-            for (Pattern const* part : as<ManyPattern>(*pattern).elements)
+        if (pattern->kind == PatternKind::either) {
+            for (Pattern const* part : as<ManyPattern>(*pattern).elements) {
                 open.push_back(part);
-        else if (pattern->kind == PatternKind::case_)
+            }
+        } else if (pattern->kind == PatternKind::case_) {
             arm.cases.push_back(as<CasePattern>(*pattern).case_);
-        else if (pattern->kind == PatternKind::binding && as<BindingPattern>(*pattern).inner)
+        } else if (pattern->kind == PatternKind::binding && as<BindingPattern>(*pattern).inner) {
             open.push_back(as<BindingPattern>(*pattern).inner);
-        else
+        } else {
             all = true;
+        }
     }
     if (all) {
         arm.cases.clear();
-        for (TypeRef protocol : actor_.protocols)
-            for (Case const& case_ : protocol->variants->cases)
+        for (TypeRef protocol : actor_.protocols) {
+            for (Case const& case_ : protocol->variants->cases) {
                 arm.cases.push_back(&case_);
+            }
+        }
     }
 }
 
@@ -39,8 +43,9 @@ void Handlers::arm_annotations(Arm& made, ast::ReceiveArm const& syntax)
     for (ast::Annotation const& annotation : syntax.annotations) {
         std::string_view const name = annotation.name.text;
         if (name == "resume") {
-            if (TypeRef const error = read_resumed_error(environment_, scope_, annotation))
+            if (TypeRef const error = read_resumed_error(environment_, scope_, annotation)) {
                 made.resumes.push_back(error);
+            }
         } else if (name == "reductions") {
             made.reductions = read_reductions(environment_, annotation);
         } else if (name == "reentrant") {
@@ -55,22 +60,26 @@ void Handlers::arm_annotations(Arm& made, ast::ReceiveArm const& syntax)
 /// sent as the reply.
 void Handlers::warn_of_lost_reply(Pattern const& pattern)
 {
-    if (pattern.kind != PatternKind::case_)
+    if (pattern.kind != PatternKind::case_) {
         return;
+    }
     auto const& message = as<CasePattern>(pattern);
-    if (message.case_->reply_field < 0 || message.elements.empty())
+    if (message.case_->reply_field < 0 || message.elements.empty()) {
         return;
+    }
     Pattern const* taken = message.elements[static_cast<std::size_t>(message.case_->reply_field)];
-    if (!taken || taken->kind != PatternKind::binding)
+    if (!taken || taken->kind != PatternKind::binding) {
         return;
+    }
     Local const& reply = *as<BindingPattern>(*taken).local;
     std::string const name(reply.name);
-    if (!reply.used && !name.starts_with('_'))
+    if (!reply.used && !name.starts_with('_')) {
         environment_.report(
             Diagnostic{Code::W0014, taken->span,
                        fmt::format("this arm never sends a reply through `{}`", name)}
                 .suggest(fmt::format(
                     "write `{}.send(value)`, or rename it to `_` if no reply is intended", name)));
+    }
 }
 
 void Handlers::arm(ast::ReceiveArm const& syntax)
@@ -86,12 +95,14 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
     frame.result = environment_.scalar(TypeKind::void_);
     body.state().push_frame(frame);
     bool const named = actor_.message_local && std::exchange(actor_.message_local->used, false);
-    if (actor_.message_local)
+    if (actor_.message_local) {
         body.state().scopes.declare(actor_.message_local);
+    }
     body.state().scopes.push();
     made.pattern = body.pattern(syntax.pattern, actor_.message);
-    if (!actor_.protocols.empty())
+    if (!actor_.protocols.empty()) {
         cases_of(made);
+    }
     bool const carries_reply =
         std::any_of(made.cases.begin(), made.cases.end(),
                     [](Case const* case_) { return case_->reply_field >= 0; });
@@ -104,21 +115,24 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
         acknowledgement->kind = LocalKind::parameter;
         body.state().acknowledgement = acknowledgement;
     }
-    if (syntax.guard)
+    if (syntax.guard) {
         made.guard = body.check_as(syntax.guard, environment_.scalar(TypeKind::boolean));
+    }
     made.body = body.effect_block(*syntax.body);
     body.state().scopes.pop();
     body.state().pop_frame();
     body.finish();
     bool const leaves = made.body->type->kind == TypeKind::never;
-    if (!leaves && environment_.diagnostics.error_count() == errors_before)
+    if (!leaves && environment_.diagnostics.error_count() == errors_before) {
         warn_of_lost_reply(*made.pattern);
+    }
     if (actor_.message_local) {
         made.names_message = actor_.message_local->used;
         actor_.message_local->used = named || made.names_message;
     }
-    if (acknowledgement && acknowledgement->used)
+    if (acknowledgement && acknowledgement->used) {
         made.acknowledgement = acknowledgement;
+    }
     actor_.arms.push_back(std::move(made));
 }
 
@@ -153,16 +167,21 @@ void Handlers::after(ast::After const& syntax)
 
 void Handlers::receive(ast::Receive const& syntax)
 {
-    if (!actor_.message)
+    if (!actor_.message) {
         return;
-    if (syntax.body)
+    }
+    if (syntax.body) {
         message_body(syntax);
-    for (ast::ReceiveArm const& one : syntax.arms)
+    }
+    for (ast::ReceiveArm const& one : syntax.arms) {
         arm(one);
-    if (syntax.after)
+    }
+    if (syntax.after) {
         after(*syntax.after);
-    if (!syntax.incomplete)
+    }
+    if (!syntax.incomplete) {
         coverage();
+    }
 }
 
 } // namespace janus::semantics

@@ -36,32 +36,37 @@ void Hooks::hook(ast::Hook const& syntax)
     bool const grain_only =
         syntax.kind == ast::HookKind::on_activate || syntax.kind == ast::HookKind::on_deactivate ||
         syntax.kind == ast::HookKind::on_migrate || syntax.kind == ast::HookKind::on_reminder;
-    if (grain_only && !actor_.grain)
+    if (grain_only && !actor_.grain) {
         environment_.report(
             Diagnostic{Code::P0010, syntax.name.span,
                        fmt::format("only a grain can have an `{}` hook", syntax.name.text)});
+    }
     ast::HookKind const kind =
         syntax.kind == ast::HookKind::init ? ast::HookKind::on_start : syntax.kind;
-    for (Hook const& earlier : actor_.hooks)
-        if (earlier.kind == kind)
+    for (Hook const& earlier : actor_.hooks) {
+        if (earlier.kind == kind) {
             environment_.report(
                 Diagnostic{Code::S0008, syntax.name.span,
                            fmt::format("`{}` is declared twice", syntax.name.text)}
                     .at(earlier.span,
                         "first declared here (`init` is the former name of `on_start`)"));
+        }
+    }
     Hook made;
     made.kind = kind;
     made.span = syntax.name.span;
     made.declaration = syntax.span;
-    if (ast::Annotation const* limit = find_annotation(syntax.annotations, "reductions"))
+    if (ast::Annotation const* limit = find_annotation(syntax.annotations, "reductions")) {
         made.reductions = read_reductions(environment_, *limit);
+    }
     std::vector<TypeRef> const offered = hook_parameters(kind);
-    if (syntax.parameters.size() > offered.size())
+    if (syntax.parameters.size() > offered.size()) {
         environment_.report(Code::S2001, syntax.name.span,
                             offered.empty()
                                 ? fmt::format("`{}` takes no parameters", syntax.name.text)
                                 : fmt::format("`{}` takes at most {}", syntax.name.text,
                                               count_with_noun(offered.size(), "parameter")));
+    }
     BodyChecker body{environment_, scope_, actor_};
     for (std::size_t at = 0; at < syntax.parameters.size(); ++at) {
         Local* local = environment_.make_local(
@@ -82,33 +87,39 @@ bool Hooks::check_migration(ast::Migrate const& syntax)
         environment_.report(std::move(problem));
         return false;
     };
-    if (!actor_.grain)
+    if (!actor_.grain) {
         return refuse({Code::P0010, syntax.span, "only a grain can have a `migrate` block"});
-    if (syntax.from == 0 || syntax.from >= syntax.to)
+    }
+    if (syntax.from == 0 || syntax.from >= syntax.to) {
         return refuse(
             Diagnostic{Code::S2001, syntax.span,
                        "a schema migration must lead from revision 1 or later to a higher revision"}
                 .suggest("write `migrate from 1 to 2 do … end`"));
-    if (syntax.to > actor_.options.revision)
+    }
+    if (syntax.to > actor_.options.revision) {
         return refuse(
             Diagnostic{
                 Code::S2001, syntax.span,
                 fmt::format("this migration leads to revision {}, but the grain has revision {}",
                             syntax.to, actor_.options.revision)}
                 .suggest(fmt::format("write `@revision({})` before the grain", syntax.to)));
-    for (Migration const& earlier : actor_.migrations)
-        if (earlier.from == static_cast<std::int64_t>(syntax.from))
+    }
+    for (Migration const& earlier : actor_.migrations) {
+        if (earlier.from == static_cast<std::int64_t>(syntax.from)) {
             return refuse(Diagnostic{
                 Code::S0008, syntax.span,
                 fmt::format("there is already a migration from revision {}", syntax.from)}
                               .at(earlier.span, "first declared here"));
+        }
+    }
     return true;
 }
 
 void Hooks::migration(ast::Migrate const& syntax)
 {
-    if (!check_migration(syntax))
+    if (!check_migration(syntax)) {
         return;
+    }
     BodyChecker body{environment_, scope_, actor_};
     body.state().in_migration = true;
     Migration made{static_cast<std::int64_t>(syntax.from), static_cast<std::int64_t>(syntax.to),

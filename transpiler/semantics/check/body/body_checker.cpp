@@ -5,17 +5,20 @@ namespace janus::semantics {
 void BodyChecker::enter(Actor const& actor)
 {
     state_.scopes.push();
-    for (Local* parameter : actor.parameters)
+    for (Local* parameter : actor.parameters) {
         state_.scopes.declare(parameter);
-    for (Local* field : actor.state_locals)
+    }
+    for (Local* field : actor.state_locals) {
         state_.scopes.declare(field);
+    }
 }
 
 void BodyChecker::enter(Supervisor const& supervisor)
 {
     state_.scopes.push();
-    for (Local* parameter : supervisor.parameters)
+    for (Local* parameter : supervisor.parameters) {
         state_.scopes.declare(parameter);
+    }
     state_.own_functions = &supervisor.functions;
 }
 

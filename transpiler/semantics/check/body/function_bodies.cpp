@@ -11,9 +11,11 @@ namespace janus::semantics {
 TypeRef FunctionBodies::common_result(Frame const& frame)
 {
     std::vector<Expr*> results;
-    for (Expr* jump : frame.returns)
-        if (Expr* value = as<Jump>(*jump).value)
+    for (Expr* jump : frame.returns) {
+        if (Expr* value = as<Jump>(*jump).value) {
             results.push_back(value);
+        }
+    }
     TypeRef const common = parts_.coercions.common_type(results);
     bool const unknown = std::any_of(results.begin(), results.end(),
                                      [this](Expr* value) { return is_error(value); });
@@ -37,11 +39,14 @@ void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& bod
     bool const diverges = resolve(body.type)->kind == TypeKind::never;
     TypeRef const common = common_result(frame);
     function.result = common ? common : scalar(TypeKind::void_);
-    for (Expr* jump : frame.returns)
-        if (Expr*& value = as<Jump>(*jump).value)
+    for (Expr* jump : frame.returns) {
+        if (Expr*& value = as<Jump>(*jump).value) {
             value = coerce(value, function.result);
-    if (!common && !diverges)
+        }
+    }
+    if (!common && !diverges) {
         parts_.contracts.end_contracts(as<Block>(body));
+    }
     bool const exits = function.name == "main" && common && is_integer(inference_.shown(common));
     if (exits && !diverges) {
         // A `main` that reaches its end exits with code 0.
@@ -51,9 +56,10 @@ void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& bod
         body.type = function.result;
         parts_.contracts.end_contracts(as<Block>(body));
     } else if (common && resolve(common)->kind != TypeKind::error &&
-               resolve(common)->kind != TypeKind::void_ && !diverges)
+               resolve(common)->kind != TypeKind::void_ && !diverges) {
         report(Diagnostic{Code::S0010, end_keyword_span(syntax.span),
                           fmt::format("`{}` may end without returning a value", function.name)});
+    }
     body_.closures.push_back(&function);
 }
 
@@ -65,8 +71,9 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
     frame.infer_result = function.result == nullptr;
     body_.push_frame(frame);
     body_.scopes.push();
-    for (Local* parameter : function.parameters)
+    for (Local* parameter : function.parameters) {
         body_.scopes.declare(parameter);
+    }
     std::vector<Stmt*> before;
     parts_.contracts.begin_contracts(function, before);
     Contexts::Mark const known = parts_.contexts.mark();
@@ -127,16 +134,18 @@ Expr* FunctionBodies::message_block(ast::Block const& syntax)
     body_.push_frame(frame);
     Expr* body = parts_.statements.block(syntax, Want::nothing, nullptr);
     body_.pop_frame();
-    if (resolve(body->type)->kind == TypeKind::never)
+    if (resolve(body->type)->kind == TypeKind::never) {
         return body;
+    }
     auto* done =
         node<Jump>(ExprKind::return_, end_keyword_span(syntax.span), scalar(TypeKind::never));
     done->value =
         node<Integer>(ExprKind::integer, end_keyword_span(syntax.span), scalar(TypeKind::i64));
     auto& made = as<Block>(*body);
     std::vector<Stmt*> statements{made.statements.begin(), made.statements.end()};
-    if (made.value)
+    if (made.value) {
         statements.push_back(wrap(made.value));
+    }
     made.value = nullptr;
     statements.push_back(wrap(done));
     made.statements = list(statements);

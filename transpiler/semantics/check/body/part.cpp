@@ -47,8 +47,9 @@ Expr* BodyPart::evaluated_once(Expr* value, std::vector<Stmt*>& statements)
     bool const is_fixed =
         local && !local->mutable_ && !local->self &&
         (is_numeric(resolve(local->type)) || resolve(local->type)->kind == TypeKind::function);
-    if (is_fixed || value->kind == ExprKind::integer || value->kind == ExprKind::string)
+    if (is_fixed || value->kind == ExprKind::integer || value->kind == ExprKind::string) {
         return value;
+    }
     auto* held = statement_node<Let>(StmtKind::let, value->span);
     held->local = hidden_local(value->span, value->type);
     held->value = value;
@@ -88,8 +89,9 @@ Expr* BodyPart::local_ref(Local* local, Span span)
 
 Local* BodyPart::find_local(std::string_view name)
 {
-    if (Local* local = body_.scopes.find(name))
+    if (Local* local = body_.scopes.find(name)) {
         return local;
+    }
     if (name == "reply" && body_.acknowledgement) {
         body_.acknowledgement->used = true;
         return body_.acknowledgement;

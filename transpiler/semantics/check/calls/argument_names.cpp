@@ -12,13 +12,15 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
     bool named = false;
     for (ast::Argument const& argument : arguments) {
         std::string_view const name = argument.name.text;
-        if (!argument.name && named)
+        if (!argument.name && named) {
             return Diagnostic{Code::S2001, argument.value ? argument.value->span : Span{},
                               "a positional argument cannot follow a named argument"}
                 .suggest("name this argument too, or move it before the named arguments");
+        }
         if (!argument.name) {
-            if (given.size() < parameters.size())
+            if (given.size() < parameters.size()) {
                 given.push_back(parameters[given.size()]);
+            }
             continue;
         }
         named = true;
@@ -28,9 +30,10 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
             suggest_nearest(problem, name, parameters);
             return problem;
         }
-        if (std::find(given.begin(), given.end(), name) != given.end())
+        if (std::find(given.begin(), given.end(), name) != given.end()) {
             return Diagnostic{Code::S2001, argument.name.span,
                               fmt::format("`{}` is given twice", name)};
+        }
         given.push_back(name);
     }
     return std::nullopt;

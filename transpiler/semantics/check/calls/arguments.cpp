@@ -23,25 +23,29 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
         if (argument.name) {
             at = skip;
             while (at < function.parameters.size() &&
-                   function.parameters[at]->name != argument.name.text)
+                   function.parameters[at]->name != argument.name.text) {
                 ++at;
+            }
             has_named = true;
         } else if (has_named && !is_trailing_closure(argument, arguments.written)) {
             return false;
         } else {
-            while (at < placed.size() && placed[at])
+            while (at < placed.size() && placed[at]) {
                 ++at;
+            }
             next = at + 1;
         }
         bool const given = at < placed.size() && !placed[at] && argument.value;
-        if (!given || function.parameters[at] == function.context)
+        if (!given || function.parameters[at] == function.context) {
             return false;
+        }
         placed[at] = &argument;
     }
     for (std::size_t at = skip; at < placed.size(); ++at) {
         bool const filled = placed[at] || function.parameters[at] == function.context;
-        if (!filled && !(syntax.syntax && syntax.syntax->parameters[at].value))
+        if (!filled && !(syntax.syntax && syntax.syntax->parameters[at].value)) {
             return false;
+        }
     }
     return true;
 }
@@ -52,24 +56,30 @@ Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArgument
     std::string const name = quoted(function.name);
     std::size_t const skip = arguments.receiver ? 1 : 0;
     Names names;
-    for (std::size_t at = skip; at < function.parameters.size(); ++at)
-        if (function.parameters[at] != function.context)
+    for (std::size_t at = skip; at < function.parameters.size(); ++at) {
+        if (function.parameters[at] != function.context) {
             names.push_back(function.parameters[at]->name);
+        }
+    }
     ast::List<ast::Argument> written = arguments.written;
-    if (!written.empty() && !written.back().name && is_trailing_closure(written.back(), written))
+    if (!written.empty() && !written.back().name && is_trailing_closure(written.back(), written)) {
         written = written.first(written.size() - 1);
+    }
     if (std::optional<Diagnostic> problem = find_naming_error(name, names, written)) {
-        if (function.module)
+        if (function.module) {
             problem->at(function.span, "declared here");
+        }
         parts_.methods.check_for_errors_only(arguments);
         return fail(std::move(*problem));
     }
     std::size_t const count = function.parameters.size() - skip - (function.context ? 1 : 0);
     Expr* made = wrong_argument_count(name, count, arguments.written.size(), arguments.span);
-    for (ast::Argument const& argument : arguments.written)
+    for (ast::Argument const& argument : arguments.written) {
         if (argument.value && argument.value->kind != ast::ExprKind::closure &&
-            parts_.lookup.path_symbol(argument.value).kind != SymbolKind::functions)
+            parts_.lookup.path_symbol(argument.value).kind != SymbolKind::functions) {
             check(argument.value);
+        }
+    }
     return made;
 }
 
@@ -104,8 +114,9 @@ bool has_stable_value(Expr const& expression)
 bool borrows_variable(Expr const& argument)
 {
     Expr const* const viewed = argument.kind == ExprKind::convert ? viewed_by(argument) : nullptr;
-    if (!viewed || !(as<Convert>(argument).shares || viewed->type->kind == TypeKind::array))
+    if (!viewed || !(as<Convert>(argument).shares || viewed->type->kind == TypeKind::array)) {
         return false;
+    }
     Local const* const local = changed_local(*viewed);
     return local ? local->mutable_ : variable_of(*viewed).kind == ExprKind::global;
 }
@@ -117,8 +128,9 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
     std::vector<Let*> evaluated;
     auto const evaluate = [&](Expr*& argument) {
         bool const comes = argument && resolve(argument->type)->kind != TypeKind::never;
-        if (!comes || has_stable_value(*argument))
+        if (!comes || has_stable_value(*argument)) {
             return;
+        }
         auto* let = statement_node<Let>(StmtKind::let, argument->span);
         let->local = environment_.make_local("", argument->span, argument->type);
         body_.locals.push_back(let->local);
@@ -128,32 +140,40 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
     };
     // A place that the call changes stays a place, and only its indices are evaluated.
     auto const prepare = [&](Expr*& argument, bool is_changed) {
-        if (!is_changed && !(argument && borrows_variable(*argument)))
+        if (!is_changed && !(argument && borrows_variable(*argument))) {
             return evaluate(argument);
+        }
         std::vector<Index*> indices;
-        for (Expr const* part = argument; part; part = around(*part))
-            if (part->kind == ExprKind::index)
+        for (Expr const* part = argument; part; part = around(*part)) {
+            if (part->kind == ExprKind::index) {
                 indices.push_back(&as<Index>(const_cast<Expr&>(*part)));
+            }
+        }
         std::for_each(indices.rbegin(), indices.rend(), [&](Index* one) { evaluate(one->index); });
     };
     if (call.kind == ExprKind::call) {
         auto const& made = as<Call>(call);
-        for (std::size_t at = 0; at < made.arguments.size(); ++at)
+        for (std::size_t at = 0; at < made.arguments.size(); ++at) {
             prepare(made.arguments[at],
                     (at == 0 && made.function->mutates_self) || borrows(*made.function, at));
+        }
     } else if (call.kind == ExprKind::intrinsic) {
-        for (Expr*& argument : as<IntrinsicCall>(call).arguments)
-            if (argument && argument->kind == ExprKind::construct_case)
-                for (Expr*& field : as<ConstructCase>(*argument).fields)
+        for (Expr*& argument : as<IntrinsicCall>(call).arguments) {
+            if (argument && argument->kind == ExprKind::construct_case) {
+                for (Expr*& field : as<ConstructCase>(*argument).fields) {
                     evaluate(field); // the message itself is built later, when its Reply is known
-            else
+                }
+            } else {
                 evaluate(argument);
+            }
+        }
     } else if (call.kind == ExprKind::call_value) {
         auto& made = as<CallValue>(call);
         TypeRef const callee = resolve(made.callee->type);
         evaluate(made.callee);
-        for (std::size_t at = 0; at < made.arguments.size(); ++at)
+        for (std::size_t at = 0; at < made.arguments.size(); ++at) {
             prepare(made.arguments[at], borrows(callee, at));
+        }
     }
     return evaluated;
 }

@@ -10,15 +10,18 @@ namespace janus::semantics {
 Expr* Calls::call(ast::Call const& expression, TypeRef expected)
 {
     ast::Expr const* callee = ast::without_parentheses(expression.callee);
-    if (auto const* name = ast::get_if<ast::NameExpr>(callee))
+    if (auto const* name = ast::get_if<ast::NameExpr>(callee)) {
         return call_name(expression, name->name, expected);
-    if (auto const* member = ast::get_if<ast::Member>(callee))
+    }
+    if (auto const* member = ast::get_if<ast::Member>(callee)) {
         return parts_.methods.call_member(expression, *member, expected);
+    }
     if (callee->kind == ast::ExprKind::enum_literal) {
         auto const& literal = ast::as<ast::Literal>(*callee);
         TypeRef const type = parts_.cases.variants_of_expected(expected);
-        if (!type)
+        if (!type) {
             return parts_.cases.enum_literal(literal, expected);
+        }
         Case const* case_ = parts_.cases.find_case(type, literal.path[0].text);
         return case_ ? parts_.cases.case_with_arguments(
                            type, *case_, {nullptr, expression.arguments, expression.span}, false)
@@ -31,28 +34,32 @@ Expr* Calls::call(ast::Call const& expression, TypeRef expected)
                 parts_.function_values.written_types(index->arguments), functions->front()->name);
         }
         if (ActorClass const named = parts_.spawning.named_actor(index);
-            named.symbol && named.symbol.actor->grain)
+            named.symbol && named.symbol.actor->grain) {
             return parts_.spawning.grain_reference(named, expression.arguments, expression.span,
                                                    false);
+        }
         auto const* name = ast::get_if<ast::NameExpr>(index->base);
         if (name && !find_local(name->name.text) &&
-            body_.context.scope->find(name->name.text).kind == SymbolKind::alias)
+            body_.context.scope->find(name->name.text).kind == SymbolKind::alias) {
             return call_type(
                 expression, name->name,
                 types().find_named(name->name.text,
                                    parts_.function_values.written_types(index->arguments),
                                    name->span),
                 expected);
+        }
         bool const one = name && index->arguments.size() == 1;
         if (one && name->name.text == "whereis" && !find_local("whereis") &&
             !body_.context.scope->find("whereis")) {
             ast::IndexArgument const& argument = index->arguments[0];
             if (TypeRef const protocol = argument.type ? types().read(argument.type)
-                                                       : types().from_expression(argument.value))
+                                                       : types().from_expression(argument.value)) {
                 return parts_.messages.whereis(expression, protocol, expected);
+            }
         }
-        if (Expr* made = parts_.methods.call_with_type_arguments(expression, *index, expected))
+        if (Expr* made = parts_.methods.call_with_type_arguments(expression, *index, expected)) {
             return made;
+        }
     }
     return call_value(check(callee), {nullptr, expression.arguments, expression.span});
 }
@@ -60,8 +67,9 @@ Expr* Calls::call(ast::Call const& expression, TypeRef expected)
 std::vector<Function*> const* Calls::generic_functions(ast::Expr const* callee)
 {
     if (Symbol const symbol = parts_.lookup.path_symbol(callee);
-        symbol.kind == SymbolKind::functions)
+        symbol.kind == SymbolKind::functions) {
         return symbol.functions;
+    }
     auto const* member = ast::get_if<ast::Member>(callee);
     std::string const library =
         member ? parts_.library_calls.library_named(member->base) : std::string{};
@@ -78,8 +86,9 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
         Expr* const nested = parts_.nested_declarations.call(local, arguments, name.span);
         return nested ? nested : call_value(parts_.lookup.named_local(local, name.span), arguments);
     }
-    if (Expr* made = parts_.own_actor.own_function(name, arguments, expected))
+    if (Expr* made = parts_.own_actor.own_function(name, arguments, expected)) {
         return made;
+    }
     Symbol const symbol = body_.context.scope->find(name.text);
     if (symbol.kind == SymbolKind::functions) {
         Function const* first = symbol.functions->front();
@@ -87,34 +96,44 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
         if (Symbol const library = environment_.prelude.find_own(name.text);
             first->module && library.kind == SymbolKind::functions &&
             !parts_.methods.any_takes(*symbol.functions, arguments) &&
-            parts_.methods.any_takes(*library.functions, arguments))
+            parts_.methods.any_takes(*library.functions, arguments)) {
             return parts_.function_calls.call_overloads(*library.functions, arguments, expected, {},
                                                         name.text);
+        }
         // The program's functions shadow intrinsics such as `println`, but built-in ones do not.
-        if (first->module || first->kind != FunctionKind::builtin)
+        if (first->module || first->kind != FunctionKind::builtin) {
             return parts_.function_calls.call_overloads(*symbol.functions, arguments, expected, {},
                                                         name.text);
+        }
     }
-    if (symbol.kind == SymbolKind::actor && symbol.actor->grain)
+    if (symbol.kind == SymbolKind::actor && symbol.actor->grain) {
         return parts_.spawning.grain_reference({symbol, {}}, expression.arguments, expression.span,
                                                false);
-    if (symbol.kind == SymbolKind::actor || symbol.kind == SymbolKind::supervisor)
+    }
+    if (symbol.kind == SymbolKind::actor || symbol.kind == SymbolKind::supervisor) {
         return fail(Diagnostic{Code::S2001, name.span,
                                fmt::format("`{}` cannot be called like a function", name.text)}
                         .suggest(fmt::format("start it with `spawn {}(…)`", name.text)));
-    if (symbol.is_type())
+    }
+    if (symbol.is_type()) {
         return call_type(expression, name,
                          parts_.lookup.with_open_arguments(symbol, expression.span), expected);
-    if (symbol.kind == SymbolKind::global)
+    }
+    if (symbol.kind == SymbolKind::global) {
         return call_value(parts_.lookup.symbol_value(symbol, name, nullptr), arguments);
-    if (Expr* made = parts_.intrinsics.intrinsic_call(expression, name.text, expected))
+    }
+    if (Expr* made = parts_.intrinsics.intrinsic_call(expression, name.text, expected)) {
         return made;
-    if (symbol.kind == SymbolKind::functions)
+    }
+    if (symbol.kind == SymbolKind::functions) {
         return parts_.function_calls.call_overloads(*symbol.functions, arguments, expected, {},
                                                     name.text);
-    if (TypeRef const wanted = parts_.cases.variants_of_expected(expected))
-        if (Case const* case_ = parts_.cases.find_case(wanted, name.text))
+    }
+    if (TypeRef const wanted = parts_.cases.variants_of_expected(expected)) {
+        if (Case const* case_ = parts_.cases.find_case(wanted, name.text)) {
             return parts_.cases.case_with_arguments(wanted, *case_, arguments, false);
+        }
+    }
     return method_as_function(expression, name, expected);
 }
 
@@ -124,10 +143,12 @@ static std::string constructor_hint(ModuleScope const& prelude, TypeRef type, st
 {
     std::string const usual = std::string(name) + ".new";
     std::string_view best;
-    for (auto const& [known, overloads] : prelude.functions)
+    for (auto const& [known, overloads] : prelude.functions) {
         if (overloads.front()->result == type && !overloads.front()->owner &&
-            (best.empty() || known < best))
+            (best.empty() || known < best)) {
             best = known;
+        }
+    }
     return prelude.functions.contains(usual) || best.empty() ? usual + "()"
                                                              : std::string(best) + "(…)";
 }
@@ -135,11 +156,13 @@ static std::string constructor_hint(ModuleScope const& prelude, TypeRef type, st
 Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type, TypeRef expected)
 {
     if (type && type->kind == TypeKind::unique) {
-        if (expected)
+        if (expected) {
             inference_.unify(type, expected);
+        }
         std::size_t const given = expression.arguments.size();
-        if (given != 1 || !expression.arguments[0].value)
+        if (given != 1 || !expression.arguments[0].value) {
             return wrong_argument_count(show(type), 1, given, expression.span);
+        }
         Expr* content = check_as(expression.arguments[0].value, type->arguments[0]);
         Expr* made = convert(Conversion::wrap_unique, content, type);
         made->span = expression.span;
@@ -147,42 +170,48 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
     }
     check_each(expression.arguments);
     if ((type && type->kind == TypeKind::error) ||
-        body_.context.scope->poisoned_names.contains(name.text))
+        body_.context.scope->poisoned_names.contains(name.text)) {
         return error_node(expression.span);
+    }
     Diagnostic problem{Code::S0002, name.span,
                        fmt::format("`{}` is a type, not a function", name.text)};
-    if (type == environment_.string())
+    if (type == environment_.string()) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
-    else if (type && type->kind == TypeKind::structure && type->structure->builtin)
+    } else if (type && type->kind == TypeKind::structure && type->structure->builtin) {
         problem.suggest(fmt::format("create one with `{}`",
                                     constructor_hint(environment_.prelude, type, name.text)));
-    else
+    } else {
         problem.suggest(fmt::format("construct it with `{} {{ … }}`", name.text));
+    }
     return fail(std::move(problem));
 }
 
 void Calls::check_each(ast::List<ast::Argument> arguments)
 {
-    for (ast::Argument const& argument : arguments)
-        if (argument.value)
+    for (ast::Argument const& argument : arguments) {
+        if (argument.value) {
             inference_.poison(check(argument.value, environment_.error_type())->type,
                               environment_.error_type());
+        }
+    }
 }
 
 /// Checks `f(x, …)` as `x.f(…)`, for a call that found no function `f`.
 Expr* Calls::method_as_function(ast::Call const& expression, ast::Name name, TypeRef expected)
 {
-    if (name.text == "new") // report `new Cart()` once, without looking at `Cart()`
+    if (name.text == "new") { // report `new Cart()` once, without looking at `Cart()`
         return parts_.lookup.undefined(name, Role::callee);
+    }
     ast::List<ast::Argument> rest = expression.arguments;
     if (!rest.empty() && rest[0].value && !rest[0].name &&
         rest[0].value->kind != ast::ExprKind::closure &&
         rest[0].value->kind != ast::ExprKind::enum_literal) {
         Expr* receiver = check(rest[0].value);
         rest = rest.subspan(1);
-        if (!methods_of(environment_, resolve(receiver->type), name.text).empty())
+        if (!methods_of(environment_, resolve(receiver->type), name.text).empty()) {
             return parts_.methods.call_method(receiver, name, {receiver, rest, expression.span},
                                               expected);
+        }
         inference_.poison(receiver->type, environment_.error_type());
     }
     check_each(rest);
@@ -196,22 +225,27 @@ Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)
         check_each(arguments.written);
         return callee;
     }
-    if (type->kind != TypeKind::function)
+    if (type->kind != TypeKind::function) {
         return fail(
             Diagnostic{Code::S0005, callee->span, fmt::format("{} is not a function", show(type))});
+    }
     std::size_t const count = type->arguments.size() - 1;
-    if (arguments.written.size() != count)
+    if (arguments.written.size() != count) {
         return wrong_argument_count("this function", count, arguments.written.size(),
                                     arguments.span);
-    for (ast::Argument const& argument : arguments.written)
-        if (argument.name)
+    }
+    for (ast::Argument const& argument : arguments.written) {
+        if (argument.name) {
             return fail(Diagnostic{Code::S2001, argument.name.span,
                                    "the parameters of a function value have no names"}
                             .suggest("remove the names, and pass the arguments in order"));
+        }
+    }
     std::vector<Expr*> values;
-    for (std::size_t at = 0; at < count; ++at)
+    for (std::size_t at = 0; at < count; ++at) {
         values.push_back(
             parts_.places.value_argument(arguments.written[at].value, type->arguments[at]));
+    }
     auto* made = node<CallValue>(ExprKind::call_value, arguments.span, type->arguments.back());
     made->callee = callee;
     made->arguments = list(values);

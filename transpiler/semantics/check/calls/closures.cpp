@@ -14,25 +14,31 @@ TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
 {
     bool const ends = resolve(body->type)->kind != TypeKind::never;
     std::vector<Expr*> results;
-    for (Expr* jump : frame.returns)
-        if (Expr* value = as<Jump>(*jump).value)
+    for (Expr* jump : frame.returns) {
+        if (Expr* value = as<Jump>(*jump).value) {
             results.push_back(value);
-    if (ends)
+        }
+    }
+    if (ends) {
         results.push_back(body);
+    }
     TypeRef result = known ? frame.result : parts_.coercions.common_type(results);
     bool const failed = std::any_of(results.begin(), results.end(),
                                     [&](Expr const* value) { return is_error(value); });
-    if (!result)
+    if (!result) {
         result = failed ? environment_.error_type() : scalar(TypeKind::void_);
+    }
     for (Expr* jump : frame.returns) {
-        if (Expr*& value = as<Jump>(*jump).value)
+        if (Expr*& value = as<Jump>(*jump).value) {
             value = coerce(value, result);
-        else
+        } else {
             as<Jump>(*jump).value = parts_.jumps.empty_return_value(jump->span, result);
+        }
     }
     bool const nothing = known && resolve(result)->kind == TypeKind::void_;
-    if (ends && !nothing)
+    if (ends && !nothing) {
         body = coerce(body, result);
+    }
     return result;
 }
 
@@ -59,9 +65,10 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
         auto const* path = ast::get_if<ast::PathPattern>(parameter.pattern);
         bool const simple = path && path->path.size() == 1 && !path->positional && !path->named;
         if (simple && path->path[0].text != "_" &&
-            body_.scopes.find_in_innermost(path->path[0].text))
+            body_.scopes.find_in_innermost(path->path[0].text)) {
             report(Diagnostic{Code::S0008, path->span,
                               fmt::format("parameter `{}` is declared twice", path->path[0].text)});
+        }
         Local* local = simple ? declare(path->path[0].text, path->span, type, false)
                               : declare("", parameter.pattern->span, type, false);
         local->kind = LocalKind::parameter;
@@ -82,10 +89,11 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
     bool const shaped = wanted != nullptr;
     std::size_t const count = expression.parameters.size();
-    if (shaped && wanted->arguments.size() - 1 != count)
+    if (shaped && wanted->arguments.size() - 1 != count) {
         return fail(Diagnostic{Code::S2001, expression.span,
                                fmt::format("expected {}, found a function with {}", show(wanted),
                                            count_with_noun(count, "parameter"))});
+    }
     Function& function = environment_.program.functions.emplace_back();
     function.kind = FunctionKind::closure;
     function.span = function.declaration = expression.span;
@@ -97,8 +105,9 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     std::vector<Stmt*> const unpacked =
         closure_parameters(function, expression, shaped ? wanted : nullptr);
     std::vector<TypeRef> parts;
-    for (Local const* parameter : function.parameters)
+    for (Local const* parameter : function.parameters) {
         parts.push_back(parts_.function_values.parameter_type(*parameter, parameter->type));
+    }
     Frame frame;
     frame.function = &function;
     frame.closure = true;
@@ -106,10 +115,11 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     frame.task = function.task_body = std::exchange(body_.next_closure_is_task, false);
     frame.nursery = frame.task && !body_.nurseries.empty() ? body_.nurseries.back() : nullptr;
     frame.infer_result = true;
-    if (expression.result)
+    if (expression.result) {
         frame.result = types().read(expression.result);
-    else if (shaped)
+    } else if (shaped) {
         frame.result = wanted->arguments.back();
+    }
     body_.push_frame(frame);
     Want const want = frame.result ? parts_.statements.want_of_body(frame.result) : Want::value;
     Expr* body = parts_.statements.block(*expression.body, want, frame.result);

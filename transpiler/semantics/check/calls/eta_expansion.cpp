@@ -10,8 +10,9 @@ Expr* FunctionValues::function_of_type(TypeRef type, ast::Member const& expressi
                                        TypeRef expected)
 {
     std::vector<Function*> const found = methods_of(environment_, type, expression.name.text);
-    if (found.empty() || found.front()->property)
+    if (found.empty() || found.front()->property) {
         return nullptr;
+    }
     Span const span = expression.span;
     auto* call = environment_.make<ast::Call>();
     auto* member = environment_.make<ast::Member>();

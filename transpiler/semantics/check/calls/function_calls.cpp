@@ -22,8 +22,9 @@ Expr* FunctionCalls::call_overloads(std::vector<Function*> const& overloads,
 TypeRef FunctionCalls::result_of(Function& function, Span span)
 {
     function.named = true;
-    if (!function.result)
+    if (!function.result) {
         infer_result(environment_, function);
+    }
     if (!function.result) {
         report(Diagnostic{
             Code::S2002, span,
@@ -40,15 +41,19 @@ TypeRef FunctionCalls::result_of(Function& function, Span span)
 Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
                               ast::Expr const* written, TypeRef type)
 {
-    if (parameter.reference)
+    if (parameter.reference) {
         return parts_.places.reference_argument(written, type, parameter.name);
-    if (parameter.type->kind == TypeKind::dyn && function.kind != FunctionKind::builtin)
+    }
+    if (parameter.type->kind == TypeKind::dyn && function.kind != FunctionKind::builtin) {
         return as_argument(check_as(written, type));
-    if (parameter.type->kind == TypeKind::function && !parameter.type->flag)
+    }
+    if (parameter.type->kind == TypeKind::function && !parameter.type->flag) {
         return function_argument(function, written, type);
+    }
     if (function.kind == FunctionKind::builtin && function.owner == environment_.string() &&
-        parameter.type == function.owner)
+        parameter.type == function.owner) {
         return string_argument(written);
+    }
     bool const time = parameter.name == "timeout" || parameter.name == "milliseconds";
     Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)
                                            : check_as(written, type);
@@ -62,14 +67,17 @@ Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* 
                                        TypeRef type)
 {
     bool const spreads = callee.kind == FunctionKind::builtin && callee.owner;
-    if (auto const* closure = ast::get_if<ast::Closure>(written); closure && spreads)
+    if (auto const* closure = ast::get_if<ast::Closure>(written); closure && spreads) {
         type = spread_to(type, closure->parameters.size());
+    }
     Expr* value = parts_.coercions.widen_function(check(written, type), type);
     TypeRef const given = resolve(value->type);
-    if (given->kind == TypeKind::function && spreads)
+    if (given->kind == TypeKind::function && spreads) {
         type = spread_to(type, given->arguments.size() - 1);
-    if (given->kind != TypeKind::function || !given->flag)
+    }
+    if (given->kind != TypeKind::function || !given->flag) {
         return coerce(value, type);
+    }
     std::vector<TypeRef> const parts{given->arguments.begin(), given->arguments.end()};
     TypeRef const plain = environment_.types.composite(TypeKind::function, parts, false);
     return inference_.unify(plain, type) ? value : parts_.coercions.mismatch(value, type);
@@ -83,11 +91,14 @@ void give_up_open(Inference& inference, Substitution const& substitution,
 {
     if (std::none_of(arguments.begin(), arguments.end(), [&](Expr const* argument) {
             return argument && inference.resolve(argument->type) == error;
-        }))
+        })) {
         return;
-    for (auto const& [parameter, type] : substitution)
-        if (TypeRef const open = inference.resolve(type); open->kind == TypeKind::variable)
+    }
+    for (auto const& [parameter, type] : substitution) {
+        if (TypeRef const open = inference.resolve(type); open->kind == TypeKind::variable) {
             inference.bind(open, error);
+        }
+    }
 }
 
 } // namespace
@@ -98,8 +109,9 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
 {
     std::vector<ast::Argument const*> placed;
     std::size_t const skip = arguments.receiver ? 1 : 0;
-    if (!place_arguments(function, arguments, placed))
+    if (!place_arguments(function, arguments, placed)) {
         return report_bad_arguments(function, arguments);
+    }
     TypeRef const owner = arguments.receiver ? resolve(arguments.receiver->type) : static_owner;
     std::vector<TypeRef> variables;
     auto const& written = type_arguments.empty() ? arguments.type_arguments : type_arguments;
@@ -109,40 +121,48 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     // The expected type may fix type parameters before the arguments are looked at.
     if (expected && (!variables.empty() || static_owner) &&
         resolve(result)->kind != TypeKind::parameter &&
-        resolve(result)->kind == resolve(expected)->kind)
+        resolve(result)->kind == resolve(expected)->kind) {
         inference_.unify(result, expected);
+    }
     std::vector<Expr*> values(function.parameters.size(), nullptr);
     if (skip) {
         values[0] = arguments.receiver;
         bool const of_type = function.owner && function.owner->kind != TypeKind::parameter &&
                              function.kind != FunctionKind::builtin;
-        if (of_type || !function.owner)
+        if (of_type || !function.owner) {
             values[0] = as_argument(coerce(values[0], actual(function.parameters[0]->type)));
-        if (function.parameters[0]->reference && !is_error(values[0]))
+        }
+        if (function.parameters[0]->reference && !is_error(values[0])) {
             parts_.places.check_assignable(values[0], values[0]->span);
+        }
     }
     // Closures are checked last, because the other arguments may determine their parameter types.
     for (bool closures : {false, true}) {
-        if (closures)
+        if (closures) {
             infer_from_bounds(function, substitution);
+        }
         for (std::size_t at = skip; at < values.size(); ++at) {
-            if (function.parameters[at] == function.context)
+            if (function.parameters[at] == function.context) {
                 continue;
+            }
             if (!placed[at]) {
-                if (closures) // by now the type arguments are inferred as far as possible
+                if (closures) { // by now the type arguments are inferred as far as possible
                     values[at] = parts_.defaults.default_of_parameter(function, at, substitution);
+                }
                 continue;
             }
             bool const closure = placed[at]->value->kind == ast::ExprKind::closure;
-            if (closure != closures)
+            if (closure != closures) {
                 continue;
+            }
             Local const& parameter = *function.parameters[at];
             values[at] = argument(function, parameter, placed[at]->value, actual(parameter.type));
         }
     }
     give_up_open(inference_, substitution, values, environment_.error_type());
-    if (Expr* context = parts_.contexts.argument(function, arguments.span))
+    if (Expr* context = parts_.contexts.argument(function, arguments.span)) {
         values.back() = context;
+    }
     check_bounds(function, substitution, arguments.span);
     parts_.tasks.require_await(function, arguments.span);
     auto* made = node<Call>(ExprKind::call, arguments.span, result);
@@ -152,23 +172,26 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     made->static_owner = skip ? nullptr : static_owner;
     made->trait = is_trait_method(function) ? actual(function.owner->bounds[0]) : nullptr;
     body_.type_lists.push_back(made->type_arguments);
-    if (!skip || (owner && owner->kind == TypeKind::slice))
+    if (!skip || (owner && owner->kind == TypeKind::slice)) {
         return made;
+    }
     check_receiver_mutation(function, arguments);
     return made;
 }
 
 static bool changes_receiver(Environment& environment, Function& function)
 {
-    if (function.owner && environment.function_syntax[&function].syntax)
+    if (function.owner && environment.function_syntax[&function].syntax) {
         check_function(environment, function);
+    }
     return function.mutates_self;
 }
 
 void FunctionCalls::check_receiver_mutation(Function& function, CallArguments const& arguments)
 {
-    if (!changes_receiver(environment_, function))
+    if (!changes_receiver(environment_, function)) {
         return parts_.places.record_receiver_use(function, arguments.receiver);
+    }
     parts_.places.require_place(arguments.receiver, {function.name, function.span}, arguments.span);
     parts_.narrowing.forget_null_test(*arguments.receiver); // `option.take()` makes it null
 }

@@ -28,11 +28,14 @@ Expr* FunctionValues::function_value(std::vector<Function*> const& overloads, Sp
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (overloads.size() > 1 && wanted && wanted->kind == TypeKind::function) {
         std::vector<TypeRef> parameters;
-        for (TypeRef type : wanted->arguments.first(wanted->arguments.size() - 1))
+        for (TypeRef type : wanted->arguments.first(wanted->arguments.size() - 1)) {
             parameters.push_back(resolve(type));
-        for (Function* candidate : overloads)
-            if (takes(*candidate, parameters))
+        }
+        for (Function* candidate : overloads) {
+            if (takes(*candidate, parameters)) {
                 chosen = candidate;
+            }
+        }
     }
     return function_reference(*chosen, {}, span);
 }
@@ -46,8 +49,9 @@ Expr* FunctionValues::function_reference(Function& function,
         parts_.function_calls.instantiate(function, nullptr, type_arguments, variables, span);
     auto actual = [&](TypeRef type) { return substitute(environment_.types, type, substitution); };
     std::vector<TypeRef> parts;
-    for (Local const* parameter : function.parameters)
+    for (Local const* parameter : function.parameters) {
         parts.push_back(parameter_type(*parameter, actual(parameter->type)));
+    }
     parts.push_back(actual(parts_.function_calls.result_of(function, span)));
     auto* made = node<FunctionRef>(
         ExprKind::function_reference, span,
@@ -80,22 +84,27 @@ std::vector<TypeRef> FunctionValues::written_types(ast::List<ast::IndexArgument>
 /// Reports a value where the type arguments of a function or a type are written.
 TypeRef FunctionValues::not_a_type(ast::IndexArgument const& argument)
 {
-    if (auto const* name = argument.value ? ast::get_if<ast::NameExpr>(argument.value) : nullptr)
+    if (auto const* name = argument.value ? ast::get_if<ast::NameExpr>(argument.value) : nullptr) {
         return types().unknown(name->name.text, name->span);
-    if (argument.value)
+    }
+    if (argument.value) {
         report(Diagnostic{Code::S2001, argument.value->span, "expected a type, found a value"});
+    }
     return environment_.error_type();
 }
 
 Expr* FunctionValues::instantiated(ast::Index const& expression)
 {
     std::vector<Function*> const* functions = parts_.calls.generic_functions(expression.base);
-    if (!functions || expression.optional)
+    if (!functions || expression.optional) {
         return nullptr;
+    }
     std::vector<TypeRef> const written = written_types(expression.arguments);
-    for (Function* candidate : *functions)
-        if (candidate->generics.size() == written.size())
+    for (Function* candidate : *functions) {
+        if (candidate->generics.size() == written.size()) {
             return function_reference(*candidate, written, expression.span);
+        }
+    }
     return fail(Diagnostic{
         Code::S2001, expression.span,
         fmt::format("`{}` takes {}, {} given", functions->front()->name,

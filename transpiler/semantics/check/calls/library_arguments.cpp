@@ -19,8 +19,9 @@ void FunctionCalls::match_receiver(Function const& function, Substitution const&
 {
     TypeRef const wanted = function.parameters[0]->type;
     if (wanted != function.owner &&
-        !inference_.unify(substitute(environment_.types, wanted, substitution), receiver))
+        !inference_.unify(substitute(environment_.types, wanted, substitution), receiver)) {
         abandon(function, substitution, {show(wanted), receiver}, span);
+    }
 }
 
 std::optional<FunctionCalls::ArgumentMismatch> FunctionCalls::infer_elements(
@@ -32,24 +33,30 @@ std::optional<FunctionCalls::ArgumentMismatch> FunctionCalls::infer_elements(
     // A bound mentions only earlier parameters, so the types become known from back to front.
     for (auto next = function.generics.rbegin(); next != function.generics.rend(); ++next) {
         auto const bounds = next->type->bounds;
-        if (bounds.empty() || bounds[0]->trait != environment_.builtins.iterable)
+        if (bounds.empty() || bounds[0]->trait != environment_.builtins.iterable) {
             continue;
+        }
         TypeRef const given = actual(next->type);
         TypeRef const wanted = actual(bounds[0]->arguments[0]);
-        if (given->kind == TypeKind::error)
+        if (given->kind == TypeKind::error) {
             inference_.poison(wanted, given);
-        if (given->kind == TypeKind::error || inference_.is_variable(given, VariableKind::any))
+        }
+        if (given->kind == TypeKind::error || inference_.is_variable(given, VariableKind::any)) {
             continue;
+        }
         TypeRef const element = iterable_element(environment_, given);
-        if (!element)
+        if (!element) {
             return ArgumentMismatch{"a collection", given};
+        }
         bool const wants_pairs = wanted->kind == TypeKind::tuple && wanted->open &&
                                  resolve(element)->kind != TypeKind::tuple;
-        if (wanted->kind == TypeKind::result && resolve(element)->kind != TypeKind::result)
+        if (wanted->kind == TypeKind::result && resolve(element)->kind != TypeKind::result) {
             return ArgumentMismatch{"a collection of results", given};
-        if (!inference_.unify(wanted, element))
+        }
+        if (!inference_.unify(wanted, element)) {
             return ArgumentMismatch{
                 fmt::format("a collection of {}", wants_pairs ? "tuples" : show(wanted)), given};
+        }
     }
     return std::nullopt;
 }
@@ -60,12 +67,15 @@ void FunctionCalls::abandon(Function const& function, Substitution const& substi
     Diagnostic problem{Code::S2001, span,
                        fmt::format("{} needs {}, found {}", quoted(function.name), mismatch.wanted,
                                    show(mismatch.found))};
-    if (mismatch.found->kind == TypeKind::result && function.name == "flat_map")
+    if (mismatch.found->kind == TypeKind::result && function.name == "flat_map") {
         problem.suggest("add `.ok()` to leave out the errors");
+    }
     report(std::move(problem));
-    for (auto const& [parameter, type] : substitution)
-        if (inference_.is_variable(resolve(type), VariableKind::any))
+    for (auto const& [parameter, type] : substitution) {
+        if (inference_.is_variable(resolve(type), VariableKind::any)) {
             inference_.bind(resolve(type), environment_.error_type());
+        }
+    }
 }
 
 Expr* FunctionCalls::string_argument(ast::Expr const* written)
@@ -74,18 +84,21 @@ Expr* FunctionCalls::string_argument(ast::Expr const* written)
     Expr* const value = written->kind == ast::ExprKind::char_literal
                             ? check_as(written, scalar(TypeKind::character))
                             : check(written, text);
-    if (resolve(value->type)->kind == TypeKind::character)
+    if (resolve(value->type)->kind == TypeKind::character) {
         return intrinsic(Intrinsic::to_text, {value}, text, value->span);
+    }
     return coerce(value, text);
 }
 
 TypeRef FunctionCalls::spread_to(TypeRef function, std::size_t parameters)
 {
-    if (parameters < 2 || function->arguments.size() != 2)
+    if (parameters < 2 || function->arguments.size() != 2) {
         return function;
+    }
     TypeRef const tuple = resolve(function->arguments[0]);
-    if (tuple->kind != TypeKind::tuple || tuple->arguments.size() != parameters)
+    if (tuple->kind != TypeKind::tuple || tuple->arguments.size() != parameters) {
         return function;
+    }
     std::vector<TypeRef> parts{tuple->arguments.begin(), tuple->arguments.end()};
     parts.push_back(function->arguments[1]);
     return environment_.types.composite(TypeKind::function, std::move(parts));

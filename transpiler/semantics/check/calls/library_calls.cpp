@@ -11,34 +11,39 @@ namespace janus::semantics {
 std::string LibraryCalls::library_named(ast::Expr const* path)
 {
     ast::Expr const* root = path;
-    while (auto const* member = ast::get_if<ast::Member>(root))
+    while (auto const* member = ast::get_if<ast::Member>(root)) {
         root = member->base;
+    }
     auto const* first = ast::get_if<ast::NameExpr>(root);
-    if (!first || find_local(first->name.text))
+    if (!first || find_local(first->name.text)) {
         return {};
+    }
     if (body_.context.scope->find(first->name.text)) {
         Symbol const symbol = parts_.lookup.path_symbol(path);
         return symbol.kind == SymbolKind::module ? std::string(symbol.module->library) : "";
     }
     std::string text;
-    for (; path != root; path = ast::as<ast::Member>(*path).base)
+    for (; path != root; path = ast::as<ast::Member>(*path).base) {
         text = fmt::format("/{}{}", ast::as<ast::Member>(*path).name.text, text);
+    }
     return std::string(library_of(std::string(first->name.text) + text));
 }
 
 Expr* LibraryCalls::library_value(std::string_view library, ast::Name name, Span span,
                                   TypeRef expected)
 {
-    if (library.empty())
+    if (library.empty()) {
         return nullptr;
+    }
     auto const found =
         environment_.prelude.functions.find(fmt::format("{}.{}", library, name.text));
     if (found == environment_.prelude.functions.end()) {
         Symbol const type = library_scope(environment_, library).find_own(name.text);
         return type ? nullptr : not_in_library(library, name, Code::S0001);
     }
-    if (!found->second.front()->property)
+    if (!found->second.front()->property) {
         return parts_.function_values.function_value(found->second, span, expected);
+    }
     return parts_.function_calls.call_function(*found->second.front(), {nullptr, {}, span}, nullptr,
                                                {});
 }
@@ -73,29 +78,35 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
     bool const free =
         word && !find_local(word->name.text) && !body_.context.scope->find(word->name.text);
     std::string const library = library_named(space);
-    if (names_open_error(space))
+    if (names_open_error(space)) {
         return open_error(name, expression.arguments, expression.span);
-    if (library == "log")
+    }
+    if (library == "log") {
         return parts_.intrinsics.log_call(name.text, expression);
+    }
     bool const cluster = free && word->name.text == "cluster";
-    if (cluster)
+    if (cluster) {
         need_cluster(word->name.span, "`cluster`");
+    }
     bool const idle = name.text == "idle";
     if (cluster && (idle || name.text == "run")) {
-        if (!expression.arguments.empty())
+        if (!expression.arguments.empty()) {
             return wrong_argument_count(fmt::format("`cluster.{}`", name.text), 0,
                                         expression.arguments.size(), expression.span);
+        }
         return intrinsic(idle ? Intrinsic::cluster_idle : Intrinsic::cluster_run, {},
                          scalar(TypeKind::void_), expression.span);
     }
     std::string const of = library.empty() && free ? std::string(word->name.text) : library;
     auto const found = environment_.prelude.functions.find(fmt::format("{}.{}", of, name.text));
-    if (!of.empty() && found != environment_.prelude.functions.end())
+    if (!of.empty() && found != environment_.prelude.functions.end()) {
         return parts_.function_calls.call_overloads(
             found->second, {nullptr, expression.arguments, expression.span}, expected, {},
             found->first);
-    if (cluster)
+    }
+    if (cluster) {
         return not_in_cluster(name);
+    }
     return library.empty() ? nullptr : library_call(expression, library, name, expected);
 }
 
@@ -104,16 +115,19 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
 Expr* LibraryCalls::library_call(ast::Call const& expression, std::string_view library,
                                  ast::Name name, TypeRef expected)
 {
-    if (library == "math" || library == "io")
-        if (Expr* made = parts_.intrinsics.intrinsic_call(expression, name.text, expected))
+    if (library == "math" || library == "io") {
+        if (Expr* made = parts_.intrinsics.intrinsic_call(expression, name.text, expected)) {
             return made;
+        }
+    }
     if (has_methods(library) && !expression.arguments.empty() && expression.arguments[0].value) {
         Expr* receiver = check(expression.arguments[0].value);
         if (is_error(receiver) ||
-            !methods_of(environment_, resolve(receiver->type), name.text).empty())
+            !methods_of(environment_, resolve(receiver->type), name.text).empty()) {
             return parts_.methods.call_method(
                 receiver, name, {receiver, expression.arguments.subspan(1), expression.span},
                 expected);
+        }
     }
     return not_in_library(library, name, Code::S0002);
 }
@@ -121,8 +135,9 @@ Expr* LibraryCalls::library_call(ast::Call const& expression, std::string_view l
 Expr* LibraryCalls::not_in_library(std::string_view library, ast::Name name, Code code)
 {
     std::vector<std::string_view> names;
-    for (auto const& [known, overloads] : library_scope(environment_, library).functions)
+    for (auto const& [known, overloads] : library_scope(environment_, library).functions) {
         names.push_back(known);
+    }
     Diagnostic problem{code, name.span,
                        fmt::format("`std.{}` has no {} `{}`", library,
                                    code == Code::S0002 ? "function" : "member", name.text)};

@@ -18,16 +18,20 @@ Expr* LibraryCalls::intrinsic_method(Expr* receiver, ast::Name name, CallArgumen
         {"eprintln", Intrinsic::eprintln},
         {"print_int", Intrinsic::print_int},
     }};
-    if (name.text == "abs" && arguments.written.empty())
+    if (name.text == "abs" && arguments.written.empty()) {
         return absolute(receiver, arguments.span);
+    }
     if ((name.text == "min" || name.text == "max") && arguments.written.size() == 1 &&
-        arguments.written[0].value)
+        arguments.written[0].value) {
         return minimum_of(name.text == "min" ? Intrinsic::min : Intrinsic::max, receiver,
                           check(arguments.written[0].value, receiver->type), arguments.span);
-    for (auto const& [word, which] : printing)
-        if (word == name.text && arguments.written.empty())
+    }
+    for (auto const& [word, which] : printing) {
+        if (word == name.text && arguments.written.empty()) {
             return intrinsic(which, {parts_.intrinsics.displayed(receiver)},
                              scalar(TypeKind::void_), arguments.span);
+        }
+    }
     return arguments.written.empty() ? duration(receiver, name, arguments.span) : nullptr;
 }
 
@@ -47,8 +51,9 @@ Expr* LibraryCalls::intrinsic_value(ast::Name name, TypeRef expected)
     auto const found = std::find_if(known.begin(), known.end(),
                                     [&](auto const& entry) { return entry.first == name.text; });
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (found == known.end() || !wanted || wanted->kind != TypeKind::function)
+    if (found == known.end() || !wanted || wanted->kind != TypeKind::function) {
         return nullptr;
+    }
     auto const word = [&](std::string_view text) {
         auto* made = environment_.make<ast::NameExpr>();
         made->kind = ast::ExprKind::name;
@@ -91,8 +96,9 @@ Expr* LibraryCalls::duration(Expr* count, ast::Name unit, Span span)
     TypeRef const type = resolve(count->type);
     auto const found = environment_.prelude.functions.find("Duration." + std::string(unit.text));
     bool const integer = is_integer(type) || inference_.is_variable(type, VariableKind::integer);
-    if (!integer || found == environment_.prelude.functions.end())
+    if (!integer || found == environment_.prelude.functions.end()) {
         return nullptr;
+    }
     Function& function = *found->second.front();
     return call_builtin(function, {coerce(count, scalar(TypeKind::i64))}, function.result, span);
 }
@@ -102,20 +108,24 @@ Expr* LibraryCalls::absolute(Expr* value, Span span)
     TypeRef const type = resolve(value->type);
     if (!is_numeric(type) && !is_any_number(type) &&
         type->structure != environment_.builtins.duration && type->kind != TypeKind::variable &&
-        type->kind != TypeKind::error)
+        type->kind != TypeKind::error) {
         return fail(Diagnostic{Code::S2001, value->span,
                                fmt::format("`abs` needs a number, found {}", show(type))});
+    }
     return intrinsic(Intrinsic::abs, {value}, value->type, span);
 }
 
 Expr* LibraryCalls::minimum_of(Intrinsic which, Expr* left, Expr* right, Span span)
 {
-    if (is_error(left) || is_error(right))
+    if (is_error(left) || is_error(right)) {
         return error_node(span);
-    if (Expr* made = parts_.operators.diverging_operation(left, right, span))
+    }
+    if (Expr* made = parts_.operators.diverging_operation(left, right, span)) {
         return made;
-    if (!parts_.operators.make_ordered(left, right))
+    }
+    if (!parts_.operators.make_ordered(left, right)) {
         return parts_.operators.bad_operands(BinaryOp::less, left, right, span);
+    }
     return intrinsic(which, {left, right}, left->type, span);
 }
 

@@ -20,12 +20,14 @@ Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments con
 /// Checks `Account.all(prefix: "a")`, which lists the keys of the stored grains.
 Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name)
 {
-    if (!grain.generics.empty())
+    if (!grain.generics.empty()) {
         return fail(Diagnostic{Code::S0002, name.span, "`all` is not available for a generic grain"}
                         .suggest("keep its keys in another grain"));
+    }
     std::vector<TypeRef> parts;
-    for (Local const* const parameter : grain.parameters)
+    for (Local const* const parameter : grain.parameters) {
         parts.push_back(parameter->type);
+    }
     bool const single = parts.size() == 1;
     TypeRef const key = single ? parts[0] : environment_.types.composite(TypeKind::tuple, parts);
     Function& all =
@@ -43,29 +45,33 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
     Symbol const& base = named.symbol;
     if (base.kind == SymbolKind::actor) {
         Actor& actor = *base.actor;
-        if (name.text == "spawn" || name.text == "start" || name.text == "start_link")
+        if (name.text == "spawn" || name.text == "start" || name.text == "start_link") {
             return actor.grain
                        ? parts_.spawning.grain_reference(named, expression.arguments,
                                                          expression.span, true)
                        : parts_.spawning.spawn_actor(named, expression.arguments, expression.span);
-        if (actor.grain && name.text == "get")
+        }
+        if (actor.grain && name.text == "get") {
             return parts_.spawning.grain_reference(named, expression.arguments, expression.span,
                                                    false);
+        }
         if (actor.grain && actor.parameters.empty()) {
             Expr* only = parts_.spawning.grain_reference(named, {}, name.span, false);
             return call_method(only, name, {only, expression.arguments, expression.span}, nullptr);
         }
-        if (actor.grain && name.text == "all")
+        if (actor.grain && name.text == "all") {
             return stored_keys(actor, expression, name);
+        }
         return fail(
             Diagnostic{Code::S0002, name.span,
                        fmt::format("actor `{}` has no function `{}`", actor.name, name.text)}
                 .suggest(fmt::format("start the actor with `spawn {}(…)` and send it messages",
                                      actor.name)));
     }
-    if (name.text == "start" || name.text == "spawn" || name.text == "start_link")
+    if (name.text == "start" || name.text == "spawn" || name.text == "start_link") {
         return parts_.spawning.start_supervisor(*base.supervisor, expression.arguments,
                                                 expression.span);
+    }
     return fail(Diagnostic{
         Code::S0002, name.span,
         fmt::format("supervisor `{}` has no function `{}`", base.supervisor->name, name.text)}
@@ -77,22 +83,26 @@ Expr* Methods::call_with_type_arguments(ast::Call const& expression, ast::Index 
 {
     auto const* const member = ast::get_if<ast::Member>(callee.base);
     auto const* const name = ast::get_if<ast::NameExpr>(callee.base);
-    if (!member && (!name || find_local(name->name.text)))
+    if (!member && (!name || find_local(name->name.text))) {
         return nullptr;
+    }
     CallArguments arguments{nullptr, expression.arguments, expression.span};
     for (ast::IndexArgument const& argument : callee.arguments) {
         TypeRef const type = argument.type    ? types().read(argument.type)
                              : argument.value ? types().from_expression(argument.value)
                                               : nullptr;
-        if (!type)
+        if (!type) {
             return nullptr;
+        }
         arguments.type_arguments.push_back(type);
     }
-    if (name)
+    if (name) {
         return parts_.own_actor.own_function(name->name, arguments, expected);
+    }
     Expr* const made = call_member(expression, *member, expected, arguments.type_arguments);
-    if (made->kind == ExprKind::call || made->kind == ExprKind::option_chain || is_error(made))
+    if (made->kind == ExprKind::call || made->kind == ExprKind::option_chain || is_error(made)) {
         return made;
+    }
     return fail(
         {Code::S2001, callee.span, fmt::format("`{}` takes no type arguments", member->name.text)});
 }
@@ -102,39 +112,51 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
 {
     ast::Name const name = callee.name;
     CallArguments const arguments{nullptr, expression.arguments, expression.span, type_arguments};
-    if (callee.optional)
+    if (callee.optional) {
         return call_optional_member(callee, arguments);
-    if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected))
+    }
+    if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected)) {
         return made;
+    }
     Symbol const base = parts_.lookup.path_symbol(callee.base, name.text);
     if (base.kind == SymbolKind::module) {
         Symbol const target = base.module->find_own(name.text);
-        if (report_hidden(environment_, *body_.context.scope, *base.module, target, name))
+        if (report_hidden(environment_, *body_.context.scope, *base.module, target, name)) {
             return error_node(expression.span);
-        if (target.kind == SymbolKind::functions)
+        }
+        if (target.kind == SymbolKind::functions) {
             return parts_.function_calls.call_overloads(*target.functions, arguments, expected, {},
                                                         name.text);
-        if (target.kind == SymbolKind::actor && target.actor->grain)
+        }
+        if (target.kind == SymbolKind::actor && target.actor->grain) {
             return parts_.spawning.grain_reference({target, {}}, expression.arguments,
                                                    expression.span, false);
-        if (!target)
+        }
+        if (!target) {
             return parts_.lookup.no_function_of_module(*base.module, name);
-        if (target.is_type())
+        }
+        if (target.is_type()) {
             return parts_.calls.call_type(
                 expression, name, parts_.lookup.with_open_arguments(target, expression.span),
                 expected);
+        }
     }
     ActorClass const named = parts_.spawning.named_actor(callee.base);
-    if (named.symbol.kind == SymbolKind::actor || named.symbol.kind == SymbolKind::supervisor)
+    if (named.symbol.kind == SymbolKind::actor || named.symbol.kind == SymbolKind::supervisor) {
         return start_declared(named, expression, name);
-    if (TypeRef const type = parts_.lookup.path_type(callee.base))
+    }
+    if (TypeRef const type = parts_.lookup.path_type(callee.base)) {
         return type->kind == TypeKind::error ? error_node(expression.span)
                                              : call_static(type, arguments, name, expected);
-    if (parts_.own_actor.is_old_state(callee.base))
+    }
+    if (parts_.own_actor.is_old_state(callee.base)) {
         return parts_.own_actor.old_state_method(name, arguments);
-    if (parts_.own_actor.is_self(callee.base))
-        if (Expr* made = parts_.own_actor.self_method(name, arguments, expected))
+    }
+    if (parts_.own_actor.is_self(callee.base)) {
+        if (Expr* made = parts_.own_actor.self_method(name, arguments, expected)) {
             return made;
+        }
+    }
     Struct const& result = *environment_.builtins.result;
     // In `channel.recv().map(f)` the method is that of the list or the option that was received.
     bool const of_result =
@@ -148,18 +170,23 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
 Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Name name,
                            TypeRef expected)
 {
-    if (Case const* case_ = parts_.cases.find_case(type, name.text))
+    if (Case const* case_ = parts_.cases.find_case(type, name.text)) {
         return parts_.cases.case_with_arguments(type, *case_, arguments, false);
+    }
     if (name.text == "ok") {
-        if (type->kind == TypeKind::void_ && arguments.written.empty())
+        if (type->kind == TypeKind::void_ && arguments.written.empty()) {
             return unit(arguments.span);
-        if (arguments.written.size() == 1)
+        }
+        if (arguments.written.size() == 1) {
             return check_as(arguments.written[0].value, type);
+        }
     }
     std::vector<Function*> candidates;
-    for (Function* method : methods_of(environment_, type, name.text))
-        if (method->is_static)
+    for (Function* method : methods_of(environment_, type, name.text)) {
+        if (method->is_static) {
             candidates.push_back(method);
+        }
+    }
     if (!candidates.empty()) {
         Function* chosen = parts_.overloads.choose(candidates, arguments, name.text);
         return chosen ? parts_.function_calls.call_function(*chosen, arguments, expected, {}, type)
@@ -180,25 +207,30 @@ Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Na
 /// Reports a call `Type.name(…)` for which the type has no static function.
 Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
 {
-    if (body_.context.scope->is_poisoned(name.text))
+    if (body_.context.scope->is_poisoned(name.text)) {
         return error_node(name.span);
+    }
     Names names;
     Function const* of_value = nullptr;
     for (Function const* method : methods_of(environment_, type, {})) {
-        if (method->is_static)
+        if (method->is_static) {
             names.push_back(method->name);
-        else if (method->name == name.text)
+        } else if (method->name == name.text) {
             of_value = method;
+        }
     }
-    if (of_value)
+    if (of_value) {
         return fail(
             Diagnostic{Code::S0002, name.span,
                        fmt::format("`{}` is a method and must be called on a value of type {}",
                                    name.text, show(type))}
                 .suggest(fmt::format("write `value.{}(…)`", name.text)));
-    if (type->kind == TypeKind::variants)
-        for (Case const& case_ : type->variants->cases)
+    }
+    if (type->kind == TypeKind::variants) {
+        for (Case const& case_ : type->variants->cases) {
             names.push_back(case_.name);
+        }
+    }
     Diagnostic problem{Code::S0002, name.span,
                        fmt::format("{} has no function `{}`", show(type), name.text)};
     suggest_nearest(problem, name.text, names);

@@ -13,8 +13,9 @@ namespace janus::semantics {
 bool Overloads::may_satisfy_bounds(TypeRef type, Type const& wanted)
 {
     TypeRef const given = resolve(type);
-    if (given->kind == TypeKind::variable || given->kind == TypeKind::error)
+    if (given->kind == TypeKind::variable || given->kind == TypeKind::error) {
         return true;
+    }
     return std::all_of(wanted.bounds.begin(), wanted.bounds.end(),
                        [&](TypeRef bound) { return satisfies(environment_, given, bound->trait); });
 }
@@ -31,17 +32,20 @@ static bool only_by_widening(Function const& function, TypeRef given, TypeRef wa
 int Overloads::score_receiver(Function const& function, TypeRef given)
 {
     TypeRef const wanted = resolve(function.parameters[0]->type);
-    if (wanted->kind == TypeKind::parameter)
+    if (wanted->kind == TypeKind::parameter) {
         return wanted->bounds.empty() ? 0 : may_satisfy_bounds(given, *wanted) ? 2 : -1;
-    if (given == wanted)
+    }
+    if (given == wanted) {
         return 8;
+    }
     if (given->kind == TypeKind::variable && is_numeric(wanted) &&
-        parts_.coercions.is_coercible(given, wanted))
+        parts_.coercions.is_coercible(given, wanted)) {
         return wanted->kind == TypeKind::i64   ? 6
                : wanted->kind == TypeKind::i32 ? 5
                : is_integer(wanted)            ? 4
                : wanted->kind == TypeKind::f64 ? 3
                                                : 2;
+    }
     bool const generic = !function.generics.empty() && given->kind == wanted->kind;
     return generic || (parts_.coercions.is_coercible(given, wanted) &&
                        !only_by_widening(function, given, wanted))
@@ -60,20 +64,24 @@ static bool is_generic_part(TypeRef type)
 /// `[T]` for a list of lists. Returns -1 if the types do not match.
 static int score_shape(Inference const& inference, TypeRef given, TypeRef wanted)
 {
-    if (wanted->kind == TypeKind::parameter || given->kind == TypeKind::error)
+    if (wanted->kind == TypeKind::parameter || given->kind == TypeKind::error) {
         return 0;
-    if (given->kind == TypeKind::variable)
+    }
+    if (given->kind == TypeKind::variable) {
         return inference.is_variable(given, VariableKind::any) || is_numeric(wanted) ? 0 : -1;
+    }
     if (given->kind != wanted->kind || given->structure != wanted->structure ||
         given->variants != wanted->variants || given->trait != wanted->trait ||
         given->name != wanted->name || given->number != wanted->number ||
-        given->arguments.size() != wanted->arguments.size())
+        given->arguments.size() != wanted->arguments.size()) {
         return -1;
+    }
     int parts = 1;
     for (std::size_t at = 0; at < wanted->arguments.size(); ++at) {
         int const inside = score_shape(inference, given->arguments[at], wanted->arguments[at]);
-        if (inside < 0)
+        if (inside < 0) {
             return -1;
+        }
         parts += inside;
     }
     return parts;
@@ -103,13 +111,15 @@ static bool needs_expected_type(ast::Expr const* value)
 static bool can_supply_type(TypeRef wanted, ast::Expr const* value)
 {
     while (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result) {
-        if (value->kind == ast::ExprKind::null_literal)
+        if (value->kind == ast::ExprKind::null_literal) {
             return true;
+        }
         wanted = wanted->arguments[0];
     }
-    if (auto const* closure = ast::get_if<ast::Closure>(value))
+    if (auto const* closure = ast::get_if<ast::Closure>(value)) {
         return wanted->kind == TypeKind::function &&
                wanted->arguments.size() == closure->parameters.size() + 1;
+    }
     return !is_numeric(wanted) && wanted->kind != TypeKind::boolean &&
            wanted->kind != TypeKind::function && wanted->kind != TypeKind::tuple;
 }
@@ -120,31 +130,42 @@ int Overloads::score_argument(Function const& function, TypeRef wanted, ast::Exp
     bool const unknown = needs_expected_type(value);
     if (wanted->kind == TypeKind::parameter) {
         // A bound that holds beats a parameter without one.
-        if (wanted->bounds.empty())
+        if (wanted->bounds.empty()) {
             return 0;
-        if (value->kind == ast::ExprKind::closure)
+        }
+        if (value->kind == ast::ExprKind::closure) {
             return -1; // functions implement no traits
+        }
         return unknown || may_satisfy_bounds(check(value)->type, *wanted) ? 2 : -1;
     }
-    if (auto const* number = ast::get_if<ast::IntLiteral>(value); number && number->suffix.empty())
+    if (auto const* number = ast::get_if<ast::IntLiteral>(value);
+        number && number->suffix.empty()) {
         return score_integer(wanted);
+    }
     if (auto const* number = ast::get_if<ast::FloatLiteral>(value);
-        number && number->suffix.empty())
+        number && number->suffix.empty()) {
         return !is_float(wanted) ? -1 : wanted->kind == TypeKind::f64 ? 6 : 5;
-    if (unknown)
+    }
+    if (unknown) {
         return can_supply_type(wanted, value) ? 0 : -1;
+    }
     TypeRef const given = inference_.deep(check(value)->type);
     bool const shaped = wanted->kind != TypeKind::dyn && wanted->kind != TypeKind::reference;
-    if (shaped && !function.generics.empty() && is_generic_part(wanted))
+    if (shaped && !function.generics.empty() && is_generic_part(wanted)) {
         return parts_.coercions.slices(given, wanted)
                    ? score_shape(inference_, given->arguments[0], wanted->arguments[0])
                    : std::min(score_shape(inference_, given, wanted), 7);
-    if (given == wanted)
+    }
+    if (given == wanted) {
         return 8;
-    if (is_numeric(wanted) && inference_.is_variable(given, VariableKind::integer))
+    }
+    if (is_numeric(wanted) && inference_.is_variable(given, VariableKind::integer)) {
         return score_integer(wanted);
-    if (!parts_.coercions.is_coercible(given, wanted) || only_by_widening(function, given, wanted))
+    }
+    if (!parts_.coercions.is_coercible(given, wanted) ||
+        only_by_widening(function, given, wanted)) {
         return -1;
+    }
     return given->kind == TypeKind::variable ? 4 : 1;
 }
 
@@ -152,8 +173,9 @@ int Overloads::score_argument(Function const& function, TypeRef wanted, ast::Exp
 int Overloads::score_candidate(Function const& function, CallArguments const& arguments)
 {
     std::vector<ast::Argument const*> placed;
-    if (!parts_.function_calls.place_arguments(function, arguments, placed))
+    if (!parts_.function_calls.place_arguments(function, arguments, placed)) {
         return -1;
+    }
     int score = function.generics.empty() ? 1 : 0;
     // Arguments for the same type parameter must agree: `f[T](a: T, b: T)` does not accept a string
     // and a number.
@@ -166,23 +188,27 @@ int Overloads::score_candidate(Function const& function, CallArguments const& ar
     if (arguments.receiver && !function.owner && !function.parameters.empty()) {
         TypeRef const given = resolve(arguments.receiver->type);
         int const part = score_receiver(function, given);
-        if (part < 0)
+        if (part < 0) {
             return -1;
+        }
         chosen.emplace(resolve(function.parameters[0]->type), given);
         score += part;
     }
     for (std::size_t at = arguments.receiver ? 1 : 0; at < placed.size(); ++at) {
-        if (!placed[at])
+        if (!placed[at]) {
             continue;
+        }
         TypeRef const wanted = resolve(function.parameters[at]->type);
         // Overloads of a generic method of the library differ in the number of their parameters.
-        if (function.kind == FunctionKind::builtin && function.owner && wanted->open)
+        if (function.kind == FunctionKind::builtin && function.owner && wanted->open) {
             continue;
+        }
         ast::Expr const* value = placed[at]->value;
         int const part = score_argument(function, wanted, value);
         bool const parameter = wanted->kind == TypeKind::parameter && !needs_expected_type(value);
-        if (part < 0 || (parameter && !agrees(wanted, resolve(check(value)->type))))
+        if (part < 0 || (parameter && !agrees(wanted, resolve(check(value)->type)))) {
             return -1;
+        }
         score += part;
     }
     return score;
@@ -194,8 +220,9 @@ static std::string signature_of(Function const& function, std::string_view name)
     std::string text{name};
     text += '(';
     for (Local const* parameter : function.parameters) {
-        if (parameter->self)
+        if (parameter->self) {
             continue;
+        }
         text += fmt::format("{}{}: {}", text.back() == '(' ? "" : ", ", parameter->name,
                             to_string(parameter->type));
     }
@@ -205,28 +232,33 @@ static std::string signature_of(Function const& function, std::string_view name)
 Function* Overloads::choose(std::vector<Function*> const& overloads, CallArguments const& arguments,
                             std::string_view name)
 {
-    if (overloads.size() == 1)
+    if (overloads.size() == 1) {
         return overloads.front();
+    }
     // The arguments are checked once for each candidate and again for the call. The choice is
     // cached, because nested calls would otherwise take exponential time.
     ChoicePlace const place{arguments.span.file, arguments.span.begin, arguments.span.end,
                             overloads.front()};
-    if (auto const known = environment_.choices.find(place); known != environment_.choices.end())
+    if (auto const known = environment_.choices.find(place); known != environment_.choices.end()) {
         return known->second;
+    }
     int best = -1;
     std::vector<Function*> winners;
     for (Function* candidate : overloads) {
         int const score = score_candidate(*candidate, arguments);
-        if (score < 0 || score < best)
+        if (score < 0 || score < best) {
             continue;
-        if (score > best)
+        }
+        if (score > best) {
             winners.clear();
+        }
         best = score;
         winners.push_back(candidate);
     }
     Function*& chosen = environment_.choices[place];
-    if (winners.size() == 1)
+    if (winners.size() == 1) {
         return chosen = winners.front();
+    }
     Diagnostic problem{
         winners.empty() ? Code::S1102 : Code::S1101, arguments.span,
         winners.empty()
@@ -234,10 +266,11 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
             : fmt::format("this call is ambiguous: several overloads of `{}` take these arguments",
                           name)};
     for (Function const* candidate : winners.empty() ? overloads : winners) {
-        if (candidate->module)
+        if (candidate->module) {
             problem.at(candidate->span, "candidate");
-        else
+        } else {
             problem.note(fmt::format("candidate: `{}`", signature_of(*candidate, name)));
+        }
     }
     report(std::move(problem));
     return nullptr;

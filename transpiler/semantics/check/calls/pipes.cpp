@@ -62,12 +62,14 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
             bool const hole = name && name->name.text == "__";
             holes += hole ? 1 : 0;
             arguments.push_back(argument);
-            if (hole)
+            if (hole) {
                 arguments.back().value = expression.left;
+            }
         }
-        if (holes > 1)
+        if (holes > 1) {
             return fail(Diagnostic{Code::P0012, expression.span,
                                    "a pipeline step can have only one placeholder `__`"});
+        }
         if (call->callee->kind == ast::ExprKind::enum_literal && holes == 0) {
             auto const& method = ast::as<ast::Literal>(*call->callee);
             auto* member = environment_.make<ast::Member>();

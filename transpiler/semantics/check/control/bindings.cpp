@@ -46,14 +46,15 @@ Diagnostic nothing_to_bind(Expr const& value, Span span)
 {
     Diagnostic problem{Code::S2001, span, "this expression has no value to bind"};
     Function const* called = value.kind == ExprKind::call ? as<Call>(value).function : nullptr;
-    if (called && called->module)
+    if (called && called->module) {
         problem
             .suggest(fmt::format("to return a value from `{}`, declare its result with `-> Type`",
                                  called->name))
             .at(called->span, "declared here");
-    else if (called && (called->name == "sort" || called->name == "reverse"))
+    } else if (called && (called->name == "sort" || called->name == "reverse")) {
         problem.suggest(fmt::format("`{}` changes the list in place; `{}()` returns a new list",
                                     called->name, called->name == "sort" ? "sorted" : "reversed"));
+    }
     return problem;
 }
 
@@ -62,66 +63,78 @@ Diagnostic nothing_to_bind(Expr const& value, Span span)
 Stmt* Statements::let(ast::Let const& syntax)
 {
     if (auto const shared = environment_.script_values.find(&syntax);
-        shared != environment_.script_values.end())
+        shared != environment_.script_values.end()) {
         return make_script_values(environment_, shared->second);
-    if (syntax.visible)
+    }
+    if (syntax.visible) {
         report(nothing_to_export(syntax.span));
-    if (Stmt* made = parts_.places.let_reference(syntax))
+    }
+    if (Stmt* made = parts_.places.let_reference(syntax)) {
         return made;
+    }
     TypeRef const declared = syntax.type ? types().read(syntax.type) : nullptr;
     Expr* value = declared ? check_as(syntax.value, declared) : check(syntax.value);
-    if (!declared && resolve(value->type)->kind == TypeKind::void_)
+    if (!declared && resolve(value->type)->kind == TypeKind::void_) {
         value = fail(nothing_to_bind(*value, syntax.value->span));
+    }
     TypeRef const type = declared ? declared : value->type;
     auto* made = statement_node<Let>(StmtKind::let, syntax.span);
     made->value = value;
     if (ast::Name const name = ast::single_name(syntax.pattern)) {
         if (Local const* earlier = body_.scopes.find_in_innermost(name.text);
-            earlier && earlier->mutable_)
+            earlier && earlier->mutable_) {
             report(Diagnostic{
                 Code::S0008, name.span,
                 fmt::format("`{}` is already declared as a `var` in this block", name.text)}
                        .at(earlier->span, "declared here"));
+        }
         parts_.members.as_view(value);
         made->local =
             declare(name.text, name.span, declared ? declared : value->type, syntax.mutable_);
         made->local->constant = syntax.constant;
         drop_if_unused(*made);
         parts_.contexts.note(*made->local, *value);
-        if (may_be_size(syntax.value))
+        if (may_be_size(syntax.value)) {
             environment_.local_constants.emplace(made->local, syntax.value);
+        }
         return made;
     }
     made->pattern = parts_.patterns.declaration(syntax.pattern, type, syntax.mutable_);
-    if (!parts_.patterns.irrefutable(*made->pattern) && !made_of_lists(*made->pattern))
+    if (!parts_.patterns.irrefutable(*made->pattern) && !made_of_lists(*made->pattern)) {
         report(Diagnostic{Code::S5001, syntax.pattern->span, "this pattern may not match"}.suggest(
             "use `if let` or `match`"));
+    }
     return made;
 }
 
 Stmt* Statements::var(ast::Var const& syntax)
 {
     if (auto const shared = environment_.script_values.find(&syntax);
-        shared != environment_.script_values.end())
+        shared != environment_.script_values.end()) {
         return make_script_values(environment_, shared->second);
-    if (syntax.visible)
+    }
+    if (syntax.visible) {
         report(nothing_to_export(syntax.span));
+    }
     TypeRef const declared = syntax.type ? types().read(syntax.type) : nullptr;
     auto* made = statement_node<Let>(StmtKind::let, syntax.span);
-    if (syntax.value)
+    if (syntax.value) {
         made->value = declared ? check_as(syntax.value, declared) : check(syntax.value);
-    if (!declared && !syntax.value)
+    }
+    if (!declared && !syntax.value) {
         report(Diagnostic{Code::S2002, syntax.span,
                           fmt::format("`{}` needs a type or a value", syntax.name.text)});
+    }
     TypeRef const type = declared      ? declared
                          : made->value ? made->value->type
                                        : environment_.error_type();
     if (Local const* earlier = body_.scopes.find_in_innermost(syntax.name.text);
-        earlier && !earlier->mutable_ && earlier->kind == LocalKind::variable)
+        earlier && !earlier->mutable_ && earlier->kind == LocalKind::variable) {
         report(Diagnostic{
             Code::S0008, syntax.name.span,
             fmt::format("`{}` is already declared as a `let` in this block", syntax.name.text)}
                    .at(earlier->span, "declared here"));
+    }
     made->local = declare(syntax.name.text, syntax.name.span, type, true);
     drop_if_unused(*made);
     return made;

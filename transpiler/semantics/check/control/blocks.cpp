@@ -11,11 +11,13 @@ static ast::Stmt const* first_unreachable(std::vector<ast::Stmt const*> const& s
     bool has_jumped = false;
     for (ast::Stmt const* statement : statements) {
         if (has_jumped && statement->kind != ast::StmtKind::declaration &&
-            statement->kind != ast::StmtKind::error)
+            statement->kind != ast::StmtKind::error) {
             return statement;
+        }
         auto const* const plain = ast::get_if<ast::ExprStmt>(statement);
-        if (!plain || plain->guard.condition)
+        if (!plain || plain->guard.condition) {
             continue;
+        }
         ast::ExprKind const kind = plain->value->kind;
         has_jumped = kind == ast::ExprKind::return_ || kind == ast::ExprKind::fail ||
                      kind == ast::ExprKind::break_ || kind == ast::ExprKind::continue_;
@@ -32,9 +34,10 @@ Expr* Statements::block(ast::Block const& syntax, Want want, TypeRef expected)
 Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span span, Want want,
                            TypeRef expected)
 {
-    if (ast::Stmt const* const unreachable = first_unreachable(statements))
+    if (ast::Stmt const* const unreachable = first_unreachable(statements)) {
         report(Diagnostic{Code::W0025, unreachable->span, "this statement never runs"}.suggest(
             "remove it, or give the jump above it a condition with `when`"));
+    }
     body_.scopes.push();
     ModuleScope* const around = parts_.nested_declarations.enter_declarations(statements);
     std::size_t const tested = body_.null_tests.mark();
@@ -53,8 +56,9 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                                 expression->value->kind != ast::ExprKind::nursery;
         if (ends_block) {
             value = parts_.expressions.value_or_effect(expression->value, Want::value, expected);
-            if (resolve(value->type)->kind == TypeKind::never)
+            if (resolve(value->type)->kind == TypeKind::never) {
                 diverges = true;
+            }
             continue;
         }
         // A last statement with a syntax error may have been the `return`.
@@ -63,8 +67,9 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                 statement(syntax, last && want == Want::outcome ? want : Want::nothing)) {
             made.push_back(lowered);
             if (lowered->kind == StmtKind::expression &&
-                resolve(static_cast<ExprStmt*>(lowered)->value->type)->kind == TypeKind::never)
+                resolve(static_cast<ExprStmt*>(lowered)->value->type)->kind == TypeKind::never) {
                 diverges = true;
+            }
             if (lowered->kind == StmtKind::while_) {
                 auto const& loop = *static_cast<While*>(lowered);
                 diverges = diverges || (!loop.condition && !loop.has_break);
@@ -76,10 +81,11 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
     body_.null_tests.forget(tested);
     parts_.contexts.forget(known);
     TypeRef type = scalar(TypeKind::void_);
-    if (diverges)
+    if (diverges) {
         type = scalar(TypeKind::never);
-    else if (value)
+    } else if (value) {
         type = value->type;
+    }
     auto* block = node<Block>(ExprKind::block, span, type);
     block->statements = list(made);
     block->value = value;

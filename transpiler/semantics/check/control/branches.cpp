@@ -23,8 +23,9 @@ void Branches::unify_branches(std::vector<Expr**> const& branches, Want want, Ty
         return;
     }
     TypeRef common = expected;
-    if (!common || resolve(common)->kind == TypeKind::variable)
+    if (!common || resolve(common)->kind == TypeKind::variable) {
         common = parts_.coercions.common_type(all);
+    }
     if (!common) {
         type = environment_.error_type();
         return;
@@ -37,8 +38,9 @@ void Branches::unify_branches(std::vector<Expr**> const& branches, Want want, Ty
         }
         // Point at the value, not at the whole branch.
         Expr* at = *branch;
-        while (at->kind == ExprKind::block && as<Block>(*at).value)
+        while (at->kind == ExprKind::block && as<Block>(*at).value) {
             at = as<Block>(*at).value;
+        }
         *branch = parts_.coercions.mismatch(at, common);
     }
     type = common;
@@ -47,8 +49,9 @@ void Branches::unify_branches(std::vector<Expr**> const& branches, Want want, Ty
 Expr* Branches::condition(ast::Condition const& syntax, Pattern*& made)
 {
     made = nullptr;
-    if (!syntax.pattern)
+    if (!syntax.pattern) {
         return parts_.operators.boolean(syntax.value);
+    }
     Expr* value = parts_.channels.check_matched(syntax.value, syntax.pattern);
     made = parts_.patterns.pattern(syntax.pattern, value->type);
     return value;
@@ -56,16 +59,18 @@ Expr* Branches::condition(ast::Condition const& syntax, Pattern*& made)
 
 Expr* Branches::if_(ast::If const& expression, Want want, TypeRef expected)
 {
-    if (!expression.otherwise && want == Want::value)
+    if (!expression.otherwise && want == Want::value) {
         want = Want::nothing;
+    }
     auto* made = node<If>(ExprKind::if_, expression.span, nullptr);
     body_.scopes.push();
     made->condition = condition(expression.condition, made->pattern);
     std::size_t const tested = body_.null_tests.mark();
     Contexts::Mark const known = parts_.contexts.mark();
     auto learn = [&](bool holds) {
-        if (expression.condition.pattern)
+        if (expression.condition.pattern) {
             return;
+        }
         parts_.narrowing.apply_null_tests(expression.condition.value, holds);
         parts_.contexts.learn(expression.condition.value, holds);
     };
@@ -107,8 +112,9 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     made->value =
         on_result ? parts_.channels.check_fallible(expression.value) : check(expression.value);
     if (std::any_of(expression.arms.begin(), expression.arms.end(),
-                    [](ast::MatchArm const& arm) { return is_option_pattern(arm.pattern); }))
+                    [](ast::MatchArm const& arm) { return is_option_pattern(arm.pattern); })) {
         made->value = parts_.narrowing.as_declared(made->value);
+    }
     std::vector<MatchArm> arms;
     bool const apart = std::any_of(expression.arms.begin(), expression.arms.end(), takes_cancelled);
     for (ast::MatchArm const& syntax : expression.arms) {
@@ -118,8 +124,9 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
         bool const around = std::exchange(body_.has_cancelled_arm, apart);
         arm.pattern = parts_.patterns.pattern(syntax.pattern, made->value->type);
         body_.has_cancelled_arm = around;
-        if (syntax.guard)
+        if (syntax.guard) {
             arm.guard = parts_.operators.boolean(syntax.guard);
+        }
         TypeRef const hint =
             expected || arms.empty() ? expected : parts_.literals.known_type(arms.front().body);
         arm.body = parts_.statements.block(*syntax.body, want, hint);
@@ -128,11 +135,13 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     }
     made->arms = list(arms);
     std::vector<Expr**> branches;
-    for (MatchArm& arm : made->arms)
+    for (MatchArm& arm : made->arms) {
         branches.push_back(&arm.body);
+    }
     unify_branches(branches, want, made->type, expected);
-    if (arms.empty())
+    if (arms.empty()) {
         made->type = scalar(TypeKind::void_);
+    }
     return made;
 }
 
@@ -155,12 +164,14 @@ bool has_closed_set(TypeRef type)
 
 void Branches::check_exhaustive(Match& match, Want want)
 {
-    if (match.value->type->kind == TypeKind::error || match.exhaustive)
+    if (match.value->type->kind == TypeKind::error || match.exhaustive) {
         return;
+    }
     std::vector<ArmPattern> rows;
     for (MatchArm const& arm : match.arms) {
-        if (has_pattern_error(*arm.pattern))
+        if (has_pattern_error(*arm.pattern)) {
             return;
+        }
         rows.push_back({arm.pattern, arm.guard != nullptr});
     }
     Coverage const coverage = check_coverage(match.value->type, rows);
@@ -170,11 +181,13 @@ void Branches::check_exhaustive(Match& match, Want want)
         report(problem.note("earlier arms match every value that it could match"));
     }
     match.exhaustive = coverage.exhaustive();
-    if (match.exhaustive)
+    if (match.exhaustive) {
         return;
+    }
     std::string missing;
-    for (std::string const& pattern : coverage.missing)
+    for (std::string const& pattern : coverage.missing) {
         missing += fmt::format("{}`{}`", missing.empty() ? "" : ", ", pattern);
+    }
     bool const guarded = !match.arms.empty() && match.arms.back().guard &&
                          match.arms.back().pattern->kind == PatternKind::wildcard;
     if (guarded || (want == Want::nothing && !has_closed_set(match.value->type))) {

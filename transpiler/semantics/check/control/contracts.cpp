@@ -12,8 +12,9 @@ Expr* Contracts::contract(ast::Expr const& condition, std::string_view word)
 {
     std::string text = quoted(word);
     Function const* function = body_.frames.empty() ? nullptr : body_.frames.back()->function;
-    if (function && !function->name.empty())
+    if (function && !function->name.empty()) {
         text += fmt::format(" of `{}`", function->name);
+    }
     auto* message = node<Text>(ExprKind::string, condition.span, environment_.string());
     message->value = environment_.keep(fmt::format("{} does not hold", text));
     return intrinsic(Intrinsic::assert_, {parts_.operators.boolean(&condition), message},
@@ -23,23 +24,26 @@ Expr* Contracts::contract(ast::Expr const& condition, std::string_view word)
 void Contracts::begin_contracts(Function const& function, std::vector<Stmt*>& before)
 {
     ast::Function const* syntax = environment_.function_syntax[&function].syntax;
-    if (!syntax)
+    if (!syntax) {
         return;
+    }
     for (std::size_t at = 0; at < syntax->parameters.size(); ++at) {
         ast::Parameter const& parameter = syntax->parameters[at];
         Local* const given = function.parameters[at];
-        if (!parameter.mut || parameter.reference || given->self || given->reference)
+        if (!parameter.mut || parameter.reference || given->self || given->reference) {
             continue;
+        }
         auto* copied = statement_node<Let>(StmtKind::let, parameter.span);
         copied->value = local_ref(given, parameter.span);
         copied->local = declare(given->name, given->span, given->type, true);
         before.push_back(copied);
     }
     for (ast::Contract const& one : syntax->contracts) {
-        if (one.ensures)
+        if (one.ensures) {
             body_.frames.back()->postconditions.push_back({one.condition, body_.scopes});
-        else
+        } else {
             before.push_back(wrap(contract(*one.condition, "requires")));
+        }
     }
 }
 
@@ -52,16 +56,18 @@ void Contracts::append(Block& block, Stmt* statement)
 
 void Contracts::prepend(Block& block, std::vector<Stmt*> before)
 {
-    if (before.empty())
+    if (before.empty()) {
         return;
+    }
     before.insert(before.end(), block.statements.begin(), block.statements.end());
     block.statements = list(before);
 }
 
 void Contracts::end_contracts(Block& body)
 {
-    for (Stmt* one : postcondition_checks(nullptr))
+    for (Stmt* one : postcondition_checks(nullptr)) {
         append(body, one);
+    }
 }
 
 Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word, Span span)
@@ -71,8 +77,9 @@ Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word
         return nullptr;
     }
     ast::Expr const* condition = call.arguments[0].value;
-    if (word != "ensures")
+    if (word != "ensures") {
         return wrap(contract(*condition, word));
+    }
     if (body_.frames.empty() || !body_.frames.back()->function) {
         report(Diagnostic{Code::S2001, span, "`ensures` is only allowed in a function"}.suggest(
             "write `assert(…)` here"));
@@ -91,8 +98,9 @@ std::vector<Stmt*> Contracts::postcondition_checks(Local* result)
     for (Frame::Postcondition const& postcondition : postconditions) {
         LocalScopes const outer = std::exchange(body_.scopes, postcondition.scopes);
         body_.scopes.push();
-        if (result)
+        if (result) {
             body_.scopes.declare(result);
+        }
         made.push_back(wrap(contract(*postcondition.condition, "ensures")));
         body_.scopes = outer;
     }
@@ -103,8 +111,9 @@ Expr* Contracts::with_postconditions(Expr* value)
 {
     TypeRef const type = resolve(value->type);
     if (body_.frames.back()->postconditions.empty() || type->kind == TypeKind::never ||
-        type->kind == TypeKind::error || type->kind == TypeKind::void_)
+        type->kind == TypeKind::error || type->kind == TypeKind::void_) {
         return value;
+    }
     bool const fallible = type->kind == TypeKind::result;
     Span const span = value->span;
     auto* held = statement_node<Let>(StmtKind::let, span);
@@ -113,8 +122,9 @@ Expr* Contracts::with_postconditions(Expr* value)
     body_.locals.push_back(held->local);
     std::vector<Stmt*> statements{held};
     if (!fallible) {
-        for (Stmt* one : postcondition_checks(held->local))
+        for (Stmt* one : postcondition_checks(held->local)) {
             statements.push_back(one);
+        }
     } else {
         TypeRef const success = type->arguments[0];
         bool const nothing = resolve(success)->kind == TypeKind::void_;
@@ -144,8 +154,9 @@ Expr* Contracts::with_postconditions(Expr* value)
 
 Expr* Contracts::return_with_postconditions(Expr* jump)
 {
-    if (body_.frames.back()->postconditions.empty())
+    if (body_.frames.back()->postconditions.empty()) {
         return jump;
+    }
     std::vector<Stmt*> statements = postcondition_checks(nullptr);
     statements.push_back(wrap(jump));
     auto* made = node<Block>(ExprKind::block, jump->span, scalar(TypeKind::never));

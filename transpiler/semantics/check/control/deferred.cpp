@@ -12,11 +12,13 @@ Stmt* Statements::defer(ast::Defer const& syntax)
     auto* made = statement_node<Defer>(StmtKind::defer, syntax.span);
     made->on_error = syntax.on_error;
     made->body = block(*syntax.body, Want::nothing, nullptr);
-    if (syntax.block_form)
+    if (syntax.block_form) {
         return made;
+    }
     auto* body = static_cast<Block*>(made->body);
-    if (body->statements.size() != 1 || body->statements[0]->kind != StmtKind::expression)
+    if (body->statements.size() != 1 || body->statements[0]->kind != StmtKind::expression) {
         return made;
+    }
     Expr* call = static_cast<ExprStmt*>(body->statements[0])->value;
     made->evaluated = list(parts_.function_calls.evaluate_arguments(*call));
     return made;
@@ -36,8 +38,9 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
     for (std::string_view name : {"close", "release", "deinit", "cleanup", "dispose"}) {
         TypeRef const type = resolve(opened->local->type);
         std::vector<Function*> const methods = methods_of(environment_, type, name);
-        if (methods.empty())
+        if (methods.empty()) {
             continue;
+        }
         if (methods.front()->is_static) {
             report(Diagnostic{Code::S2001, syntax.name.span,
                               fmt::format("`{}` has no `self` parameter, so it cannot close `{}`",

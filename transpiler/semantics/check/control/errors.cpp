@@ -9,10 +9,11 @@ namespace janus::semantics {
 
 static Diagnostic cannot_leave_closure(Span span, bool is_option)
 {
-    if (is_option)
+    if (is_option) {
         return Diagnostic{Code::S2001, span,
                           "`?` returns from the closure, whose result is not known to be an option"}
             .suggest("provide a default with `??`, or write a `for` loop");
+    }
     return Diagnostic{
         Code::S2001, span,
         "`?` returns from the closure, whose result is not known to be an error union"}
@@ -28,41 +29,48 @@ Expr* Errors::propagate(ast::Wrapped const& expression)
 Expr* Errors::propagated(Expr* operand, Span span)
 {
     TypeRef const type = resolve(operand->type);
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return operand;
-    if (type->kind != TypeKind::result && type->kind != TypeKind::option)
+    }
+    if (type->kind != TypeKind::result && type->kind != TypeKind::option) {
         return fail(
             Diagnostic{Code::S0005, span,
                        fmt::format("`?` needs an error union or an option, found {}", show(type))});
+    }
     auto* made = node<Propagate>(ExprKind::propagate, span, type->arguments[0]);
     made->operand = operand;
     made->option = type->kind == TypeKind::option;
     Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
     // In an arm or hook an error that escapes crashes the actor.
     if (!made->option && parts_.jumps.errors_escape()) {
-        if (frame->nursery)
+        if (frame->nursery) {
             parts_.tasks.record_task_error(*frame->nursery, type);
+        }
         return made;
     }
     TypeRef const result = frame && frame->result ? resolve(frame->result) : nullptr;
-    if (frame && frame->closure && (!result || result->kind != type->kind))
+    if (frame && frame->closure && (!result || result->kind != type->kind)) {
         return fail(cannot_leave_closure(span, made->option));
+    }
     if (made->option) {
-        if (!result || result->kind != TypeKind::option)
+        if (!result || result->kind != TypeKind::option) {
             return fail(Diagnostic{Code::S2001, span,
                                    "`?` on an option needs a function that returns an option"}
                             .suggest("provide a default with `??`, or use `if let`"));
+        }
         return made;
     }
     TypeRef const function_error = parts_.jumps.function_error_type(true);
-    if (!function_error)
+    if (!function_error) {
         return fail(
             Diagnostic{Code::S2001, span, "`?` outside a function returning an error union"}
                 .suggest("handle the error with `catch`, or declare the result as `T ! Error`"));
-    if (!parts_.coercions.error_fits(type->arguments[1], function_error))
+    }
+    if (!parts_.coercions.error_fits(type->arguments[1], function_error)) {
         return fail(Diagnostic{Code::S2001, span,
                                fmt::format("error {} does not fit the function's error type {}",
                                            show(type->arguments[1]), show(function_error))});
+    }
     return made;
 }
 
@@ -70,11 +78,13 @@ Expr* Errors::unwrap(ast::Wrapped const& expression)
 {
     Expr* operand = parts_.narrowing.as_declared(check(expression.operand));
     TypeRef const type = resolve(operand->type);
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return operand;
-    if (type->kind != TypeKind::option)
+    }
+    if (type->kind != TypeKind::option) {
         return fail(Diagnostic{Code::S0005, expression.span,
                                fmt::format("`.?` needs an option, found {}", show(type))});
+    }
     return call_builtin(builtin_method(*environment_.builtins.option, "unwrap"), {operand},
                         type->arguments[0], expression.span);
 }
@@ -95,17 +105,19 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
     bool const ok = type->kind == TypeKind::result;
     TypeRef const value = ok ? type->arguments[0] : environment_.error_type();
     TypeRef const error = ok ? type->arguments[1] : environment_.error_type();
-    if (!ok && type->kind != TypeKind::error)
+    if (!ok && type->kind != TypeKind::error) {
         report(Diagnostic{Code::S0005, expression.operand->span,
                           fmt::format("nothing to catch: {} is not an error union", show(type))}
                    .suggest(expression.operand->kind == ast::ExprKind::try_
                                 ? "remove `try`, which propagates the error before `catch` sees it"
                                 : ""));
+    }
     auto* made = node<Catch>(ExprKind::catch_, expression.span, value);
     made->operand = operand;
     body_.scopes.push();
-    if (expression.binding && expression.binding.text != "_")
+    if (expression.binding && expression.binding.text != "_") {
         made->binding = declare(expression.binding.text, expression.binding.span, error, false);
+    }
     bool const void_value = resolve(value)->kind == TypeKind::void_;
     if (void_value) {
         Want const effect = want == Want::outcome ? want : Want::nothing;
@@ -120,15 +132,18 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
                             ? parts_.statements.block(*expression.body, Want::value, hint)
                             : check(expression.value, hint);
         // `catch null` turns the result into an option.
-        if (resolve(made->handler->type)->kind == TypeKind::option)
+        if (resolve(made->handler->type)->kind == TypeKind::option) {
             made->type = optional(value);
+        }
     }
     body_.scopes.pop();
     // A statement drops its value, so the handler does not have to produce one.
-    if (want != Want::value && resolve(made->handler->type)->kind == TypeKind::void_)
+    if (want != Want::value && resolve(made->handler->type)->kind == TypeKind::void_) {
         return made;
-    if (!void_value)
+    }
+    if (!void_value) {
         made->handler = coerce(made->handler, made->type);
+    }
     return made;
 }
 
@@ -141,14 +156,17 @@ Expr* Errors::inside_option(ast::Expr const& base, Span span,
     if (type->kind == TypeKind::result) {
         operand = propagated(operand, base.span);
         type = resolve(operand->type);
-        if (type->kind != TypeKind::option)
+        if (type->kind != TypeKind::option) {
             return type->kind == TypeKind::error ? operand : rest(operand);
+        }
     }
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return operand;
-    if (type->kind != TypeKind::option)
+    }
+    if (type->kind != TypeKind::option) {
         return fail(Diagnostic{Code::S0005, span,
                                fmt::format("`?.` needs an option, found {}", show(type))});
+    }
     return chain(operand, base.span, span, rest);
 }
 
@@ -167,9 +185,10 @@ Expr* Errors::chain(Expr* option, Span base, Span span, std::function<Expr*(Expr
         made->operand = option;
         made->local = environment_.make_local("", span, content);
         body_.locals.push_back(made->local);
-        if (path_of(*option))
+        if (path_of(*option)) {
             made->local->stands_for = call_builtin(
                 builtin_method(*environment_.builtins.option, "unwrap"), {option}, content, base);
+        }
         made->body = rest(local_ref(made->local, base));
     }
     TypeRef const inner = resolve(made->body->type);

@@ -10,11 +10,13 @@ namespace janus::semantics {
 
 TypeRef Jumps::function_error_type(bool failing)
 {
-    if (failing && !body_.frames.empty() && body_.frames.back()->script)
+    if (failing && !body_.frames.empty() && body_.frames.back()->script) {
         body_.frames.back()->result =
             environment_.result(scalar(TypeKind::void_), environment_.open_error());
-    if (body_.frames.empty() || !body_.frames.back()->result)
+    }
+    if (body_.frames.empty() || !body_.frames.back()->result) {
         return nullptr;
+    }
     TypeRef const result = resolve(body_.frames.back()->result);
     return result->kind == TypeKind::result ? resolve(result->arguments[1]) : nullptr;
 }
@@ -27,15 +29,17 @@ bool Jumps::errors_escape() const
 
 Expr* Jumps::jump(ast::Jump const& expression)
 {
-    if (expression.kind == ast::ExprKind::return_)
+    if (expression.kind == ast::ExprKind::return_) {
         return return_(expression);
+    }
     bool const leaves = expression.kind == ast::ExprKind::break_;
     auto* made = node<Jump>(leaves ? ExprKind::break_ : ExprKind::continue_, expression.span,
                             scalar(TypeKind::never));
     std::vector<Frame::Loop> const& loops = body_.frame_here().loops;
-    if (loops.empty())
+    if (loops.empty()) {
         return fail(Diagnostic{Code::S0005, expression.span,
                                fmt::format("`{}` outside a loop", leaves ? "break" : "continue")});
+    }
     Frame::Loop target = loops.back();
     if (expression.label) {
         auto const found = std::find_if(loops.rbegin(), loops.rend(), [&](Frame::Loop const& loop) {
@@ -43,8 +47,9 @@ Expr* Jumps::jump(ast::Jump const& expression)
         });
         if (found == loops.rend()) {
             std::vector<std::string_view> labels;
-            for (Frame::Loop const& loop : loops)
+            for (Frame::Loop const& loop : loops) {
                 labels.push_back(loop.label);
+            }
             Diagnostic problem{
                 Code::S0001, expression.label.span,
                 fmt::format("no enclosing loop is labelled `{}`", expression.label.text)};
@@ -70,11 +75,14 @@ Expr* Jumps::jump(ast::Jump const& expression)
 Expr* Jumps::empty_return_value(Span span, TypeRef declared)
 {
     TypeRef const result = resolve(declared);
-    if (result->kind == TypeKind::result && resolve(result->arguments[0])->kind == TypeKind::void_)
+    if (result->kind == TypeKind::result &&
+        resolve(result->arguments[0])->kind == TypeKind::void_) {
         return convert(Conversion::ok, unit(span), result);
+    }
     bool const known = result->kind != TypeKind::error && result->kind != TypeKind::variable;
-    if (!known || result->kind == TypeKind::void_)
+    if (!known || result->kind == TypeKind::void_) {
         return nullptr;
+    }
     return fail(Diagnostic{
         Code::S0009, span,
         fmt::format("`return` without a value in a function that returns {}", show(result))});
@@ -83,8 +91,9 @@ Expr* Jumps::empty_return_value(Span span, TypeRef declared)
 Expr* Jumps::return_(ast::Jump const& expression)
 {
     auto* made = node<Jump>(ExprKind::return_, expression.span, scalar(TypeKind::never));
-    if (body_.frames.empty())
+    if (body_.frames.empty()) {
         return fail(Diagnostic{Code::S0005, expression.span, "`return` outside a function"});
+    }
     Frame& frame = *body_.frames.back();
     if (frame.infer_result) {
         made->value =
@@ -92,8 +101,9 @@ Expr* Jumps::return_(ast::Jump const& expression)
                 ? parts_.contracts.with_postconditions(check(expression.value, frame.result))
                 : nullptr;
         frame.returns.push_back(made);
-        if (!frame.result && made->value && resolve(made->value->type)->kind != TypeKind::never)
+        if (!frame.result && made->value && resolve(made->value->type)->kind != TypeKind::never) {
             frame.result = made->value->type;
+        }
         return expression.value ? made : parts_.contracts.return_with_postconditions(made);
     }
     TypeRef const result = resolve(frame.result);
@@ -109,7 +119,7 @@ Expr* Jumps::return_(ast::Jump const& expression)
     if (nothing) {
         Expr* value = check(expression.value);
         if (resolve(value->type)->kind != TypeKind::void_ && !is_error(value) &&
-            resolve(value->type)->kind != TypeKind::never)
+            resolve(value->type)->kind != TypeKind::never) {
             return fail(Diagnostic{
                 Code::S0009, expression.value->span,
                 frame.function || frame.closure
@@ -120,14 +130,16 @@ Expr* Jumps::return_(ast::Jump const& expression)
                                          ? fmt::format("write its result type: `-> {}`",
                                                        to_string(inference_.deep(value->type)))
                                          : ""));
+        }
         made->value = value;
         return made;
     }
     ast::ExprKind const kind = ast::without_parentheses(expression.value)->kind;
     bool const has_branches =
         kind == ast::ExprKind::if_ || kind == ast::ExprKind::match || kind == ast::ExprKind::block;
-    if (has_branches && parts_.statements.want_of_body(result) == Want::outcome)
+    if (has_branches && parts_.statements.want_of_body(result) == Want::outcome) {
         return return_outcome(expression, *made);
+    }
     made->value = parts_.contracts.with_postconditions(check_as(expression.value, frame.result));
     return made;
 }
@@ -138,8 +150,9 @@ Expr* Jumps::return_outcome(ast::Jump const& expression, Jump& success)
 {
     Expr* const branches = parts_.statements.as_statement(expression.value, Want::outcome,
                                                           DroppedValue::Place::statement);
-    if (resolve(branches->type)->kind == TypeKind::never)
+    if (resolve(branches->type)->kind == TypeKind::never) {
         return branches;
+    }
     success.value = empty_return_value(expression.span, body_.frames.back()->result);
     auto* made = node<Block>(ExprKind::block, expression.span, scalar(TypeKind::never));
     made->statements = list(
@@ -162,15 +175,18 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     } else {
         made->value = check(expression.value, function_error);
     }
-    if (is_error(made->value))
+    if (is_error(made->value)) {
         return made;
+    }
     TypeRef const type = resolve(made->value->type);
-    if (!is_error_type(type))
+    if (!is_error_type(type)) {
         return fail(Diagnostic{Code::S2001, expression.value->span,
                                fmt::format("`fail` needs an error, found {}", show(type))});
+    }
     if (in_arm) {
-        if (frame->nursery)
+        if (frame->nursery) {
             body_.task_errors[frame->nursery].push_back(type);
+        }
         // The error leaves the arm, and the actor crashes with the reason `error(name)`.
         made->value =
             convert(Conversion::fail,
@@ -180,15 +196,17 @@ Expr* Jumps::fail_(ast::Jump const& expression)
                     environment_.result(scalar(TypeKind::void_), environment_.open_error()));
         return made;
     }
-    if (!function_error && frame && frame->closure)
+    if (!function_error && frame && frame->closure) {
         return fail(
             Diagnostic{Code::S2001, expression.span,
                        "`fail` returns from the closure, whose result is not an error union"}
                 .suggest("write a `for` loop, in which `fail` leaves the enclosing function"));
-    if (!function_error)
+    }
+    if (!function_error) {
         return fail(Diagnostic{Code::S2001, expression.span,
                                "`fail` outside a function returning an error union"}
                         .suggest(fmt::format("declare the result as `T ! {}`", to_string(type))));
+    }
     // Coercing to the whole result type would turn the error into a success for `E ! E`.
     made->value = convert(Conversion::fail, coerce(made->value, function_error), frame->result);
     return made;

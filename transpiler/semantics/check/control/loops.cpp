@@ -14,10 +14,12 @@ Stmt* Statements::while_(ast::While const& syntax)
     body_.scopes.push();
     body_.null_tests.enter_loop(*syntax.body);
     std::size_t const tested = body_.null_tests.mark();
-    if (syntax.condition.value)
+    if (syntax.condition.value) {
         made->condition = parts_.branches.condition(syntax.condition, made->pattern);
-    if (syntax.condition.value && !syntax.condition.pattern)
+    }
+    if (syntax.condition.value && !syntax.condition.pattern) {
         parts_.narrowing.apply_null_tests(syntax.condition.value, true);
+    }
     body_.frame_here().loops.push_back({syntax.label.text, made});
     made->body = block(*syntax.body, Want::nothing, nullptr);
     body_.frame_here().loops.pop_back();
@@ -30,20 +32,24 @@ Stmt* Statements::while_(ast::While const& syntax)
 TypeRef Statements::iterated(Expr*& iterable, std::size_t)
 {
     TypeRef const type = resolve(iterable->type);
-    if (TypeRef const element = element_type(environment_, type))
+    if (TypeRef const element = element_type(environment_, type)) {
         return element;
-    if (type->kind == TypeKind::structure && type->structure == environment_.builtins.channel)
+    }
+    if (type->kind == TypeKind::structure && type->structure == environment_.builtins.channel) {
         return type->arguments[0];
-    if (type->kind == TypeKind::error)
+    }
+    if (type->kind == TypeKind::error) {
         return type;
+    }
     Diagnostic problem{Code::S0005, iterable->span,
                        fmt::format("{} cannot be iterated over", show(type))};
-    if (is_integer(type) || type->kind == TypeKind::variable)
+    if (is_integer(type) || type->kind == TypeKind::variable) {
         problem.suggest("count with a range: `0..<n`");
-    else if (type == environment_.string())
+    } else if (type == environment_.string()) {
         problem.suggest("iterate over its `chars()` or `bytes()`");
-    else
+    } else {
         problem.suggest(unwrap_help(type));
+    }
     report(std::move(problem));
     return environment_.error_type();
 }
@@ -65,9 +71,10 @@ Stmt* Statements::for_(ast::For const& syntax)
         several.elements = syntax.patterns;
         made->pattern = parts_.patterns.declaration(&several, element);
     }
-    if (!parts_.patterns.irrefutable(*made->pattern))
+    if (!parts_.patterns.irrefutable(*made->pattern)) {
         report(Diagnostic{Code::S5001, made->pattern->span,
                           "the pattern of a loop must match every element"});
+    }
     body_.frame_here().loops.push_back({syntax.label.text, made});
     body_.null_tests.enter_loop(*syntax.body);
     made->body = block(*syntax.body, Want::nothing, nullptr);

@@ -28,8 +28,9 @@ Nested nested_kind(ast::Decl const& declaration)
         return Nested::hoisted;
     case ast::DeclKind::function: {
         auto const& function = ast::as<ast::Function>(declaration);
-        if (!function.generics.empty() || !function.owner.empty() || !function.body)
+        if (!function.generics.empty() || !function.owner.empty() || !function.body) {
             return Nested::hoisted;
+        }
         return Nested::closure;
     }
     default:
@@ -50,8 +51,9 @@ ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*
     ModuleScope* const around = body_.context.scope;
     std::vector<ast::Stmt const*> hoisted;
     std::copy_if(statements.begin(), statements.end(), std::back_inserter(hoisted), is_hoisted);
-    if (hoisted.empty())
+    if (hoisted.empty()) {
         return around;
+    }
     ModuleScope& inner = inner_scope(environment_, *around);
     Declarations declarations;
     declare_nested(environment_, declarations, inner, hoisted);
@@ -59,8 +61,9 @@ ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*
     body_.context.scope = &inner;
     record_default_fields(environment_, declarations);
     check_default_fields(environment_, declarations);
-    for (auto const& declared : declarations.functions)
+    for (auto const& declared : declarations.functions) {
         check_function(environment_, *declared.entity);
+    }
     return around;
 }
 
@@ -74,18 +77,20 @@ Stmt* NestedDeclarations::nested_declaration(ast::DeclStmt const& syntax)
     case Nested::refused:
         break;
     }
-    if (syntax.declaration->kind != ast::DeclKind::error)
+    if (syntax.declaration->kind != ast::DeclKind::error) {
         report(Diagnostic{Code::P0010, syntax.span,
                           "this declaration is not allowed inside a function"}
                    .suggest("move it out of the function"));
+    }
     return nullptr;
 }
 
 /// A function inside a function is a closure with a name.
 Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span span)
 {
-    if (function.async)
+    if (function.async) {
         need_service(function.name.span, "async functions");
+    }
     ast::Closure closure_syntax;
     closure_syntax.kind = ast::ExprKind::closure;
     closure_syntax.span = span;
@@ -108,24 +113,28 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     bool known = true;
     for (ast::Parameter const& parameter : function.parameters) {
         known = known && parameter.type;
-        if (known)
+        if (known) {
             parts.push_back(types().read_parameter(parameter.type));
+        }
     }
     // A function without `->` has a result only if one of its `return`s has a value.
     bool const nothing = !function.result && !returns_value(*function.body);
-    while (parts.size() < function.parameters.size())
+    while (parts.size() < function.parameters.size()) {
         parts.push_back(any(function.parameters[parts.size()].span));
+    }
     parts.push_back(function.result ? types().read(function.result)
                     : nothing       ? scalar(TypeKind::void_)
                                     : any(span));
     TypeRef const type = environment_.types.composite(TypeKind::function, std::move(parts), false);
-    if (nothing || (known && function.result))
+    if (nothing || (known && function.result)) {
         made->local->type = type;
+    }
     Local* const local = made->local;
     nested_functions_[local] = &function;
     made->value = parts_.closures.closure(closure_syntax, nothing ? type : nullptr);
-    if (made->value->kind == ExprKind::closure)
+    if (made->value->kind == ExprKind::closure) {
         local->function = as<Closure>(*made->value).function;
+    }
     local->type = made->value->type;
     return made;
 }
@@ -135,12 +144,14 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
 Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Span name)
 {
     auto const found = nested_functions_.find(local);
-    if (found == nested_functions_.end())
+    if (found == nested_functions_.end()) {
         return nullptr;
+    }
     ast::Function const& function = *found->second;
     Names names;
-    for (ast::Parameter const& parameter : function.parameters)
+    for (ast::Parameter const& parameter : function.parameters) {
         names.push_back(parameter.name.text);
+    }
     if (auto problem = find_naming_error(quoted(local->name), names, arguments.written)) {
         parts_.calls.check_each(arguments.written);
         return fail(std::move(*problem));
@@ -149,16 +160,19 @@ Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Spa
     std::size_t next = 0;
     for (ast::Argument const& argument : arguments.written) {
         std::size_t at = next++;
-        if (argument.name)
+        if (argument.name) {
             at = static_cast<std::size_t>(
                 std::find(names.begin(), names.end(), argument.name.text) - names.begin());
-        if (at < placed.size())
+        }
+        if (at < placed.size()) {
             placed[at] = argument;
+        }
     }
     bool complete = arguments.written.size() <= placed.size();
     for (std::size_t at = 0; at < placed.size(); ++at) {
-        if (!placed[at].value && !placed[at].type)
+        if (!placed[at].value && !placed[at].type) {
             placed[at].value = function.parameters[at].value;
+        }
         placed[at].name = {};
         complete = complete && placed[at].value;
     }

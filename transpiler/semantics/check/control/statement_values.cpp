@@ -9,8 +9,9 @@ namespace janus::semantics {
 Want Statements::want_of_body(TypeRef result) const
 {
     result = resolve(result);
-    if (result->kind == TypeKind::void_)
+    if (result->kind == TypeKind::void_) {
         return Want::nothing;
+    }
     bool const only_fails = result->kind == TypeKind::result &&
                             resolve(result->arguments[0])->kind == TypeKind::void_ &&
                             resolve(result->arguments[1])->kind != TypeKind::variable;
@@ -20,8 +21,9 @@ Want Statements::want_of_body(TypeRef result) const
 Expr* Statements::as_statement(ast::Expr const* syntax, Want want, DroppedValue::Place place)
 {
     Expr* value = parts_.expressions.value_or_effect(syntax, want, nullptr);
-    if (want == Want::outcome)
+    if (want == Want::outcome) {
         value = propagate_failure(value);
+    }
     environment_.dropped_values.push_back({value, place});
     return value;
 }
@@ -32,10 +34,12 @@ Expr* Statements::propagate_failure(Expr* value)
     TypeRef const type = resolve(value->type);
     TypeRef const result = resolve(body_.frame_here().result);
     bool const may_fail = type->kind == TypeKind::result;
-    if (!may_fail && !is_error_type(type))
+    if (!may_fail && !is_error_type(type)) {
         return value;
-    if (may_fail && resolve(type->arguments[0])->kind != TypeKind::void_)
+    }
+    if (may_fail && resolve(type->arguments[0])->kind != TypeKind::void_) {
         return parts_.errors.propagated(value, value->span);
+    }
     auto* made = node<Jump>(ExprKind::return_, value->span, scalar(TypeKind::never));
     made->value = parts_.contracts.with_postconditions(coerce(value, result));
     return made;
@@ -45,9 +49,10 @@ Expr* Statements::propagate_failure(Expr* value)
 /// starts with `_` marks the drop as intended.
 void Statements::drop_if_unused(Let const& binding)
 {
-    if (binding.value && !binding.local->name.starts_with('_'))
+    if (binding.value && !binding.local->name.starts_with('_')) {
         environment_.dropped_values.push_back(
             {binding.value, DroppedValue::Place::binding, binding.local});
+    }
 }
 
 } // namespace janus::semantics

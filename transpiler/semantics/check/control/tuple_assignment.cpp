@@ -57,10 +57,12 @@ Statements::Target Statements::tuple_target(ast::Expr const* syntax, std::vector
 /// Evaluates the indexes in a place now, so that an earlier assignment cannot change them.
 void Statements::fix_indexes(Expr& place, std::vector<Stmt*>& statements)
 {
-    if (Expr const* const whole = around(place))
+    if (Expr const* const whole = around(place)) {
         fix_indexes(const_cast<Expr&>(*whole), statements);
-    if (place.kind == ExprKind::index)
+    }
+    if (place.kind == ExprKind::index) {
         as<Index>(place).index = evaluated_once(as<Index>(place).index, statements);
+    }
 }
 
 /// Evaluates the elements of a tuple literal one by one, so that no tuple is built.
@@ -71,14 +73,16 @@ void Statements::take_values(Target const& target, ast::Expr const* syntax,
     if (syntax->kind == ast::ExprKind::tuple && !target.parts.empty()) {
         auto const& elements = ast::as<ast::Many>(*syntax).elements;
         if (elements.size() == target.parts.size()) {
-            for (std::size_t at = 0; at < elements.size(); ++at)
+            for (std::size_t at = 0; at < elements.size(); ++at) {
                 take_values(target.parts[at], elements[at], statements, assignments);
+            }
             return;
         }
     }
     Expr* value = check(syntax, target.type);
-    if (target.place || resolve(value->type)->kind == TypeKind::never)
+    if (target.place || resolve(value->type)->kind == TypeKind::never) {
         value = parts_.operators.with_type(coerce(value, target.type), target.type);
+    }
     assign_parts(target, evaluated_once(value, statements), assignments);
 }
 
@@ -94,8 +98,9 @@ void Statements::assign_parts(Target const& target, Expr* value, std::vector<Stm
     } else if (target.parts.empty() || type->kind != TypeKind::tuple ||
                type->arguments.size() != target.parts.size()) {
         // This gives `_` its type, and reports a value of the wrong shape.
-        if (is_error(coerce(value, target.type)))
+        if (is_error(coerce(value, target.type))) {
             parts_.coercions.poison(target.type);
+        }
     } else {
         for (std::uint32_t at = 0; at < target.parts.size(); ++at) {
             auto* part =
@@ -110,8 +115,9 @@ void Statements::assign_parts(Target const& target, Expr* value, std::vector<Stm
 /// Copies the nodes of `local.0.1`, because a node may have only one parent.
 Expr* Statements::reread(Expr const& value)
 {
-    if (value.kind == ExprKind::local)
+    if (value.kind == ExprKind::local) {
         return local_ref(as<LocalRef>(value).local, value.span);
+    }
     auto* copy = node<TupleElement>(ExprKind::tuple_element, value.span, value.type);
     copy->base = reread(*as<TupleElement>(value).base);
     copy->index = as<TupleElement>(value).index;

@@ -60,8 +60,9 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
     TypeRef const type = resolve(made->value->type);
     bool const result = type->kind == TypeKind::result;
     bool const option = type->kind == TypeKind::option;
-    if (result && !syntax.otherwise)
+    if (result && !syntax.otherwise) {
         environment_.dropped_values.push_back({made->value, DroppedValue::Place::with_step});
+    }
     TypeRef const inner = result || option ? type->arguments[0] : made->value->type;
     Pattern* wanted = step.pattern ? parts_.patterns.pattern(step.pattern, inner)
                                    : parts_.patterns.wildcard(span, inner);
@@ -90,8 +91,9 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
         caught->elements = list(std::vector<Pattern*>{named});
         add(caught, with_failure(state, named->local, span));
     }
-    if (option || !certain)
+    if (option || !certain) {
         add(parts_.patterns.wildcard(span, made->value->type), with_failure(state, nullptr, span));
+    }
     made->arms = list(arms);
     return made;
 }
@@ -105,14 +107,16 @@ void WithChains::infer_failure_type(WithState& state, Span span)
         TypeRef const type = one.error ? resolve(one.error->type) : environment_.open_error();
         error = !error || type == error ? type : environment_.open_error();
     }
-    if (!error)
+    if (!error) {
         return;
+    }
     inference_.unify(state.failure->type, environment_.option(error));
-    for (WithState::Written const& one : state.failures)
+    for (WithState::Written const& one : state.failures) {
         one.assign->value =
             coerce(one.error ? local_ref(one.error, span)
                              : parts_.library_calls.open_error({"NoMatch", span}, {}, span),
                    state.failure->type);
+    }
 }
 
 Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)

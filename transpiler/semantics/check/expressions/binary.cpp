@@ -83,19 +83,24 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
         bool const shifts = op == BinaryOp::shift_left || op == BinaryOp::shift_right;
         right = check(expression.right, shifts ? nullptr : left->type);
     }
-    if (is_error(left) || is_error(right))
+    if (is_error(left) || is_error(right)) {
         return error_node(expression.span);
-    if (Expr* made = diverging_operation(left, right, expression.span))
+    }
+    if (Expr* made = diverging_operation(left, right, expression.span)) {
         return made;
+    }
     if (expression.op == ast::BinaryOp::power && expression.left->kind == ast::ExprKind::unary &&
-        ast::as<ast::Unary>(*expression.left).op == ast::UnaryOp::minus)
+        ast::as<ast::Unary>(*expression.left).op == ast::UnaryOp::minus) {
         report(
             Diagnostic{Code::W0012, expression.left->span, "`-x ** y` means `(-x) ** y`"}.suggest(
                 "add parentheses: `(-x) ** y` or `-(x ** y)`"));
-    if (compare)
+    }
+    if (compare) {
         return comparison(op, left, right, expression.span, expression.op_span);
-    if (op == BinaryOp::shift_left || op == BinaryOp::shift_right)
+    }
+    if (op == BinaryOp::shift_left || op == BinaryOp::shift_right) {
         return shift(op, left, right, expression.span);
+    }
     return arithmetic(op, left, right, expression.span, expression.op_span);
 }
 
@@ -103,8 +108,9 @@ Expr* Operators::coalesce(ast::Binary const& expression, TypeRef expected)
 {
     Expr* operand = parts_.narrowing.as_declared(parts_.channels.check_fallible(expression.left));
     TypeRef const type = resolve(operand->type);
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return operand;
+    }
     if (type->kind != TypeKind::option && type->kind != TypeKind::result) {
         return fail(Diagnostic{
             Code::S0005, expression.left->span,
@@ -143,8 +149,9 @@ Expr* Operators::logical(ast::Binary const& expression)
 
 Expr* Operators::concatenation(BinaryOp op, Expr* left, Expr* right, Span span)
 {
-    if (!inference_.unify(left->type, right->type))
+    if (!inference_.unify(left->type, right->type)) {
         return bad_operands(op, left, right, span);
+    }
     auto* made = node<Binary>(ExprKind::binary, span, left->type);
     made->op = BinaryOp::concatenate;
     made->left = left;
@@ -154,8 +161,9 @@ Expr* Operators::concatenation(BinaryOp op, Expr* left, Expr* right, Span span)
 
 Expr* Operators::with_type(Expr* value, TypeRef type)
 {
-    if (resolve(value->type)->kind != TypeKind::never)
+    if (resolve(value->type)->kind != TypeKind::never) {
         return value;
+    }
     auto* made = node<Block>(ExprKind::block, value->span, type);
     made->statements = list(std::vector<Stmt*>{wrap(value)});
     return made;
@@ -164,20 +172,22 @@ Expr* Operators::with_type(Expr* value, TypeRef type)
 Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
 {
     if (auto untyped = report_untyped(inference_, body_.scopes, {left->type, right->type},
-                                      environment_.error_type()))
+                                      environment_.error_type())) {
         return fail(std::move(*untyped));
+    }
     Diagnostic problem{Code::S0005, span,
                        fmt::format("`{}` cannot combine {} and {}", name_of(op), show(left->type),
                                    show(right->type))};
-    if (is_numeric(resolve(left->type)) && is_numeric(resolve(right->type)))
+    if (is_numeric(resolve(left->type)) && is_numeric(resolve(right->type))) {
         problem.suggest("convert one of them with `as`");
-    else if (std::string help = operand_help(environment_, op, inference_.shown(left->type),
-                                             inference_.shown(right->type));
-             !help.empty())
+    } else if (std::string help = operand_help(environment_, op, inference_.shown(left->type),
+                                               inference_.shown(right->type));
+               !help.empty()) {
         problem.suggest(std::move(help));
-    else if (resolve(left->type) == environment_.string() ||
-             resolve(right->type) == environment_.string())
+    } else if (resolve(left->type) == environment_.string() ||
+               resolve(right->type) == environment_.string()) {
         problem.suggest("convert the other operand to a string: `$\"{value}\"`");
+    }
     parts_.narrowing.explain_null(problem, left);
     parts_.narrowing.explain_null(problem, right);
     return fail(std::move(problem));

@@ -12,25 +12,32 @@ namespace janus::semantics {
 
 Case const* Cases::find_case(TypeRef type, std::string_view name) const
 {
-    if (type->kind != TypeKind::variants)
+    if (type->kind != TypeKind::variants) {
         return nullptr;
-    if (type->variants == environment_.builtins.nursery_result)
+    }
+    if (type->variants == environment_.builtins.nursery_result) {
         name = name == "ok" ? "success" : name == "error" ? "child_failed" : name;
-    for (Case const& case_ : type->variants->cases)
-        if (case_.name == name)
+    }
+    for (Case const& case_ : type->variants->cases) {
+        if (case_.name == name) {
             return &case_;
+        }
+    }
     return nullptr;
 }
 
 TypeRef Cases::variants_of_expected(TypeRef expected) const
 {
-    if (!expected)
+    if (!expected) {
         return nullptr;
+    }
     expected = resolve(expected);
-    if (expected->kind == TypeKind::variants)
+    if (expected->kind == TypeKind::variants) {
         return expected;
-    if (expected->kind == TypeKind::option || expected->kind == TypeKind::result)
+    }
+    if (expected->kind == TypeKind::option || expected->kind == TypeKind::result) {
         return variants_of_expected(expected->arguments[0]);
+    }
     return nullptr;
 }
 
@@ -55,16 +62,18 @@ bool is_positional(Case const& case_)
 Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
 {
     Names names;
-    for (Field const& known : case_.fields)
+    for (Field const& known : case_.fields) {
         names.push_back(known.name);
+    }
     std::string const lacks = name ? fmt::format("no field `{}`", name.text)
                               : names.empty()
                                   ? "no fields"
                                   : fmt::format("only {}", count_with_noun(names.size(), "field"));
     Diagnostic problem{Code::S0001, name ? name.span : value,
                        fmt::format("case `{}` has {}", case_.name, lacks)};
-    if (name && !is_positional(case_))
+    if (name && !is_positional(case_)) {
         suggest_nearest(problem, name.text, names);
+    }
     return problem.at(case_.span, "declared here");
 }
 
@@ -81,8 +90,9 @@ static std::size_t position(Case const& case_, std::string_view name)
 Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::FieldInit> fields,
                               Span span, bool reply_is_optional)
 {
-    if (type->variants->payload_free && fields.empty())
+    if (type->variants->payload_free && fields.empty()) {
         return bare_case(type, case_, span, false);
+    }
     std::vector<Expr*> values(case_.fields.size(), nullptr);
     std::size_t next = 0;
     bool unknown = false;
@@ -90,51 +100,60 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
     bool const skips = reply_is_optional && fields.size() < case_.fields.size();
     for (ast::FieldInit const& field : fields) {
         std::size_t at = next++;
-        if (skips && static_cast<int>(at) == case_.reply_field)
+        if (skips && static_cast<int>(at) == case_.reply_field) {
             at = next++;
+        }
         auto const* word = ast::get_if<ast::NameExpr>(field.value);
-        if (field.name)
+        if (field.name) {
             at = position(case_, field.name.text);
-        else if (word && position(case_, word->name.text) < case_.fields.size())
+        } else if (word && position(case_, word->name.text) < case_.fields.size()) {
             at = position(case_, word->name.text);
+        }
         if (at >= case_.fields.size() || field.spread) {
-            if (!field.name || !body_.context.scope->is_poisoned(field.name.text))
+            if (!field.name || !body_.context.scope->is_poisoned(field.name.text)) {
                 report(unknown_case_field(case_, field.name, field.value->span));
+            }
             unknown = true;
             check(field.value);
             continue;
         }
-        if (values[at])
+        if (values[at]) {
             report(Diagnostic{Code::S0008, field.value->span,
                               fmt::format("field `{}` is given twice", case_.fields[at].name)});
+        }
         values[at] = check_as(field.value, parts_.members.field_type(type, case_.fields[at]));
     }
-    for (std::size_t at = 0; at < values.size(); ++at)
-        if (!values[at])
+    for (std::size_t at = 0; at < values.size(); ++at) {
+        if (!values[at]) {
             values[at] = parts_.defaults.default_of_field(case_.fields[at], resolve(type), span);
+        }
+    }
     std::string names;
     std::string wanted;
     bool only_reply = true;
     for (std::size_t at = 0; at < values.size(); ++at) {
         bool const reply = static_cast<int>(at) == case_.reply_field;
-        if (values[at] || (reply_is_optional && reply))
+        if (values[at] || (reply_is_optional && reply)) {
             continue;
+        }
         names += fmt::format("{}`{}`", names.empty() ? "" : ", ", case_.fields[at].name);
         wanted +=
             (wanted.empty() ? "" : ", ") + show(parts_.members.field_type(type, case_.fields[at]));
         only_reply = only_reply && reply;
     }
-    if (unknown)
+    if (unknown) {
         return error_node(span);
+    }
     if (!names.empty()) {
         Diagnostic problem{
             Code::S2001, span,
             is_positional(case_)
                 ? fmt::format("case `{}` needs a value of type {}", case_.name, wanted)
                 : fmt::format("missing field {} of case `{}`", names, case_.name)};
-        if (only_reply)
+        if (only_reply) {
             problem.suggest(
                 fmt::format("`ask` fills in the reply: `actor.ask(.{} …)`", case_.name));
+        }
         return fail(std::move(problem));
     }
     auto* made = node<ConstructCase>(ExprKind::construct_case, span, type);
@@ -147,14 +166,16 @@ Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments 
                                  bool reply_is_optional)
 {
     std::vector<ast::FieldInit> fields;
-    for (ast::Argument const& argument : arguments.written)
+    for (ast::Argument const& argument : arguments.written) {
         fields.push_back({argument.name, argument.value, false});
-    if (fields.size() > case_.fields.size())
+    }
+    if (fields.size() > case_.fields.size()) {
         return fail(
             Diagnostic{Code::S2001, arguments.span,
                        fmt::format("case `{}` takes {}, {} given", case_.name,
                                    count_with_noun(case_.fields.size(), "value"), fields.size())}
                 .at(case_.span, "declared here"));
+    }
     return case_with_fields(type, case_, fields, arguments.span, reply_is_optional);
 }
 
@@ -162,13 +183,15 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
 {
     ast::Name const name = literal.path[0];
     if (expected && resolve(expected)->kind == TypeKind::error) {
-        for (ast::FieldInit const& field : literal.fields)
+        for (ast::FieldInit const& field : literal.fields) {
             check(field.value);
+        }
         return error_node(literal.span);
     }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (wanted && wanted->kind == TypeKind::one_of)
+    if (wanted && wanted->kind == TypeKind::one_of) {
         return parts_.messages.message_of_protocols(wanted, &literal, false);
+    }
     TypeRef const type = variants_of_expected(expected);
     if (!type) {
         Diagnostic problem{
@@ -180,22 +203,26 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
         return fail(std::move(problem));
     }
     Case const* case_ = find_case(type, name.text);
-    if (!case_)
+    if (!case_) {
         return unknown_case(type, name);
+    }
     return literal.has_fields ? case_with_fields(type, *case_, literal.fields, literal.span, false)
                               : bare_case(type, *case_, literal.span, false);
 }
 
 Expr* Cases::unknown_case(TypeRef type, ast::Name name)
 {
-    if (body_.context.scope->is_poisoned(name.text))
+    if (body_.context.scope->is_poisoned(name.text)) {
         return error_node(name.span);
-    if (type->kind != TypeKind::variants)
+    }
+    if (type->kind != TypeKind::variants) {
         return fail(Diagnostic{Code::S0001, name.span,
                                fmt::format("{} has no member `{}`", show(type), name.text)});
+    }
     Names names;
-    for (Case const& case_ : type->variants->cases)
+    for (Case const& case_ : type->variants->cases) {
         names.push_back(case_.name);
+    }
     Diagnostic problem{Code::S0001, name.span,
                        fmt::format("{} has no case `{}`", show(type), name.text)};
     suggest_nearest(problem, name.text, names);

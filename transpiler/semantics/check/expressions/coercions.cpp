@@ -35,8 +35,9 @@ Expr* Coercions::literal_as_float(Expr* literal, TypeRef numeric)
         }
         return value ? literal : nullptr;
     }
-    if (literal->kind != ExprKind::integer)
+    if (literal->kind != ExprKind::integer) {
         return nullptr;
+    }
     auto* made = node<Floating>(ExprKind::floating, literal->span, numeric);
     made->value = value_of(as<Integer>(*literal));
     return made;
@@ -65,10 +66,13 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
         from->structure == environment_.builtins.actor_ref && to->structure == from->structure) {
         TypeRef const many = resolve(from->arguments[0]);
         TypeRef const wanted = resolve(to->arguments[0]);
-        if (many->kind == TypeKind::one_of && wanted->kind == TypeKind::variants)
-            for (TypeRef protocol : many->arguments)
-                if (inference_.unify(protocol, wanted))
+        if (many->kind == TypeKind::one_of && wanted->kind == TypeKind::variants) {
+            for (TypeRef protocol : many->arguments) {
+                if (inference_.unify(protocol, wanted)) {
                     return convert(Conversion::narrow_ref, expression, to);
+                }
+            }
+        }
     }
     if (from->kind == TypeKind::function && to->kind == TypeKind::function) {
         expression = widen_function(expression, to);
@@ -77,14 +81,16 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
         TypeRef const wanted = resolve(to->arguments.back());
         // A function that cannot fail is accepted where a fallible one is expected.
         if (is_plain_value_type(resolve(parts.back())->kind) && wanted->kind == TypeKind::result &&
-            resolve(wanted->arguments[1])->kind != TypeKind::variable)
+            resolve(wanted->arguments[1])->kind != TypeKind::variable) {
             parts.back() = environment_.types.composite(TypeKind::result,
                                                         {parts.back(), wanted->arguments[1]});
+        }
         bool const plain = to->flag && !from->flag;
         TypeRef const made =
             environment_.types.composite(TypeKind::function, std::move(parts), from->flag || plain);
-        if (!inference_.unify(made, to))
+        if (!inference_.unify(made, to)) {
             return nullptr;
+        }
         return plain ? convert(Conversion::plain_function, expression, to) : expression;
     }
     return inference_.unify(from, to) ? expression : nullptr;
@@ -114,21 +120,27 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
 {
     TypeRef const from = resolve(expression->type);
     TypeRef const to = resolve(expected);
-    if (to->kind == TypeKind::error)
+    if (to->kind == TypeKind::error) {
         poison(expression->type);
-    if (from->kind == TypeKind::error)
+    }
+    if (from->kind == TypeKind::error) {
         poison(expected);
+    }
     if (from == to || from->kind == TypeKind::error || to->kind == TypeKind::error ||
-        from->kind == TypeKind::never)
+        from->kind == TypeKind::never) {
         return expression;
+    }
     bool const floating = is_float(to) || inference_.is_variable(to, VariableKind::floating);
-    if (floating && inference_.is_variable(from, VariableKind::integer))
+    if (floating && inference_.is_variable(from, VariableKind::integer)) {
         return literal_as_float(expression, to);
+    }
     // Add one layer, as from `?T` to `??T`, or from `T ! A` to `(T ! A) ! B`.
     bool const union_type = to->kind == TypeKind::option || to->kind == TypeKind::result;
-    if (union_type && from->kind == to->kind && resolve(to->arguments[0])->kind == to->kind)
-        if (Expr* inner = try_coerce(expression, to->arguments[0]))
+    if (union_type && from->kind == to->kind && resolve(to->arguments[0])->kind == to->kind) {
+        if (Expr* inner = try_coerce(expression, to->arguments[0])) {
             return convert(wrapping(to), inner, to);
+        }
+    }
     if (to->kind == TypeKind::option && from->kind != TypeKind::option &&
         !inference_.is_variable(from, VariableKind::any)) {
         bool const hides_error = from->kind == TypeKind::result && is_open_closure_result(to);
@@ -145,31 +157,38 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
         Expr* inner = try_coerce(expression, to->arguments[0]);
         return inner ? convert(Conversion::ok, inner, to) : nullptr;
     }
-    if (to->kind == TypeKind::dyn && !inference_.is_variable(from, VariableKind::any))
+    if (to->kind == TypeKind::dyn && !inference_.is_variable(from, VariableKind::any)) {
         return dynamic(expression, to);
-    if (slices(from, to))
+    }
+    if (slices(from, to)) {
         return inference_.unify(from->arguments[0], to->arguments[0])
                    ? convert(to->kind == TypeKind::slice ? Conversion::to_slice
                                                          : Conversion::to_list,
                              expression, to)
                    : nullptr;
+    }
     if (from->kind != TypeKind::variable && to->kind != TypeKind::variable) {
-        if (widens(from, to))
+        if (widens(from, to)) {
             return convert(Conversion::widen, expression, to);
-        if (is_error_type(from) && error_fits(from, to))
+        }
+        if (is_error_type(from) && error_fits(from, to)) {
             return convert(Conversion::error_widen, expression, to);
-        if (from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to))
+        }
+        if (from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to)) {
             return convert(Conversion::enum_number, expression, to);
+        }
         if (from->kind == TypeKind::result && to->kind == TypeKind::result &&
             inference_.unify(from->arguments[0], to->arguments[0]) &&
             error_fits(from->arguments[1], to->arguments[1])) {
-            if (inference_.unify(from->arguments[1], to->arguments[1]))
+            if (inference_.unify(from->arguments[1], to->arguments[1])) {
                 return expression;
+            }
             return convert(Conversion::result_error, expression, to);
         }
         if (from->kind == TypeKind::function || from->kind == TypeKind::structure ||
-            to->kind == TypeKind::one_of)
+            to->kind == TypeKind::one_of) {
             return coerce_handle(expression, from, to);
+        }
     }
     return inference_.unify(from, to) ? expression : nullptr;
 }
@@ -185,8 +204,9 @@ TypeRef Coercions::common_type(std::vector<Expr*> const& branches)
     TypeRef common = nullptr;
     for (Expr const* branch : branches) {
         TypeRef const type = resolve(branch->type);
-        if (type->kind == TypeKind::never || type->kind == TypeKind::error)
+        if (type->kind == TypeKind::never || type->kind == TypeKind::error) {
             continue;
+        }
         if (!common) {
             common = type;
             continue;
@@ -212,36 +232,41 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
 {
     TypeRef const from = resolve(expression->type);
     TypeRef const to = resolve(expected);
-    if (auto untyped = report_untyped(inference_, body_.scopes, {from}, environment_.error_type()))
+    if (auto untyped =
+            report_untyped(inference_, body_.scopes, {from}, environment_.error_type())) {
         return fail(std::move(*untyped));
-    if (expression->kind == ExprKind::none && to->kind != TypeKind::variable)
+    }
+    if (expression->kind == ExprKind::none && to->kind != TypeKind::variable) {
         return fail(
             Diagnostic{Code::S2001, expression->span, fmt::format("{} is never null", show(to))}
                 .suggest(fmt::format("to allow `null`, use the type `?{}`", to_string(to))));
+    }
     Diagnostic problem{
         Code::S2001, expression->span,
         fmt::format("expected {}, found {}", show(expected), show(expression->type))};
-    if (to->kind == TypeKind::boolean && from->kind == TypeKind::option)
+    if (to->kind == TypeKind::boolean && from->kind == TypeKind::option) {
         problem.suggest("test it with `!= null`, or unwrap it with `if let Some(x) = …`");
-    else if (from->kind == TypeKind::result && to->kind == TypeKind::option)
+    } else if (from->kind == TypeKind::result && to->kind == TypeKind::option) {
         problem.suggest("add `.ok()` to turn an error into `null`");
-    else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
-             resolve(from->arguments.back())->kind == TypeKind::result &&
-             resolve(to->arguments.back())->kind == TypeKind::option)
+    } else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
+               resolve(from->arguments.back())->kind == TypeKind::result &&
+               resolve(to->arguments.back())->kind == TypeKind::option) {
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
-    else if (is_numeric(from) && is_numeric(to))
+    } else if (is_numeric(from) && is_numeric(to)) {
         problem.suggest(fmt::format("convert it with `as {}`", to_string(to)));
-    else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0]))
+    } else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0])) {
         problem.suggest(fmt::format("wrap it with `{}(…)`", to_string(to)));
-    else if (from->kind == TypeKind::unique && is_coercible(from->arguments[0], to))
+    } else if (from->kind == TypeKind::unique && is_coercible(from->arguments[0], to)) {
         problem.suggest(fmt::format("unwrap it with `as {}`", to_string(to)));
-    else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to))
+    } else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to)) {
         problem.suggest(unwrap_help(from));
-    else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
-             from->kind != TypeKind::void_)
+    } else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
+               from->kind != TypeKind::void_) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
-    if (to->kind == TypeKind::option && is_open_closure_result(to))
+    }
+    if (to->kind == TypeKind::option && is_open_closure_result(to)) {
         inference_.poison(to, environment_.error_type());
+    }
     parts_.narrowing.explain_null(problem, expression);
     return fail(std::move(problem));
 }

@@ -24,17 +24,21 @@ TypeRef Literals::known_type(Expr const* made) const
 
 TypeRef Literals::list_element(TypeRef expected)
 {
-    if (!expected)
+    if (!expected) {
         return nullptr;
+    }
     expected = resolve(expected);
-    if (expected->kind == TypeKind::error)
+    if (expected->kind == TypeKind::error) {
         return expected;
-    if (expected->kind == TypeKind::option || expected->kind == TypeKind::result)
+    }
+    if (expected->kind == TypeKind::option || expected->kind == TypeKind::result) {
         return list_element(expected->arguments[0]);
+    }
     if (expected->kind == TypeKind::array || expected->kind == TypeKind::slice ||
         (expected->kind == TypeKind::structure &&
-         expected->structure == environment_.builtins.list))
+         expected->structure == environment_.builtins.list)) {
         return expected->arguments[0];
+    }
     return nullptr;
 }
 
@@ -47,23 +51,27 @@ Expr* Literals::array(ast::Many const& literal, TypeRef expected)
         elements.push_back(element ? check_as(written, element) : check(written, hint));
     }
     if (std::any_of(elements.begin(), elements.end(),
-                    [this](Expr* made) { return is_error(made); }))
+                    [this](Expr* made) { return is_error(made); })) {
         return error_node(literal.span);
+    }
     if (!element) {
         element = parts_.coercions.common_type(elements);
-        if (!element)
+        if (!element) {
             element = any(literal.span);
-        for (Expr*& made : elements)
+        }
+        for (Expr*& made : elements) {
             made = coerce(made, element);
+        }
     }
     TypeRef type = environment_.list(element);
     if (expected && resolve(expected)->kind == TypeKind::array) {
         type = resolve(expected);
-        if (type->number != elements.size())
+        if (type->number != elements.size()) {
             return fail(
                 Diagnostic{Code::S2001, literal.span,
                            fmt::format("expected {}, found {}",
                                        count_with_noun(type->number, "element"), elements.size())});
+        }
     }
     auto* made = node<Many>(ExprKind::list, literal.span, type);
     made->elements = list(elements);
@@ -78,26 +86,31 @@ Expr* Literals::array_repeat(ast::ArrayRepeat const& literal, TypeRef expected)
     made->value = element ? check_as(literal.value, element) : check(literal.value);
     made->count = check_as(literal.count, scalar(TypeKind::i64));
     made->type = environment_.list(element ? element : made->value->type);
-    if (!wanted || wanted->kind != TypeKind::array)
+    if (!wanted || wanted->kind != TypeKind::array) {
         return made;
+    }
     auto const count = array_size(environment_, body_.context, *literal.count);
-    if (!count)
+    if (!count) {
         return error_node(literal.span);
-    if (*count != wanted->number)
+    }
+    if (*count != wanted->number) {
         return fail(Diagnostic{Code::S2001, literal.span,
                                fmt::format("expected {}, found {}",
                                            count_with_noun(wanted->number, "element"), *count)});
+    }
     made->type = wanted;
     return made;
 }
 
 Expr* Literals::tuple(ast::Many const& literal, TypeRef expected)
 {
-    if (literal.elements.empty())
+    if (literal.elements.empty()) {
         return unit(literal.span);
+    }
     TypeRef wanted = expected ? resolve(expected) : nullptr;
-    if (wanted && (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result))
+    if (wanted && (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result)) {
         wanted = resolve(wanted->arguments[0]);
+    }
     bool const shaped = wanted && wanted->kind == TypeKind::tuple &&
                         wanted->arguments.size() == literal.elements.size();
     std::vector<Expr*> elements;

@@ -14,8 +14,9 @@ ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
     ast::Block made = block;
     auto const* last =
         block.statements.empty() ? nullptr : ast::get_if<ast::Yield>(block.statements.back());
-    if (!last || !last->value)
+    if (!last || !last->value) {
         return made;
+    }
     auto* value = environment.make<ast::ExprStmt>();
     value->kind = ast::StmtKind::expression;
     value->span = last->span;
@@ -34,16 +35,19 @@ Expr* Expressions::comptime(ast::Wrapped const& expression, Want want, TypeRef e
 {
     ast::Expr const* operand = ast::without_parentheses(expression.operand);
     Expr* made = nullptr;
-    if (auto const* whole = ast::get_if<ast::BlockExpr>(operand))
+    if (auto const* whole = ast::get_if<ast::BlockExpr>(operand)) {
         made = parts_.statements.block(with_yielded_value(environment_, *whole->block), want,
                                        expected);
-    else
+    } else {
         made = value_or_effect(operand, want, expected);
-    if (is_error(made))
+    }
+    if (is_error(made)) {
         return made;
-    if (Expr const* changing = not_constant(environment_, *made))
+    }
+    if (Expr const* changing = not_constant(environment_, *made)) {
         environment_.unsupported(changing->span, "a non-constant expression in `comptime`",
                                  "remove `comptime` to compute the value at run time");
+    }
     return made;
 }
 

@@ -15,19 +15,22 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (changing)
+        if (changing) {
             return;
-        if (may_change(*slot))
+        }
+        if (may_change(*slot)) {
             changing = slot;
-        else
+        } else {
             for_each_child(*slot, *this);
+        }
     }
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::let || slot->kind == StmtKind::expression)
+        if (slot->kind == StmtKind::let || slot->kind == StmtKind::expression) {
             for_each_child(*slot, *this);
-        else if (!changing)
+        } else if (!changing) {
             changing = first_expression(*slot);
+        }
     }
     void bind(Local& local) override { bound_.insert(&local); }
 

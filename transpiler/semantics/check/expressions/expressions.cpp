@@ -20,10 +20,11 @@ Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeR
     case Kind::char_literal: {
         if (TypeRef const wanted = expected ? resolve(expected) : nullptr;
             wanted && wanted->kind == TypeKind::structure &&
-            wanted->structure == environment_.builtins.string)
+            wanted->structure == environment_.builtins.string) {
             return fail(
                 Diagnostic{Code::S2001, span, "expected `String`, found a character"}.suggest(
                     "write it in double quotes"));
+        }
         auto* made =
             node<Integer>(ExprKind::integer, span, inference_.fresh(VariableKind::integer, span));
         made->low = ast::as<ast::CharLiteral>(*expression).code_point;
@@ -36,8 +37,9 @@ Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeR
     }
     case Kind::null_literal: {
         TypeRef const wanted = expected ? resolve(expected) : nullptr;
-        if (wanted && wanted->kind == TypeKind::error)
+        if (wanted && wanted->kind == TypeKind::error) {
             return error_node(span);
+        }
         bool const option = wanted && wanted->kind == TypeKind::option;
         return node<Expr>(ExprKind::none, span,
                           option ? wanted : environment_.option(any_or_integer(span)));
@@ -141,8 +143,9 @@ Expr* Expressions::check_time(ast::Expr const* expression, bool as_number)
 {
     Expr* const made = check(expression, scalar(TypeKind::i64));
     TypeRef const duration = environment_.types.structure(environment_.builtins.duration);
-    if (resolve(made->type) != duration)
+    if (resolve(made->type) != duration) {
         return coerce(made, scalar(TypeKind::i64));
+    }
     return as_number ? call_builtin(builtin_method(*duration->structure, "millis"), {made},
                                     scalar(TypeKind::i64), made->span)
                      : made;

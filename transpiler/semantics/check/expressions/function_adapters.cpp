@@ -12,18 +12,22 @@ Expr* Coercions::widen_function(Expr* function, TypeRef expected)
 {
     TypeRef const from = resolve(function->type);
     TypeRef const to = resolve(expected);
-    if (from->kind != TypeKind::function || to->kind != TypeKind::function)
+    if (from->kind != TypeKind::function || to->kind != TypeKind::function) {
         return function;
+    }
     TypeRef const given = resolve(from->arguments.back());
     TypeRef const wanted = resolve(to->arguments.back());
-    if (wanted->kind != TypeKind::result)
+    if (wanted->kind != TypeKind::result) {
         return function;
+    }
     TypeRef const error = resolve(wanted->arguments[1]);
-    if (given->kind == TypeKind::void_ && error->kind != TypeKind::variable)
+    if (given->kind == TypeKind::void_ && error->kind != TypeKind::variable) {
         return with_result(function, environment_.result(given, error));
+    }
     TypeRef const own = given->kind == TypeKind::result ? resolve(given->arguments[1]) : error;
-    if (own == error || !is_error_type(own) || !error_fits(own, error))
+    if (own == error || !is_error_type(own) || !error_fits(own, error)) {
         return function;
+    }
     return with_result(function, environment_.result(given->arguments[0], error));
 }
 
@@ -67,8 +71,9 @@ Expr* Coercions::with_result(Expr* function, TypeRef result)
         ExprKind::closure, span,
         environment_.types.composite(TypeKind::function, std::move(parts), type->flag));
     closure->function = &adapter;
-    if (before.empty())
+    if (before.empty()) {
         return closure;
+    }
     auto* block = node<Block>(ExprKind::block, span, closure->type);
     block->statements = list(before);
     block->value = closure;

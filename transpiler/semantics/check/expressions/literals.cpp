@@ -13,16 +13,19 @@ Expr* Literals::integer(ast::IntLiteral const& literal, TypeRef expected)
     TypeRef type = nullptr;
     if (!literal.suffix.empty()) {
         type = types().find_named(literal.suffix, {}, literal.span);
-        if (!type || !is_numeric(type))
+        if (!type || !is_numeric(type)) {
             return fail(Diagnostic{Code::S0003, literal.span,
                                    fmt::format("`{}` is not a numeric type", literal.suffix)});
+        }
     }
-    if (literal.too_large)
+    if (literal.too_large) {
         return fail(
             Diagnostic{Code::S2001, literal.span, "the literal is too large for any integer type"});
+    }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (!type && wanted && (is_integer(wanted) || wanted->kind == TypeKind::character))
+    if (!type && wanted && (is_integer(wanted) || wanted->kind == TypeKind::character)) {
         type = wanted;
+    }
     auto* made = node<Integer>(ExprKind::integer, literal.span,
                                type ? type : inference_.fresh(VariableKind::integer, literal.span));
     made->low = literal.low;
@@ -34,15 +37,18 @@ Expr* Literals::integer(ast::IntLiteral const& literal, TypeRef expected)
 Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)
 {
     TypeRef type = nullptr;
-    if (!literal.suffix.empty())
+    if (!literal.suffix.empty()) {
         type = types().find_named(literal.suffix, {}, literal.span);
+    }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (!type && wanted && is_float(wanted))
+    if (!type && wanted && is_float(wanted)) {
         type = wanted;
-    if (type && !is_float(type))
+    }
+    if (type && !is_float(type)) {
         return fail(Diagnostic{
             Code::S2001, literal.span,
             fmt::format("a floating-point literal cannot have the type `{}`", literal.suffix)});
+    }
     auto* made =
         node<Floating>(ExprKind::floating, literal.span,
                        type ? type : inference_.fresh(VariableKind::floating, literal.span));
@@ -52,8 +58,9 @@ Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)
 
 Expr* Literals::string(ast::StringLiteral const& literal)
 {
-    if (literal.form == ast::StringForm::regex) // the parser has already reported it
+    if (literal.form == ast::StringForm::regex) { // the parser has already reported it
         return error_node(literal.span);
+    }
     bool const bytes = literal.form == ast::StringForm::bytes;
     auto* made = node<Text>(bytes ? ExprKind::bytes : ExprKind::string, literal.span,
                             bytes ? environment_.types.structure(environment_.builtins.bytes)
@@ -69,15 +76,18 @@ Expr* Literals::interpolation(ast::Interpolation const& literal)
         InterpolationPart made;
         made.text = part.text;
         made.format = part.format;
-        if (part.value)
+        if (part.value) {
             made.value = parts_.intrinsics.displayed(
                 check(part.value, parts_.intrinsics.type_of_null(part.value)));
-        if (part.value && !part.format.empty() && !is_error(made.value))
+        }
+        if (part.value && !part.format.empty() && !is_error(made.value)) {
             if (std::string wrong = format_error(part.format, resolve(made.value->type));
-                !wrong.empty())
+                !wrong.empty()) {
                 report(Diagnostic{Code::S2001, part.value->span, std::move(wrong)}.suggest(
                     "write a width (`8`, `<8`, `08`), a precision (`.2f`) or a base (`x`, `X`, "
                     "`b`)"));
+            }
+        }
         parts.push_back(made);
     }
     auto* made = node<Interpolation>(ExprKind::interpolation, literal.span, environment_.string());

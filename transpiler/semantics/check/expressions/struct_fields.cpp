@@ -12,18 +12,21 @@ namespace janus::semantics {
 void Structs::unknown_struct_field(Struct const& structure, ast::Name name, Span value)
 {
     if (body_.context.scope->is_poisoned(structure.name) ||
-        (name && body_.context.scope->is_poisoned(name.text)))
+        (name && body_.context.scope->is_poisoned(name.text))) {
         return;
+    }
     std::vector<std::string_view> names;
-    for (Field const& known : structure.fields)
+    for (Field const& known : structure.fields) {
         names.push_back(known.name);
+    }
     Diagnostic problem{Code::S0001, name ? name.span : value,
                        name
                            ? fmt::format("struct `{}` has no field `{}`", structure.name, name.text)
                            : fmt::format("struct `{}` has only {}", structure.name,
                                          count_with_noun(structure.fields.size(), "field"))};
-    if (std::string const near{nearest_name(name.text, names)}; name && !near.empty())
+    if (std::string const near{nearest_name(name.text, names)}; name && !near.empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near), near);
+    }
     report(std::move(problem));
 }
 
@@ -34,8 +37,9 @@ std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values
 {
     std::string missing;
     for (std::size_t at = 0; at < values.size(); ++at) {
-        if (values[at])
+        if (values[at]) {
             continue;
+        }
         Field const& field = type->structure->fields[at];
         if (base) {
             auto* copied =
@@ -57,12 +61,15 @@ std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values
 /// written before `..base` are evaluated first, to keep the order of evaluation.
 std::vector<Stmt*> Structs::evaluate_once(std::vector<Expr*>& values, Expr*& base)
 {
-    if (!base || base->kind == ExprKind::local || is_error(base))
+    if (!base || base->kind == ExprKind::local || is_error(base)) {
         return {};
+    }
     std::vector<Expr**> held;
-    for (Expr*& value : values)
-        if (value && value->span.begin < base->span.begin && value->kind != ExprKind::closure)
+    for (Expr*& value : values) {
+        if (value && value->span.begin < base->span.begin && value->kind != ExprKind::closure) {
             held.push_back(&value);
+        }
+    }
     std::sort(held.begin(), held.end(),
               [](Expr** left, Expr** right) { return (*left)->span.begin < (*right)->span.begin; });
     held.push_back(&base);
@@ -80,15 +87,19 @@ std::vector<Stmt*> Structs::evaluate_once(std::vector<Expr*>& values, Expr*& bas
 
 Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span span)
 {
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return error_node(span);
-    if (type->kind != TypeKind::structure || type->structure->builtin)
+    }
+    if (type->kind != TypeKind::structure || type->structure->builtin) {
         return fail(Diagnostic{Code::S2001, span, fmt::format("{} is not a struct", show(type))});
+    }
     Struct& structure = *type->structure;
     auto position = [&](std::string_view name) {
-        for (std::size_t at = 0; at < structure.fields.size(); ++at)
-            if (structure.fields[at].name == name)
+        for (std::size_t at = 0; at < structure.fields.size(); ++at) {
+            if (structure.fields[at].name == name) {
                 return at;
+            }
+        }
         return structure.fields.size();
     };
     bool named = false;
@@ -106,17 +117,20 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
     for (ast::FieldInit const& field : fields) {
         if (field.spread) {
             auto const* marker = ast::get_if<ast::NameExpr>(field.value);
-            if (!(marker && marker->name.text == "defaults"))
+            if (!(marker && marker->name.text == "defaults")) {
                 base = parts_.operators.with_type(check_as(field.value, type), type);
+            }
             continue;
         }
         std::size_t at = next;
         ast::Name name = field.name;
         if (auto const* word = ast::get_if<ast::NameExpr>(field.value);
-            !name && word && (named || shorthand))
+            !name && word && (named || shorthand)) {
             name = word->name;
-        if (name)
+        }
+        if (name) {
             at = position(name.text);
+        }
         ++next;
         if (at >= structure.fields.size()) {
             unknown_struct_field(structure, name, field.value->span);
@@ -124,9 +138,10 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
             check(field.value);
             continue;
         }
-        if (values[at])
+        if (values[at]) {
             report(Diagnostic{Code::S0008, field.value->span,
                               fmt::format("field `{}` is given twice", structure.fields[at].name)});
+        }
         values[at] = check_as(field.value, parts_.members.field_type(type, structure.fields[at]));
     }
     return constructed(type, values, base, unknown, span);
@@ -138,14 +153,16 @@ Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base,
     std::vector<Stmt*> const before = evaluate_once(values, base);
     std::string const missing = fill_from_defaults(type, values, base, span);
     // The node is built despite the error, so that the code after it can be checked.
-    if (!missing.empty() && !unknown)
+    if (!missing.empty() && !unknown) {
         report(Diagnostic{
             Code::S2001, span,
             fmt::format("missing field {} of struct `{}`", missing, type->structure->name)});
+    }
     auto* made = node<Construct>(ExprKind::construct, span, type);
     made->fields = list(values);
-    if (before.empty())
+    if (before.empty()) {
         return made;
+    }
     auto* block = node<Block>(ExprKind::block, span, type);
     block->statements = list(before);
     block->value = made;

@@ -11,11 +11,13 @@ namespace janus::semantics {
 Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
 {
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin)
+    if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin) {
         return construct(wanted, literal.fields, literal.span);
+    }
     if (wanted && wanted->kind == TypeKind::error) {
-        for (ast::FieldInit const& field : literal.fields)
+        for (ast::FieldInit const& field : literal.fields) {
             check(field.value);
+        }
         return error_node(literal.span);
     }
     return fail(
@@ -27,11 +29,13 @@ Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
 static TypeRef as_expected(Inference& inference, TypeRef type, TypeRef expected)
 {
     TypeRef wanted = expected ? inference.resolve(expected) : nullptr;
-    while (wanted && (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result))
+    while (wanted && (wanted->kind == TypeKind::option || wanted->kind == TypeKind::result)) {
         wanted = inference.resolve(wanted->arguments[0]);
+    }
     if (type && wanted && type->kind == wanted->kind && !type->arguments.empty() &&
-        type->structure == wanted->structure && type->variants == wanted->variants)
+        type->structure == wanted->structure && type->variants == wanted->variants) {
         inference.unify(type, wanted);
+    }
     return type;
 }
 
@@ -60,45 +64,55 @@ Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef>
     owner.arguments = literal.type_arguments;
     TypeRef type = nullptr;
     if (around.kind == SymbolKind::variants && arguments.empty()) {
-        for (std::size_t at = 0; at < around.variants->generics.size(); ++at)
+        for (std::size_t at = 0; at < around.variants->generics.size(); ++at) {
             arguments.push_back(any(literal.span));
+        }
         type = as_expected(inference_,
                            environment_.types.variants(around.variants, std::move(arguments)),
                            expected);
     } else {
         type = types().read(&owner);
     }
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return error_node(literal.span);
-    if (type->kind == TypeKind::variants)
-        if (Case const* case_ = parts_.cases.find_case(type, literal.path.back().text))
+    }
+    if (type->kind == TypeKind::variants) {
+        if (Case const* case_ = parts_.cases.find_case(type, literal.path.back().text)) {
             return parts_.cases.case_with_fields(type, *case_, literal.fields, literal.span, false);
+        }
+    }
     return parts_.cases.unknown_case(type, literal.path.back());
 }
 
 Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
 {
     std::vector<TypeRef> arguments;
-    for (ast::Type const* argument : literal.type_arguments)
+    for (ast::Type const* argument : literal.type_arguments) {
         arguments.push_back(types().read(argument));
+    }
     if (literal.path.size() == 1) {
         ast::Name const name = literal.path[0];
         Symbol const symbol = body_.context.scope->find(name.text);
-        if (arguments.empty() && symbol.kind != SymbolKind::variants)
-            for (std::size_t at = 0; at < symbol.type_parameters(); ++at)
+        if (arguments.empty() && symbol.kind != SymbolKind::variants) {
+            for (std::size_t at = 0; at < symbol.type_parameters(); ++at) {
                 arguments.push_back(any(literal.span));
+            }
+        }
         TypeRef const wanted = parts_.cases.variants_of_expected(expected);
-        if (!symbol.is_type() && wanted)
-            if (Case const* case_ = parts_.cases.find_case(wanted, name.text))
+        if (!symbol.is_type() && wanted) {
+            if (Case const* case_ = parts_.cases.find_case(wanted, name.text)) {
                 return parts_.cases.case_with_fields(wanted, *case_, literal.fields, literal.span,
                                                      false);
+            }
+        }
         // `Vec { x: 1 }` cannot mean the library's generic list, so it may declare a struct.
         // `HttpResponse { … }` does mean the library's type.
         bool const of_program = symbol && !(symbol.structure && symbol.structure->builtin &&
                                             !symbol.structure->generics.empty());
         if (!of_program && literal.type_arguments.empty() &&
-            declare_record(environment_, *body_.context.scope, literal))
+            declare_record(environment_, *body_.context.scope, literal)) {
             return record_literal(literal);
+        }
         TypeRef const type = as_expected(
             inference_, types().find_named(name.text, arguments, literal.span), expected);
         return type ? construct(type, literal.fields, literal.span) : undeclared_literal(literal);
@@ -117,8 +131,9 @@ std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> con
         ast::FieldInit const& field = literal.fields[at];
         bool const unknown =
             types[at]->kind == TypeKind::error || types[at]->kind == TypeKind::variable;
-        if (!field.name || field.spread || unknown)
+        if (!field.name || field.spread || unknown) {
             return {};
+        }
         fields += fmt::format("{}{}: {}", fields.empty() ? "" : ", ", field.name.text,
                               to_string(types[at]));
     }
@@ -133,11 +148,13 @@ std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> con
 Expr* Structs::record_literal(ast::Literal const& literal)
 {
     Expr* const made = struct_literal(literal, nullptr);
-    if (is_error(made))
+    if (is_error(made)) {
         return made;
+    }
     std::vector<TypeRef> fields;
-    for (TypeRef const type : resolve(made->type)->arguments)
+    for (TypeRef const type : resolve(made->type)->arguments) {
         fields.push_back(inference_.shown(type));
+    }
     report(Diagnostic{Code::W0004, literal.path[0].span,
                       fmt::format("no struct `{}` is declared", literal.path[0].text)}
                .note("its fields are inferred from this literal")
@@ -149,8 +166,9 @@ Expr* Structs::record_literal(ast::Literal const& literal)
 Expr* Structs::undeclared_literal(ast::Literal const& literal)
 {
     std::vector<TypeRef> fields;
-    for (ast::FieldInit const& field : literal.fields)
+    for (ast::FieldInit const& field : literal.fields) {
         fields.push_back(inference_.shown(check(field.value)->type));
+    }
     types().unknown(literal.path[0].text, literal.path[0].span, declaration_of(literal, fields));
     return error_node(literal.span);
 }

@@ -15,8 +15,9 @@ static std::optional<std::vector<ast::FieldInit>> as_fields(ast::Table const& li
     std::vector<ast::FieldInit> fields;
     for (ast::TableEntry const& entry : literal.entries) {
         auto const* word = ast::get_if<ast::NameExpr>(entry.key);
-        if (entry.key && !word)
+        if (entry.key && !word) {
             return std::nullopt;
+        }
         fields.push_back({word ? word->name : ast::Name{}, entry.value, !entry.key});
     }
     return fields;
@@ -27,9 +28,11 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     bool const map = wanted && is_map(wanted);
     Struct* const kind = map ? wanted->structure : environment_.builtins.hash_map;
-    if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin)
-        if (std::optional<std::vector<ast::FieldInit>> fields = as_fields(literal))
+    if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin) {
+        if (std::optional<std::vector<ast::FieldInit>> fields = as_fields(literal)) {
             return parts_.structs.construct(wanted, *fields, literal.span);
+        }
+    }
     TypeRef key = map ? wanted->arguments[0] : nullptr;
     TypeRef value = map ? wanted->arguments[1] : nullptr;
     std::vector<Expr*> entries;
@@ -70,11 +73,12 @@ Expr* Literals::table_part(ast::Expr const* written, Struct* kind, TypeRef& key,
     Expr* part = known ? check_as(written, environment_.types.structure(kind, {key, value}))
                        : check(written);
     TypeRef const type = resolve(part->type);
-    if (type->kind != TypeKind::structure || type->structure != kind)
+    if (type->kind != TypeKind::structure || type->structure != kind) {
         return is_error(part)
                    ? part
                    : fail(Diagnostic{Code::S2001, written->span,
                                      fmt::format("`..` needs a map here, found {}", show(type))});
+    }
     key = key ? key : type->arguments[0];
     value = value ? value : type->arguments[1];
     return part;
@@ -104,8 +108,9 @@ Expr* Literals::spread_table(MapLiteral* table, std::vector<Spread> const& sprea
     for (std::size_t i = 0; i < spreads.size(); ++i) {
         std::size_t const end = i + 1 < spreads.size() ? spreads[i + 1].at : entries.size();
         add(spreads[i].map);
-        if (end > spreads[i].at)
+        if (end > spreads[i].at) {
             add(part(spreads[i].at, end));
+        }
     }
     auto* made = node<Block>(ExprKind::block, span, table->type);
     made->statements = list(statements);

@@ -16,17 +16,20 @@ bool Operators::is_duration(Expr const* value) const
 Expr* Operators::as_factor(Expr* value)
 {
     TypeRef const type = resolve(value->type);
-    if (is_float(type) || inference_.is_variable(type, VariableKind::floating))
+    if (is_float(type) || inference_.is_variable(type, VariableKind::floating)) {
         return parts_.coercions.try_coerce(value, scalar(TypeKind::f64));
+    }
     return parts_.coercions.try_coerce(value, scalar(TypeKind::i64));
 }
 
 /// Calls the prelude's function `name` whose parameters have the types of the operands.
 Expr* Operators::time_function(std::string_view name, std::vector<Expr*> operands, Span span)
 {
-    for (Function* function : environment_.prelude.functions.at(name))
-        if (function->parameters[0]->type == resolve(operands[0]->type))
+    for (Function* function : environment_.prelude.functions.at(name)) {
+        if (function->parameters[0]->type == resolve(operands[0]->type)) {
             return call_builtin(*function, std::move(operands), function->result, span);
+        }
+    }
     return nullptr;
 }
 
@@ -45,17 +48,21 @@ Expr* Operators::time_arithmetic(BinaryOp op, Expr* left, Expr* right, Span span
     }
     if (is_duration(right)) {
         if ((adds && is_timestamp(left)) ||
-            ((adds || op == BinaryOp::remainder) && is_duration(left)))
+            ((adds || op == BinaryOp::remainder) && is_duration(left))) {
             return binary_node(op, left, right, span);
-        if (op == BinaryOp::divide && is_duration(left))
+        }
+        if (op == BinaryOp::divide && is_duration(left)) {
             return time_function("duration.ratio", {left, right}, span);
+        }
         Expr* const factor = op == BinaryOp::multiply ? as_factor(left) : nullptr;
         return factor ? time_function("duration.scale", {factor, right}, span) : nullptr;
     }
-    if (!is_duration(left))
+    if (!is_duration(left)) {
         return nullptr;
-    if (op == BinaryOp::add && is_timestamp(right))
+    }
+    if (op == BinaryOp::add && is_timestamp(right)) {
         return time_function("duration.after", {left, right}, span);
+    }
     bool const scales = op == BinaryOp::multiply || op == BinaryOp::divide;
     Expr* const factor = scales ? as_factor(right) : nullptr;
     return factor ? binary_node(op, left, factor, span) : nullptr;

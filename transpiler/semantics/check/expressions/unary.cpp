@@ -13,8 +13,9 @@ static void negate_literal(Integer& literal)
     literal.low = ~literal.low + 1;
     literal.high = ~literal.high + (literal.low == 0 ? 1 : 0);
     // 2^127 has the same bits as the smallest `i128`, so only `huge` distinguishes them.
-    if (literal.low == 0 && literal.high == std::uint64_t{1} << 63)
+    if (literal.low == 0 && literal.high == std::uint64_t{1} << 63) {
         literal.huge = !literal.huge;
+    }
 }
 
 Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
@@ -27,10 +28,12 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
     }
     if (expression.op == ast::UnaryOp::reference || expression.op == ast::UnaryOp::reference_mut) {
         TypeRef const wanted = expected ? resolve(expected) : nullptr;
-        if (wanted && wanted->kind == TypeKind::dyn)
+        if (wanted && wanted->kind == TypeKind::dyn) {
             return parts_.coercions.dynamic_reference(expression, wanted);
-        if (expression.op == ast::UnaryOp::reference)
+        }
+        if (expression.op == ast::UnaryOp::reference) {
             return check(expression.operand, expected);
+        }
         check(expression.operand);
         return fail(
             Diagnostic{Code::S2001, expression.span, "a `&mut` reference is not allowed here"}
@@ -42,8 +45,9 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
     bool const hints = wanted && (is_numeric(wanted) || is_flags(wanted));
     Expr* operand = check(expression.operand, hints ? wanted : nullptr);
     TypeRef const type = resolve(operand->type);
-    if (type->kind == TypeKind::error || type->kind == TypeKind::never)
+    if (type->kind == TypeKind::error || type->kind == TypeKind::never) {
         return operand;
+    }
     bool const negate = expression.op == ast::UnaryOp::minus;
     if (negate && operand->kind == ExprKind::integer && !is_float(type)) {
         negate_literal(as<Integer>(*operand));
@@ -55,8 +59,9 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         operand->span = expression.span;
         return operand;
     }
-    if (negate && is_duration(operand))
+    if (negate && is_duration(operand)) {
         return time_function("duration.negate", {operand}, expression.span);
+    }
     if (!negate && is_flags(type)) {
         auto* inverted = node<Unary>(ExprKind::unary, expression.span, operand->type);
         inverted->op = UnaryOp::bit_not;
@@ -67,12 +72,14 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
     bool const floating = is_float(type) || inference_.is_variable(type, VariableKind::floating);
     if (auto untyped = whole || floating ? std::nullopt
                                          : report_untyped(inference_, body_.scopes, {type},
-                                                          environment_.error_type()))
+                                                          environment_.error_type())) {
         return fail(std::move(*untyped));
-    if (!whole && !(negate && floating))
+    }
+    if (!whole && !(negate && floating)) {
         return fail(Diagnostic{Code::S0005, expression.span,
                                fmt::format("`{}` needs {}, found {}", negate ? "-" : "~",
                                            negate ? "a number" : "an integer", show(type))});
+    }
     auto* made = node<Unary>(ExprKind::unary, expression.span, operand->type);
     made->op = negate ? UnaryOp::negate : UnaryOp::bit_not;
     made->operand = operand;
@@ -84,8 +91,9 @@ Expr* Operators::boolean(ast::Expr const* expression)
     Expr* made = check(expression, scalar(TypeKind::boolean));
     bool const counts =
         made->kind == ExprKind::call && as<Call>(*made).function->kind == FunctionKind::builtin;
-    if (!counts || resolve(made->type)->kind != TypeKind::i32)
+    if (!counts || resolve(made->type)->kind != TypeKind::i32) {
         return coerce(made, scalar(TypeKind::boolean));
+    }
     // The library's C-style functions return 1 or 0, which is accepted with a warning.
     report(Diagnostic{Code::W0100, expression->span, "an integer is used as a condition"}.suggest(
         "compare it: `… == 1`"));
@@ -102,10 +110,12 @@ Expr* Operators::cast(ast::Cast const& expression)
     TypeRef const target = types().read(expression.type);
     Expr* operand = check(expression.operand);
     TypeRef from = resolve(operand->type);
-    if (target->kind == TypeKind::error || from->kind == TypeKind::error)
+    if (target->kind == TypeKind::error || from->kind == TypeKind::error) {
         return error_node(expression.span);
-    if (from->kind == TypeKind::unique && resolve(inference_.deep(from->arguments[0])) == target)
+    }
+    if (from->kind == TypeKind::unique && resolve(inference_.deep(from->arguments[0])) == target) {
         return convert(Conversion::unwrap_unique, operand, target);
+    }
     bool const to_number =
         is_numeric(target) || is_any_number(target) || target->kind == TypeKind::character;
     if (to_number && from->kind == TypeKind::variants && from->variants->payload_free) {
@@ -113,37 +123,44 @@ Expr* Operators::cast(ast::Cast const& expression)
         from = scalar(TypeKind::i32);
     }
     if (inference_.is_variable(from, VariableKind::integer) && operand->kind == ExprKind::integer &&
-        may_be_integer(target))
+        may_be_integer(target)) {
         inference_.unify(from, target);
-    else if (from->kind == TypeKind::variable)
+    } else if (from->kind == TypeKind::variable) {
         from = parts_.final_types.finish_type(from), inference_.unify(operand->type, from);
-    if (resolve(operand->type) == target)
+    }
+    if (resolve(operand->type) == target) {
         return operand;
+    }
     bool const from_number = is_numeric(from) || is_any_number(from) ||
                              from->kind == TypeKind::character ||
                              (from->kind == TypeKind::boolean && is_integer(target));
-    if (to_number && from_number)
+    if (to_number && from_number) {
         return convert(Conversion::cast, operand, target);
-    if (Expr* made = parts_.coercions.try_coerce(operand, target))
+    }
+    if (Expr* made = parts_.coercions.try_coerce(operand, target)) {
         return made;
+    }
     return fail(Diagnostic{Code::S2001, expression.span,
                            fmt::format("{} cannot be converted to {}", show(from), show(target))});
 }
 
 Expr* Operators::range(ast::Range const& expression, TypeRef)
 {
-    if (!expression.low || !expression.high)
+    if (!expression.low || !expression.high) {
         return fail(Diagnostic{Code::S0005, expression.span, "this range needs both bounds"});
+    }
     Expr* low = check(expression.low);
     Expr* high = check(expression.high, low->type);
-    if (!make_equal(low, high))
+    if (!make_equal(low, high)) {
         return bad_operands(BinaryOp::less, low, high, expression.span);
+    }
     TypeRef const bound = resolve(low->type);
     if (!may_be_integer(bound) && bound->kind != TypeKind::character &&
-        bound->kind != TypeKind::error && !inference_.is_variable(bound, VariableKind::integer))
+        bound->kind != TypeKind::error && !inference_.is_variable(bound, VariableKind::integer)) {
         return fail(Diagnostic{
             Code::S0005, expression.span,
             fmt::format("the bounds of a range must be integers, found {}", show(bound))});
+    }
     auto* made = node<RangeValue>(ExprKind::range, expression.span,
                                   environment_.types.composite(TypeKind::range, {low->type}));
     made->low = low;

@@ -13,10 +13,11 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
 {
     constexpr std::int64_t min_reminder_ms = 1000;
     if (std::optional<std::int64_t> const time = literal_milliseconds(argument.value);
-        time && *time < min_reminder_ms)
+        time && *time < min_reminder_ms) {
         report(Diagnostic{Code::S2001, argument.value->span,
                           "the delay or period of a reminder must be at least 1000 milliseconds"}
                    .suggest("use `send_after` for shorter times"));
+    }
     return parts_.expressions.check_time(argument.value);
 }
 
@@ -24,10 +25,11 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
 /// `self.forget("name")`.
 Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
 {
-    if (!body_.actor->grain)
+    if (!body_.actor->grain) {
         return fail(
             Diagnostic{Code::P0010, arguments.span, "only a grain can have reminders"}.suggest(
                 fmt::format("use `send_after`, or declare `grain {}`", body_.actor->name)));
+    }
     bool const reminds = name.text == "remind";
     Expr* what = nullptr;
     Expr* after = nullptr;
@@ -35,25 +37,28 @@ Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
     bool fits = true;
     for (ast::Argument const& argument : arguments.written) {
         std::string_view const word = argument.name.text;
-        if (!argument.value)
+        if (!argument.value) {
             fits = false;
-        else if (word.empty() && !what)
+        } else if (word.empty() && !what) {
             what = check_as(argument.value, environment_.string());
-        else if (reminds && word == "after" && !after)
+        } else if (reminds && word == "after" && !after) {
             after = reminder_time(argument);
-        else if (reminds && word == "every" && !every)
+        } else if (reminds && word == "every" && !every) {
             every = reminder_time(argument);
-        else
+        } else {
             fits = false;
+        }
     }
-    if (!fits || !what || (reminds && !after))
+    if (!fits || !what || (reminds && !after)) {
         return fail(Diagnostic{Code::S2001, arguments.span,
                                fmt::format("invalid arguments for `{}`", name.text)}
                         .suggest(reminds ? "write `self.remind(\"name\", after: 5000)`, and add "
                                            "`every: 60000` to repeat it"
                                          : "write `self.forget(\"name\")`"));
-    if (!reminds)
+    }
+    if (!reminds) {
         return intrinsic(Intrinsic::forget, {what}, scalar(TypeKind::void_), arguments.span);
+    }
     return intrinsic(Intrinsic::remind, {what, after, every}, scalar(TypeKind::void_),
                      arguments.span);
 }
@@ -74,12 +79,14 @@ Expr* OwnActor::old_field(ast::Name name, TypeRef expected)
 
 Expr* OwnActor::old_state_method(ast::Name name, CallArguments const& arguments)
 {
-    if (name.text != "has")
+    if (name.text != "has") {
         return fail(
             Diagnostic{Code::S0002, name.span, fmt::format("`old` has no function `{}`", name.text)}
                 .suggest("read a field with `old.name`, or test for it with `old.has(\"name\")`"));
-    if (arguments.written.size() != 1 || !arguments.written[0].value)
+    }
+    if (arguments.written.size() != 1 || !arguments.written[0].value) {
         return wrong_argument_count("`old.has`", 1, arguments.written.size(), arguments.span);
+    }
     return intrinsic(Intrinsic::old_has,
                      {check_as(arguments.written[0].value, environment_.string())},
                      scalar(TypeKind::boolean), arguments.span);

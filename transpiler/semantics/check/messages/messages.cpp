@@ -14,10 +14,11 @@ Expr* Messages::send(Expr* target, ast::Expr const* message, Span span, Intrinsi
     if (type->kind == TypeKind::error) {
         return error_node(span);
     }
-    if (type->kind != TypeKind::structure || type->structure != environment_.builtins.actor_ref)
+    if (type->kind != TypeKind::structure || type->structure != environment_.builtins.actor_ref) {
         return fail(Diagnostic{
             Code::S0005, target->span,
             fmt::format("a message can only be sent to an actor, found {}", show(type))});
+    }
     Expr* made = message_argument(type->arguments[0], message, false);
     TypeRef const result = scalar(how == Intrinsic::try_send ? TypeKind::boolean : TypeKind::void_);
     return intrinsic(how, {target, made}, result, span);
@@ -26,8 +27,9 @@ Expr* Messages::send(Expr* target, ast::Expr const* message, Span span, Intrinsi
 Expr* Messages::send_after(Expr* delay, Expr* target, ast::Expr const* message, Span span)
 {
     Expr* made = send(target, message, span, Intrinsic::send);
-    if (is_error(made))
+    if (is_error(made)) {
         return made;
+    }
     auto const& sent = as<IntrinsicCall>(*made);
     return intrinsic(Intrinsic::send_after, {delay, sent.arguments[0], sent.arguments[1]},
                      environment_.types.structure(environment_.builtins.timer), span);
@@ -39,36 +41,41 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
     ast::Argument const* message = nullptr;
     Expr* timeout = nullptr;
     for (ast::Argument const& argument : arguments.written) {
-        if (argument.name.text == "timeout")
+        if (argument.name.text == "timeout") {
             timeout = parts_.expressions.check_time(argument.value);
-        else if (!argument.name && !message)
+        } else if (!argument.name && !message) {
             message = &argument;
-        else if (auto problem =
-                     find_naming_error("`ask`", {"message", "timeout"}, arguments.written))
+        } else if (auto problem =
+                       find_naming_error("`ask`", {"message", "timeout"}, arguments.written)) {
             return fail(std::move(*problem));
-        else
+        } else {
             return fail(Diagnostic{Code::S2001, arguments.span,
                                    "`ask` takes one message and an optional `timeout:`"});
+        }
     }
-    if (!message || !message->value)
+    if (!message || !message->value) {
         return fail(Diagnostic{Code::S2001, arguments.span, "`ask` needs a message"});
+    }
     Expr* made = message_argument(protocol, message->value, true);
-    if (is_error(made))
+    if (is_error(made)) {
         return made;
-    if (made->kind != ExprKind::construct_case)
+    }
+    if (made->kind != ExprKind::construct_case) {
         return fail(
             Diagnostic{Code::S2001, made->span, "`ask` needs to see which case is sent"}.suggest(
                 "write the case in the call: `a.ask(.Case)`"));
+    }
     auto& construct = as<ConstructCase>(*made);
     TypeRef reply_type = scalar(TypeKind::void_);
     int const reply = construct.case_->reply_field;
     if (reply >= 0) {
-        if (construct.fields[static_cast<std::size_t>(reply)])
+        if (construct.fields[static_cast<std::size_t>(reply)]) {
             return fail(Diagnostic{
                 Code::S2001, made->span,
                 fmt::format("`ask` fills in the reply field `{}` itself",
                             construct.case_->fields[static_cast<std::size_t>(reply)].name)}
                             .suggest("leave it out, or use `send`"));
+        }
         reply_type =
             parts_.members
                 .field_type(made->type, construct.case_->fields[static_cast<std::size_t>(reply)])
@@ -82,66 +89,79 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
 Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {
     auto one_message = [&](Intrinsic how) -> Expr* {
-        if (arguments.written.size() != 1 || !arguments.written[0].value)
+        if (arguments.written.size() != 1 || !arguments.written[0].value) {
             return wrong_argument_count(quoted(name.text), 1, arguments.written.size(),
                                         arguments.span);
+        }
         return send(receiver, arguments.written[0].value, arguments.span, how);
     };
-    if (name.text == "send" || name.text == "tell")
+    if (name.text == "send" || name.text == "tell") {
         return one_message(Intrinsic::send);
-    if (name.text == "try_send")
+    }
+    if (name.text == "try_send") {
         return one_message(Intrinsic::try_send);
-    if (name.text == "ask")
+    }
+    if (name.text == "ask") {
         return ask(receiver, arguments);
+    }
     if (name.text == "send_after") {
-        if (arguments.written.size() != 2 || !arguments.written[1].value)
+        if (arguments.written.size() != 2 || !arguments.written[1].value) {
             return wrong_argument_count("`send_after`", 2, arguments.written.size(),
                                         arguments.span);
+        }
         Expr* delay = parts_.expressions.check_time(arguments.written[0].value);
         return send_after(delay, receiver, arguments.written[1].value, arguments.span);
     }
-    if (name.text == "deactivate" && arguments.written.empty())
+    if (name.text == "deactivate" && arguments.written.empty()) {
         return intrinsic(Intrinsic::deactivate, {receiver}, scalar(TypeKind::void_),
                          arguments.span);
+    }
     return nullptr;
 }
 
 Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {
-    if (name.text != "send" && name.text != "fail" && name.text != "ok")
+    if (name.text != "send" && name.text != "fail" && name.text != "ok") {
         return nullptr;
+    }
     TypeRef const inner = resolve(receiver->type)->arguments[0];
     TypeRef const reply_type = environment_.result(inner, environment_.open_error());
     std::vector<Expr*> values{receiver};
     if (arguments.written.empty()) {
-        if (resolve(inner)->kind == TypeKind::variable)
+        if (resolve(inner)->kind == TypeKind::variable) {
             inference_.unify(inner, scalar(TypeKind::void_));
+        }
         TypeRef const given = resolve(inner);
         bool const whole = given->kind == TypeKind::result;
         TypeRef const success = whole ? resolve(given->arguments[0]) : given;
-        if (name.text == "fail" || success->kind != TypeKind::void_)
+        if (name.text == "fail" || success->kind != TypeKind::void_) {
             return fail(Diagnostic{
                 Code::S2001, arguments.span,
                 fmt::format("`reply.{}` needs a value of type {}", name.text, show(inner))});
+        }
         Expr* const nothing = unit(arguments.span);
         values.push_back(convert(
             Conversion::ok, whole ? convert(Conversion::ok, nothing, given) : nothing, reply_type));
     } else {
-        if (arguments.written.size() != 1 || !arguments.written[0].value)
+        if (arguments.written.size() != 1 || !arguments.written[0].value) {
             return wrong_argument_count(quoted(name.text), 1, arguments.written.size(),
                                         arguments.span);
+        }
         Expr* value = check(arguments.written[0].value, inner);
-        if (name.text == "fail" && !is_error(value) && !is_error_type(resolve(value->type)))
+        if (name.text == "fail" && !is_error(value) && !is_error_type(resolve(value->type))) {
             return fail(
                 Diagnostic{Code::S2001, value->span,
                            fmt::format("`fail` needs an error, found {}", show(value->type))});
+        }
         // With `Reply[T ! E]`, an error passed to `send` is the reply's value and not a failed ask.
         bool const whole = name.text != "fail" && resolve(inner)->kind == TypeKind::result;
         Expr* coerced = parts_.coercions.try_coerce(value, whole ? inner : reply_type);
-        if (coerced && whole)
+        if (coerced && whole) {
             coerced = convert(Conversion::ok, coerced, reply_type);
-        if (!coerced)
+        }
+        if (!coerced) {
             return parts_.coercions.mismatch(value, inner);
+        }
         values.push_back(coerced);
     }
     Function& function = builtin_method(*environment_.builtins.reply, "send");
@@ -151,13 +171,15 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
 Expr* Messages::whereis(ast::Call const& expression, TypeRef protocol, TypeRef expected)
 {
     need_cluster(expression.callee->span, "`whereis`");
-    if (expression.arguments.size() != 1 || !expression.arguments[0].value)
+    if (expression.arguments.size() != 1 || !expression.arguments[0].value) {
         return wrong_argument_count("`whereis`", 1, expression.arguments.size(), expression.span);
+    }
     Expr* name = check_as(expression.arguments[0].value, environment_.string());
     TypeRef const found =
         environment_.option(environment_.actor_ref(protocol ? protocol : any(expression.span)));
-    if (expected && resolve(expected)->kind == TypeKind::option)
+    if (expected && resolve(expected)->kind == TypeKind::option) {
         inference_.unify(found, expected);
+    }
     return intrinsic(Intrinsic::whereis, {name}, found, expression.span);
 }
 

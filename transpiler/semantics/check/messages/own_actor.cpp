@@ -23,10 +23,13 @@ Expr* OwnActor::self_reference(Span span)
 std::vector<Function*> OwnActor::own_functions(std::string_view name) const
 {
     std::vector<Function*> own;
-    if (body_.own_functions)
-        for (Function* function : *body_.own_functions)
-            if (function->name == name)
+    if (body_.own_functions) {
+        for (Function* function : *body_.own_functions) {
+            if (function->name == name) {
                 own.push_back(function);
+            }
+        }
+    }
     return own;
 }
 
@@ -40,23 +43,28 @@ Expr* OwnActor::own_function(ast::Name name, CallArguments const& arguments, Typ
 
 Expr* OwnActor::self_method(ast::Name name, CallArguments const& arguments, TypeRef expected)
 {
-    if (Expr* made = own_function(name, arguments, expected))
+    if (Expr* made = own_function(name, arguments, expected)) {
         return made;
-    if (name.text == "stop")
+    }
+    if (name.text == "stop") {
         return stop_self(arguments);
-    if (name.text == "remind" || name.text == "forget")
+    }
+    if (name.text == "remind" || name.text == "forget") {
         return reminder(name, arguments);
+    }
     return nullptr;
 }
 
 Expr* OwnActor::stop_self(CallArguments const& arguments)
 {
-    if (arguments.written.size() > 1)
+    if (arguments.written.size() > 1) {
         return wrong_argument_count("`stop`", 1, arguments.written.size(), arguments.span);
+    }
     std::vector<Expr*> reason;
-    if (!arguments.written.empty() && arguments.written[0].value)
+    if (!arguments.written.empty() && arguments.written[0].value) {
         reason.push_back(check_as(arguments.written[0].value,
                                   environment_.types.variants(environment_.builtins.exit_reason)));
+    }
     return intrinsic(Intrinsic::stop_self, std::move(reason), scalar(TypeKind::void_),
                      arguments.span);
 }

@@ -71,8 +71,9 @@ Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, 
     made->arms = list(std::vector<MatchArm>{
         arm(some, handled),
         arm(parts_.patterns.wildcard(syntax.after->span, option->type), nothing)});
-    if (std::all_of(made->arms.begin(), made->arms.end(), leaves))
+    if (std::all_of(made->arms.begin(), made->arms.end(), leaves)) {
         made->type = scalar(TypeKind::never);
+    }
     return made;
 }
 
@@ -83,8 +84,9 @@ bool covers_protocol(std::vector<MatchArm> const& arms, TypeRef protocol)
 {
     std::vector<ArmPattern> rows;
     for (MatchArm const& arm : arms) {
-        if (has_pattern_error(*arm.pattern))
+        if (has_pattern_error(*arm.pattern)) {
             return false;
+        }
         rows.push_back({arm.pattern, arm.guard != nullptr});
     }
     return protocol->kind == TypeKind::variants && check_coverage(protocol, rows).exhaustive();
@@ -96,8 +98,9 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
                                  Want want)
 {
     if (syntax.body) {
-        if (syntax.name)
+        if (syntax.name) {
             body_.scopes.declare(message);
+        }
         Local* const outer = std::exchange(body_.message_local, message);
         Expr* made = parts_.statements.block(*syntax.body, want, nullptr);
         body_.message_local = outer;
@@ -107,12 +110,14 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     made->value = local_ref(message, syntax.span);
     made->exhaustive = true;
     std::vector<MatchArm> arms;
-    for (ast::ReceiveArm const& arm : syntax.arms)
+    for (ast::ReceiveArm const& arm : syntax.arms) {
         arms.push_back(received_arm(arm, type, want));
+    }
     if (covers_protocol(arms, type)) {
         made->arms = list(arms);
-        if (std::all_of(arms.begin(), arms.end(), leaves))
+        if (std::all_of(arms.begin(), arms.end(), leaves)) {
             made->type = scalar(TypeKind::never);
+        }
         return made;
     }
     MatchArm other;
@@ -131,31 +136,38 @@ namespace {
 /// mailbox's message type.
 bool carries_reply(Pattern const& pattern, TypeRef message)
 {
-    if (pattern.kind == PatternKind::case_)
+    if (pattern.kind == PatternKind::case_) {
         return as<CasePattern>(pattern).case_->reply_field >= 0;
+    }
     if (pattern.kind == PatternKind::either) {
         auto const elements = as<ManyPattern>(pattern).elements;
         return std::any_of(elements.begin(), elements.end(),
                            [&](Pattern const* one) { return carries_reply(*one, message); });
     }
-    if (message->kind == TypeKind::one_of)
+    if (message->kind == TypeKind::one_of) {
         return std::any_of(message->arguments.begin(), message->arguments.end(),
                            [&](TypeRef protocol) { return carries_reply(pattern, protocol); });
-    if (!message->variants)
+    }
+    if (!message->variants) {
         return false; // the protocol has an error, which has been reported
+    }
     return std::any_of(message->variants->cases.begin(), message->variants->cases.end(),
                        [](Case const& one) { return one.reply_field >= 0; });
 }
 
 void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
 {
-    if (pattern.kind == PatternKind::case_)
+    if (pattern.kind == PatternKind::case_) {
         cases.insert(as<CasePattern>(pattern).case_);
-    if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner)
+    }
+    if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
         collect_cases(*as<BindingPattern>(pattern).inner, cases);
-    if (pattern.kind == PatternKind::either)
-        for (Pattern const* one : as<ManyPattern>(pattern).elements)
+    }
+    if (pattern.kind == PatternKind::either) {
+        for (Pattern const* one : as<ManyPattern>(pattern).elements) {
             collect_cases(*one, cases);
+        }
+    }
 }
 
 } // namespace
@@ -176,8 +188,9 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
             environment_.types.structure(environment_.builtins.reply, {scalar(TypeKind::void_)}));
         body_.acknowledgement = own;
     }
-    if (syntax.guard)
+    if (syntax.guard) {
         made.guard = parts_.operators.boolean(syntax.guard);
+    }
     made.body = parts_.statements.block(*syntax.body, want, nullptr);
     body_.acknowledgement = outer;
     body_.scopes.pop();
@@ -187,10 +200,11 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
         let->value = intrinsic(Intrinsic::acknowledgement, {}, own->type, syntax.span);
         parts_.contracts.prepend(as<Block>(*made.body), {let});
     }
-    for (ast::Annotation const& annotation : syntax.annotations)
+    for (ast::Annotation const& annotation : syntax.annotations) {
         report(Diagnostic{Code::P0010, annotation.span,
                           fmt::format("`@{}` is not allowed on an arm of a nested `receive`",
                                       annotation.name.text)});
+    }
     return made;
 }
 

@@ -13,8 +13,9 @@ namespace janus::semantics {
 
 Expr* Spawning::spawn(ast::Spawn const& expression)
 {
-    if (expression.body || !expression.target || expression.async)
+    if (expression.body || !expression.target || expression.async) {
         return parts_.tasks.spawn_task(expression);
+    }
     ast::Expr const* target = expression.target;
     ast::List<ast::Argument> arguments;
     std::vector<ast::Argument> more;
@@ -22,17 +23,20 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
         target = call->callee;
         arguments = call->arguments;
     } else if (!expression.more.empty()) {
-        for (ast::Expr* value : expression.more)
+        for (ast::Expr* value : expression.more) {
             more.push_back({{}, value, nullptr, false});
+        }
         arguments = list(more);
     }
     ActorClass const named = named_actor(target);
     Symbol const symbol = named.symbol;
-    if (symbol.kind == SymbolKind::actor)
+    if (symbol.kind == SymbolKind::actor) {
         return symbol.actor->grain ? grain_reference(named, arguments, expression.span, true)
                                    : spawn_actor(named, arguments, expression.span);
-    if (symbol.kind == SymbolKind::supervisor)
+    }
+    if (symbol.kind == SymbolKind::supervisor) {
         return start_supervisor(*symbol.supervisor, arguments, expression.span);
+    }
     if (!symbol) {
         auto const* name = ast::get_if<ast::NameExpr>(target);
         if (name && body_.context.scope->is_poisoned(name->name.text)) {
@@ -60,8 +64,9 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
 Expr* Spawning::default_of_actor_parameter(Local const& parameter, TypeRef type)
 {
     auto const found = environment_.parameter_defaults.find(&parameter);
-    if (found == environment_.parameter_defaults.end())
+    if (found == environment_.parameter_defaults.end()) {
         return nullptr;
+    }
     BodyChecker checker{environment_, {found->second.scope, {}, nullptr}};
     Expr* value = checker.check_as(found->second.value, type);
     checker.finish();
@@ -81,8 +86,9 @@ std::vector<Expr*> Spawning::constructor_arguments(std::vector<Local*> const& pa
             find_naming_error(std::string(what), parameter_names(parameters), arguments)) {
         report(std::move(*problem));
         parts_.calls.check_each(arguments);
-        for (Expr*& value : values)
+        for (Expr*& value : values) {
             value = error_node(span);
+        }
         return values;
     }
     std::size_t next = 0;
@@ -90,25 +96,31 @@ std::vector<Expr*> Spawning::constructor_arguments(std::vector<Local*> const& pa
         std::size_t at = next;
         if (argument.name) {
             at = 0;
-            while (at < parameters.size() && parameters[at]->name != argument.name.text)
+            while (at < parameters.size() && parameters[at]->name != argument.name.text) {
                 ++at;
+            }
         } else {
             ++next;
         }
-        if (argument.value && at >= parameters.size())
+        if (argument.value && at >= parameters.size()) {
             check(argument.value);
-        else if (argument.value)
+        } else if (argument.value) {
             values[at] = check_as(argument.value, type(at));
+        }
     }
-    for (std::size_t at = 0; at < values.size(); ++at)
-        if (!values[at])
+    for (std::size_t at = 0; at < values.size(); ++at) {
+        if (!values[at]) {
             values[at] = default_of_actor_parameter(*parameters[at], type(at));
+        }
+    }
     std::size_t const given = static_cast<std::size_t>(std::count_if(
         values.begin(), values.end(), [](Expr const* value) { return value != nullptr; }));
-    if (given != parameters.size() || arguments.size() > parameters.size())
+    if (given != parameters.size() || arguments.size() > parameters.size()) {
         wrong_argument_count(what, parameters.size(), arguments.size(), span);
-    for (Expr*& value : values)
+    }
+    for (Expr*& value : values) {
         value = value ? value : error_node(span);
+    }
     return values;
 }
 
@@ -117,10 +129,12 @@ ActorClass Spawning::named_actor(ast::Expr const* expression)
     ActorClass named;
     auto const* index = ast::get_if<ast::Index>(expression);
     named.symbol = parts_.lookup.path_symbol(index ? index->base : expression);
-    if (!index)
+    if (!index) {
         return named;
-    if (named.symbol.kind != SymbolKind::actor)
+    }
+    if (named.symbol.kind != SymbolKind::actor) {
         return {};
+    }
     for (ast::IndexArgument const& argument : index->arguments) {
         TypeRef const type =
             argument.type ? types().read(argument.type) : types().from_expression(argument.value);
@@ -147,12 +161,14 @@ bool Spawning::instantiate_actor(ActorClass const& which, Span span, Substitutio
         TypeRef const parameter = actor.generics[at].type;
         chosen.push_back(which.type_arguments.empty() ? any(span) : which.type_arguments[at]);
         substitution[parameter->number] = chosen.back();
-        for (TypeRef const bound : parameter->bounds)
+        for (TypeRef const bound : parameter->bounds) {
             pending.wanted.emplace_back(chosen.back(),
                                         substitute(environment_.types, bound, substitution));
+        }
     }
-    if (!pending.wanted.empty())
+    if (!pending.wanted.empty()) {
         body_.pending_bounds.push_back(std::move(pending));
+    }
     return true;
 }
 
@@ -162,8 +178,9 @@ Expr* Spawning::actor_intrinsic(Intrinsic kind, ActorClass const& which,
     Actor& actor = *which.symbol.actor;
     Substitution substitution;
     std::vector<TypeRef> chosen;
-    if (!instantiate_actor(which, span, substitution, chosen))
+    if (!instantiate_actor(which, span, substitution, chosen)) {
         return error_node(span);
+    }
     std::string const what = fmt::format("{} `{}`", actor.grain ? "grain" : "actor", actor.name);
     std::vector<Expr*> values =
         constructor_arguments(actor.parameters, arguments, what, span, substitution);
@@ -179,8 +196,9 @@ Expr* Spawning::actor_intrinsic(Intrinsic kind, ActorClass const& which,
 
 Expr* Spawning::spawn_actor(ActorClass const& which, ast::List<ast::Argument> arguments, Span span)
 {
-    if (which.symbol.actor->module != body_.context.scope->module)
+    if (which.symbol.actor->module != body_.context.scope->module) {
         need_cluster(span, "actors");
+    }
     return actor_intrinsic(Intrinsic::spawn_actor, which, arguments, span);
 }
 

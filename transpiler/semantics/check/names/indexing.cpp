@@ -9,13 +9,16 @@ namespace janus::semantics {
 
 Expr* Members::index(ast::Index const& expression, TypeRef expected)
 {
-    if (Expr* made = parts_.function_values.instantiated(expression))
+    if (Expr* made = parts_.function_values.instantiated(expression)) {
         return made;
-    if (expression.arguments.size() != 1 || expression.arguments[0].type)
+    }
+    if (expression.arguments.size() != 1 || expression.arguments[0].type) {
         return fail(
             Diagnostic{Code::S0005, expression.span, "an index must be a single value or range"});
-    if (!expression.optional)
+    }
+    if (!expression.optional) {
         return index_of(check(expression.base), expression, expected);
+    }
     return parts_.errors.inside_option(*expression.base, expression.span, [&](Expr* value) {
         return index_of(value, expression, nullptr);
     });
@@ -25,8 +28,9 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
 {
     ast::IndexArgument const& argument = expression.arguments[0];
     TypeRef const type = resolve(base->type);
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return error_node(expression.span);
+    }
     ast::Range colon;
     colon.low = argument.value;
     colon.high = argument.slice_end;
@@ -45,15 +49,16 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
     }
     bool const map = is_map(type);
     TypeRef found = nullptr;
-    if (map)
+    if (map) {
         found = type->arguments[1];
-    else if (TypeRef const element = parts_.literals.list_element(type);
-             element && type->kind != TypeKind::option)
+    } else if (TypeRef const element = parts_.literals.list_element(type);
+               element && type->kind != TypeKind::option) {
         found = element;
-    else if (type->kind == TypeKind::structure &&
-             (type->structure == environment_.builtins.string ||
-              type->structure == environment_.builtins.bytes))
+    } else if (type->kind == TypeKind::structure &&
+               (type->structure == environment_.builtins.string ||
+                type->structure == environment_.builtins.bytes)) {
         found = scalar(TypeKind::u8);
+    }
     if (!found) {
         check(argument.value);
         Diagnostic problem{Code::S0005, expression.span,
@@ -73,13 +78,16 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
 Expr* Members::slice_with_step(Expr* part, ast::Expr const* step)
 {
     Expr* count = check_as(step, scalar(TypeKind::i64));
-    if (is_error(part))
+    if (is_error(part)) {
         return part;
-    if (part->type->kind == TypeKind::slice)
+    }
+    if (part->type->kind == TypeKind::slice) {
         part = convert(Conversion::to_list, part, environment_.list(part->type->arguments[0]));
-    if (part->type->structure != environment_.builtins.list)
+    }
+    if (part->type->structure != environment_.builtins.list) {
         return fail(Diagnostic{Code::S0005, step->span,
                                fmt::format("{} cannot be sliced with a step", show(part->type))});
+    }
     return call_builtin(builtin_method(*environment_.builtins.list, "step_by"), {part, count},
                         part->type, part->span);
 }
@@ -94,25 +102,28 @@ Expr* Members::slice(Slice parts, TypeRef expected)
                           (type->kind == TypeKind::structure && type->structure == known.list);
     bool const text = type->kind == TypeKind::structure &&
                       (type->structure == known.string || type->structure == known.bytes);
-    if (!elements && !text)
+    if (!elements && !text) {
         return fail(
             Diagnostic{Code::S0005, parts.span, fmt::format("{} cannot be sliced", show(type))});
+    }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     bool const view =
         type->kind == TypeKind::slice || (elements && wanted && wanted->kind == TypeKind::slice);
     TypeRef result = type;
-    if (view)
+    if (view) {
         result = environment_.slice(type->arguments[0]);
-    else if (type->kind == TypeKind::array)
+    } else if (type->kind == TypeKind::array) {
         result = environment_.list(type->arguments[0]);
+    }
     auto* made = node<Slice>(ExprKind::slice, parts.span, result);
     made->base = parts.base;
     made->low = parts.low;
     made->high = parts.high;
     made->exclusive = parts.exclusive;
-    if (type->kind == TypeKind::array)
+    if (type->kind == TypeKind::array) {
         made->base = convert(view ? Conversion::to_slice : Conversion::to_list, made->base,
                              view ? result : environment_.list(type->arguments[0]));
+    }
     return made;
 }
 
@@ -121,8 +132,9 @@ Expr* Members::array_length(Expr* array, Span span)
     auto* length = node<Integer>(ExprKind::integer, span, scalar(TypeKind::i64));
     length->low = resolve(array->type)->number;
     bool through_list = false;
-    if (parts_.places.root_local(array, through_list) || array->kind == ExprKind::global)
+    if (parts_.places.root_local(array, through_list) || array->kind == ExprKind::global) {
         return length;
+    }
     auto* made = node<Block>(ExprKind::block, span, length->type);
     made->statements =
         list(std::vector<Stmt*>{wrap(convert(Conversion::forget, array, scalar(TypeKind::void_)))});
@@ -133,11 +145,13 @@ Expr* Members::array_length(Expr* array, Span span)
 Expr* Members::elements_of(Expr* array, Function const& method, Span span)
 {
     TypeRef const type = resolve(array->type);
-    if (type->kind != TypeKind::array || method.kind != FunctionKind::builtin)
+    if (type->kind != TypeKind::array || method.kind != FunctionKind::builtin) {
         return array;
+    }
     TypeRef const element = type->arguments[0];
-    if (!method.mutates_self)
+    if (!method.mutates_self) {
         return convert(Conversion::to_list, array, environment_.list(element));
+    }
     parts_.places.require_place(array, {method.name, method.span}, span);
     return convert(Conversion::to_slice, array, environment_.slice(element));
 }
@@ -146,11 +160,13 @@ bool Members::view_if_mutated(Expr& receiver, std::string_view method)
 {
     TypeRef const type = resolve(receiver.type);
     if (receiver.kind != ExprKind::slice || type->structure != environment_.builtins.list ||
-        !path_of(*as<Slice>(receiver).base))
+        !path_of(*as<Slice>(receiver).base)) {
         return false;
+    }
     TypeRef const view = environment_.slice(type->arguments[0]);
-    if (std::ranges::none_of(methods_of(environment_, view, method), &Function::mutates_self))
+    if (std::ranges::none_of(methods_of(environment_, view, method), &Function::mutates_self)) {
         return false;
+    }
     receiver.type = view;
     return true;
 }
@@ -159,14 +175,16 @@ void Members::as_view(Expr* value)
 {
     TypeRef const type = resolve(value->type);
     if (value->kind != ExprKind::slice || type->kind != TypeKind::structure ||
-        type->structure != environment_.builtins.list)
+        type->structure != environment_.builtins.list) {
         return;
+    }
     Expr* const base = as<Slice>(*value).base;
     bool through_list = false;
     Local const* local = parts_.places.root_local(base, through_list);
     if (base->kind != ExprKind::convert && local && local->mutable_ &&
-        local->kind == LocalKind::variable)
+        local->kind == LocalKind::variable) {
         value->type = environment_.slice(type->arguments[0]);
+    }
 }
 
 } // namespace janus::semantics

@@ -14,31 +14,38 @@ namespace janus::semantics {
 
 Expr* Members::member(ast::Member const& expression, TypeRef expected)
 {
-    if (expression.optional)
+    if (expression.optional) {
         return parts_.errors.option_member(expression);
-    if (parts_.library_calls.names_open_error(expression.base))
+    }
+    if (parts_.library_calls.names_open_error(expression.base)) {
         return parts_.library_calls.open_error(expression.name, {}, expression.span);
+    }
     if (Expr* made =
             parts_.library_calls.library_value(parts_.library_calls.library_named(expression.base),
-                                               expression.name, expression.span, expected))
+                                               expression.name, expression.span, expected)) {
         return made;
+    }
     if (Symbol const symbol = parts_.lookup.path_symbol(&expression)) {
         Symbol const base = parts_.lookup.path_symbol(expression.base, expression.name.text);
         if (report_hidden(environment_, *body_.context.scope, *base.module, symbol,
-                          expression.name))
+                          expression.name)) {
             return error_node(expression.span);
-        if (!symbol.is_type())
+        }
+        if (!symbol.is_type()) {
             return parts_.lookup.symbol_value(symbol, expression.name, expected);
+        }
     } else if (Symbol const module =
                    parts_.lookup.path_symbol(expression.base, expression.name.text);
                module.kind == SymbolKind::module) {
         return parts_.lookup.no_value_of_module(*module.module, expression.name);
     }
     if (TypeRef const type = parts_.lookup.path_type(expression.base)) {
-        if (type->kind == TypeKind::error)
+        if (type->kind == TypeKind::error) {
             return error_node(expression.span);
-        if (Case const* case_ = parts_.cases.find_case(type, expression.name.text))
+        }
+        if (Case const* case_ = parts_.cases.find_case(type, expression.name.text)) {
             return parts_.cases.bare_case(type, *case_, expression.span, false);
+        }
         if (is_integer(type) && (expression.name.text == "MAX" || expression.name.text == "MIN")) {
             auto* made = node<Integer>(ExprKind::integer, expression.span, type);
             int const bits = integer_bits(type) - (is_signed_integer(type) ? 1 : 0);
@@ -51,73 +58,92 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
             } else if (is_signed_integer(type)) {
                 made->low = bits >= 64 ? 0 : ~((std::uint64_t{1} << bits) - 1);
                 made->high = bits > 64 ? all << (bits - 64) : all;
-                if (bits == 63)
+                if (bits == 63) {
                     made->low = std::uint64_t{1} << 63;
+                }
             }
             return made;
         }
         if (Function* constant = is_float(type)
                                      ? parts_.methods.numeric_member(type, expression.name.text)
-                                     : nullptr)
+                                     : nullptr) {
             return call_builtin(*constant, {}, type, expression.span);
-        if (Expr* made = parts_.function_values.function_of_type(type, expression, expected))
+        }
+        if (Expr* made = parts_.function_values.function_of_type(type, expression, expected)) {
             return made;
+        }
         return parts_.cases.unknown_case(type, expression.name);
     }
-    if (parts_.own_actor.is_old_state(expression.base))
+    if (parts_.own_actor.is_old_state(expression.base)) {
         return parts_.own_actor.old_field(expression.name, expected);
-    if (parts_.own_actor.is_self(expression.base))
+    }
+    if (parts_.own_actor.is_self(expression.base)) {
         for (std::vector<Local*> const* own :
-             {&body_.actor->parameters, &body_.actor->state_locals})
-            for (Local* local : *own)
-                if (local->name == expression.name.text)
+             {&body_.actor->parameters, &body_.actor->state_locals}) {
+            for (Local* local : *own) {
+                if (local->name == expression.name.text) {
                     return parts_.lookup.named_local(local, expression.span);
+                }
+            }
+        }
+    }
     return member_of_value(check(expression.base), expression.name, expression.span);
 }
 
 Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
 {
     TypeRef const type = resolve(base->type);
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return error_node(span);
-    if (type->kind == TypeKind::array && (name.text == "len" || name.text == "length"))
+    }
+    if (type->kind == TypeKind::array && (name.text == "len" || name.text == "length")) {
         return array_length(base, span);
-    if (type->kind == TypeKind::structure)
-        for (Field const& field : type->structure->fields)
+    }
+    if (type->kind == TypeKind::structure) {
+        for (Field const& field : type->structure->fields) {
             if (field.name == name.text) {
                 auto* made = node<FieldAccess>(ExprKind::field, span, field_type(type, field));
                 made->base = base;
                 made->field = &field;
                 return made;
             }
-    for (Function* method : methods_of(environment_, type, name.text))
-        if (method->property)
+        }
+    }
+    for (Function* method : methods_of(environment_, type, name.text)) {
+        if (method->property) {
             return parts_.function_calls.call_function(
                 *method, {elements_of(base, *method, span), {}, span}, nullptr, {});
-    if (Expr* made = parts_.library_calls.duration(base, name, span))
+        }
+    }
+    if (Expr* made = parts_.library_calls.duration(base, name, span)) {
         return made;
+    }
     return no_member(base, name);
 }
 
 TypeRef Members::field_type(TypeRef owner, Field const& field)
 {
     std::vector<TypeParameter> const* generics = nullptr;
-    if (owner->kind == TypeKind::structure)
+    if (owner->kind == TypeKind::structure) {
         generics = &owner->structure->generics;
-    else if (owner->kind == TypeKind::variants)
+    } else if (owner->kind == TypeKind::variants) {
         generics = &owner->variants->generics;
-    if (!generics || generics->empty())
+    }
+    if (!generics || generics->empty()) {
         return field.type;
+    }
     Substitution substitution;
-    for (std::size_t at = 0; at < generics->size(); ++at)
+    for (std::size_t at = 0; at < generics->size(); ++at) {
         substitution[(*generics)[at].type->number] = owner->arguments[at];
+    }
     return substitute(environment_.types, field.type, substitution);
 }
 
 Expr* Members::tuple_index(ast::TupleIndex const& expression)
 {
-    if (!expression.optional)
+    if (!expression.optional) {
         return element_of(check(expression.base), expression);
+    }
     return parts_.errors.inside_option(*expression.base, expression.span,
                                        [&](Expr* value) { return element_of(value, expression); });
 }
@@ -125,11 +151,13 @@ Expr* Members::tuple_index(ast::TupleIndex const& expression)
 Expr* Members::element_of(Expr* base, ast::TupleIndex const& expression)
 {
     TypeRef const type = resolve(base->type);
-    if (type->kind == TypeKind::error)
+    if (type->kind == TypeKind::error) {
         return error_node(expression.span);
-    if (type->kind != TypeKind::tuple || expression.index >= type->arguments.size())
+    }
+    if (type->kind != TypeKind::tuple || expression.index >= type->arguments.size()) {
         return fail(Diagnostic{Code::S0001, expression.span,
                                fmt::format("{} has no element {}", show(type), expression.index)});
+    }
     auto* made = node<TupleElement>(ExprKind::tuple_element, expression.span,
                                     type->arguments[expression.index]);
     made->base = base;
@@ -149,22 +177,25 @@ static bool is_state(Program const& program, std::string_view name)
 Expr* Members::no_member(Expr* base, ast::Name name)
 {
     TypeRef const type = inference_.shown(resolve(base->type));
-    if (body_.context.scope->is_poisoned(name.text))
+    if (body_.context.scope->is_poisoned(name.text)) {
         return error_node(name.span);
+    }
     if (auto untyped =
-            report_untyped(inference_, body_.scopes, {base->type}, environment_.error_type()))
+            report_untyped(inference_, body_.scopes, {base->type}, environment_.error_type())) {
         return fail(std::move(*untyped));
+    }
     std::vector<Function*> const methods = methods_of(environment_, type, name.text);
     bool const without_self =
         !methods.empty() && std::all_of(methods.begin(), methods.end(),
                                         [](Function const* method) { return method->is_static; });
-    if (without_self)
+    if (without_self) {
         return fail(Diagnostic{
             Code::S0001, name.span,
             fmt::format("`{}` has no `self` parameter, so it cannot be called on a value",
                         name.text)}
                         .suggest(fmt::format("call `{}.{}(…)`", to_string(type), name.text))
                         .at(methods.front()->span, "declared here"));
+    }
     Diagnostic problem{
         Code::S0001, name.span,
         methods.empty()
@@ -175,26 +206,30 @@ Expr* Members::no_member(Expr* base, ast::Name name)
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
     bool const near =
         methods.empty() && suggest_nearest(problem, name.text, member_names(environment_, type));
-    if (!near && type->kind == TypeKind::option)
+    if (!near && type->kind == TypeKind::option) {
         problem.suggest("it may be null: use `?.`, `match` or `if let`");
-    else if (!near && type->kind == TypeKind::result)
+    } else if (!near && type->kind == TypeKind::result) {
         problem.suggest(unwrap_help(type));
-    else if (Case const* message = protocol && protocol->kind == TypeKind::variants
-                                       ? parts_.cases.find_case(protocol, name.text)
-                                       : nullptr)
-        problem.suggest(fmt::format(
-            "to send this message, write `.{}(.{}{})`", message->reply_field < 0 ? "send" : "ask",
-            name.text, message->fields.size() > (message->reply_field < 0 ? 0 : 1) ? "(…)" : ""));
-    else if (type->kind == TypeKind::void_ && begins_like_type(name.text))
+    } else if (Case const* message = protocol && protocol->kind == TypeKind::variants
+                                         ? parts_.cases.find_case(protocol, name.text)
+                                         : nullptr) {
+        problem.suggest(
+            fmt::format("to send this message, write `.{}(.{}{})`",
+                        message->reply_field<0 ? "send" : "ask", name.text, message->fields.size()>(
+                            message->reply_field < 0 ? 0 : 1)
+                            ? "(…)"
+                            : ""));
+    } else if (type->kind == TypeKind::void_ && begins_like_type(name.text)) {
         problem.suggest(fmt::format(
             "a line that begins with `.` continues the previous line; write `Type.{}` instead",
             name.text));
-    else if (actor && (name.text == "call" || name.text == "cast" || name.text == "tell"))
+    } else if (actor && (name.text == "call" || name.text == "cast" || name.text == "tell")) {
         problem.suggest(name.text == "call" ? "write `ask`" : "write `send`");
-    else if (!near && name.text == "await")
+    } else if (!near && name.text == "await") {
         problem.suggest("write `await` before the call");
-    else if (!near && actor && is_state(environment_.program, name.text))
+    } else if (!near && actor && is_state(environment_.program, name.text)) {
         problem.suggest("the state of an actor is private; ask for it with a message");
+    }
     parts_.narrowing.explain_null(problem, base);
     return fail(std::move(problem));
 }

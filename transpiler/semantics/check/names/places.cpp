@@ -14,8 +14,9 @@ Local* Places::root_local(Expr* place, bool& through_list) const
     switch (place->kind) {
     case ExprKind::local: {
         Local* const local = as<LocalRef>(*place).local;
-        if (!local->stands_for || local->reference)
+        if (!local->stands_for || local->reference) {
             return local;
+        }
         return root_local(local->stands_for, through_list);
     }
     case ExprKind::field:
@@ -43,8 +44,9 @@ bool Places::is_behind_view(Expr const& place) const
 
 void Places::require_place(Expr* receiver, ast::Name method, Span span)
 {
-    if (is_behind_view(*receiver))
+    if (is_behind_view(*receiver)) {
         return;
+    }
     bool through_list = false;
     if (Local* local = root_local(receiver, through_list)) {
         record_mutation(environment_, *local, method_owning_self(*local), method.text,
@@ -70,10 +72,12 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
 /// Returns the enclosing method if the local is its `self`, and null otherwise.
 Function* Places::method_owning_self(Local const& local) const
 {
-    for (Frame const* frame : body_.frames)
+    for (Frame const* frame : body_.frames) {
         if (local.self && frame->function &&
-            std::ranges::count(frame->function->parameters, &local))
+            std::ranges::count(frame->function->parameters, &local)) {
             return frame->function;
+        }
+    }
     return nullptr;
 }
 
@@ -84,22 +88,26 @@ void Places::record_receiver_use(Function const& method, Expr* receiver)
         method.owner && method.kind == FunctionKind::method && !is_behind_view(*receiver)
             ? root_local(receiver, through_list)
             : nullptr;
-    if (local)
+    if (local) {
         environment_.receiver_uses.push_back(
             {&method, local, method_owning_self(*local), receiver->span});
+    }
 }
 
 bool Places::check_assignable(Expr* target, Span span)
 {
-    if (is_error(target))
+    if (is_error(target)) {
         return false;
+    }
     bool through_list = false;
     if (Local* local = root_local(target, through_list)) {
         local->assigned = true;
-        if (Function* const method = method_owning_self(*local))
+        if (Function* const method = method_owning_self(*local)) {
             method->mutates_self = true;
-        if (local->mutable_ || through_list)
+        }
+        if (local->mutable_ || through_list) {
             return true;
+        }
         std::string const name{local->name};
         bool const hides_state =
             body_.actor && local->kind != LocalKind::state &&
@@ -124,8 +132,9 @@ bool Places::check_assignable(Expr* target, Span span)
             std::ranges::any_of(environment_.script_values, [&](auto const& one) {
                 return std::ranges::count(one.second.globals, &global) != 0;
             });
-        if (global.mutable_ || (target != base && of_script))
+        if (global.mutable_ || (target != base && of_script)) {
             return true;
+        }
         report(Diagnostic{Code::S0004, span,
                           fmt::format("cannot assign to immutable binding `{}`", global.name)}
                    .suggest("declare it with `var`")

@@ -12,8 +12,9 @@ namespace janus::semantics {
 
 TypeRef Places::read_reference(ast::Type const* syntax, bool& reference)
 {
-    if (syntax->kind != ast::TypeKind::reference || !ast::as<ast::WrappedType>(*syntax).mut)
+    if (syntax->kind != ast::TypeKind::reference || !ast::as<ast::WrappedType>(*syntax).mut) {
         return types().read(syntax);
+    }
     reference = true;
     return types().read(ast::as<ast::WrappedType>(*syntax).inner);
 }
@@ -35,47 +36,55 @@ Expr* Places::referenced_place(ast::Expr const* written, TypeRef type)
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(written));
     Local* local = name ? find_local(name->name.text) : nullptr;
     Expr* place = local ? local_ref(local, written->span) : check(written, type);
-    if (is_error(place))
+    if (is_error(place)) {
         return place;
+    }
     if (place->kind == ExprKind::index) {
         TypeRef const base = resolve(as<Index>(*place).base->type);
         bool const elements =
             base->kind == TypeKind::array || base->kind == TypeKind::slice || is_map(base) ||
             (base->kind == TypeKind::structure && base->structure == environment_.builtins.list);
-        if (!elements)
+        if (!elements) {
             return fail(Diagnostic{Code::P0014, written->span,
                                    fmt::format("an element of {} cannot be borrowed", show(base))}
                             .suggest("read it into a `var`, and write it back"));
+        }
     }
-    if (type && !inference_.unify(place->type, type))
+    if (type && !inference_.unify(place->type, type)) {
         return fail(Diagnostic{
             Code::S2001, written->span,
             fmt::format("expected a variable of type {}, found {}", show(type), show(place->type))}
                         .note("a `&mut` reference is never converted"));
-    if (!check_assignable(place, written->span))
+    }
+    if (!check_assignable(place, written->span)) {
         return error_node(written->span);
+    }
     parts_.narrowing.forget_null_test(*place);
     return place;
 }
 
 Expr* Places::reference_argument(ast::Expr const* written, TypeRef type, std::string_view parameter)
 {
-    if (ast::Expr const* operand = borrowed(written))
+    if (ast::Expr const* operand = borrowed(written)) {
         return referenced_place(operand, type);
+    }
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(written));
     Local const* local = name ? find_local(name->name.text) : nullptr;
-    if (local && local->reference)
+    if (local && local->reference) {
         return referenced_place(written, type);
+    }
     Expr* value = check(written, type);
-    if (is_error(value))
+    if (is_error(value)) {
         return value;
+    }
     Diagnostic problem{
         Code::S2001, written->span,
         fmt::format("{} is a `&mut` parameter", parameter.empty() ? "this" : quoted(parameter))};
-    if (name)
+    if (name) {
         problem.suggest(fmt::format("borrow the variable: `&mut {}`", name->name.text));
-    else
+    } else {
         problem.suggest("put the value into a `var`, and pass that variable with `&mut`");
+    }
     return fail(std::move(problem));
 }
 
@@ -95,20 +104,23 @@ Stmt* Places::let_reference(ast::Let const& syntax)
     bool reference = !syntax.type;
     TypeRef const declared =
         operand && syntax.type ? read_reference(syntax.type, reference) : nullptr;
-    if (!operand || !plain || !reference)
+    if (!operand || !plain || !reference) {
         return nullptr;
+    }
     auto* made = statement_node<Let>(StmtKind::let, syntax.span);
     made->value = referenced_place(operand, declared);
-    if (is_inside_option(*made->value))
+    if (is_inside_option(*made->value)) {
         made->value = fail(
             Diagnostic{Code::P0014, operand->span,
                        "this reference would dangle if the enclosing option became null"}
                 .suggest("pass it directly to a function, or copy the value and write it back"));
+    }
     made->local = declare(path->path[0].text, path->path[0].span, made->value->type, true);
     made->local->reference = true;
     made->local->stands_for = made->value;
-    if (made->value->kind == ExprKind::local)
+    if (made->value->kind == ExprKind::local) {
         body_.null_tests.share(as<LocalRef>(*made->value).local);
+    }
     return made;
 }
 

@@ -27,8 +27,9 @@ static bool is_member(Environment& environment, TypeRef self, std::string_view n
 static bool is_rebound(ModuleScope const& scope, std::string_view name, Diagnostic& problem)
 {
     auto const rebound = scope.rebound.find(name);
-    if (rebound == scope.rebound.end())
+    if (rebound == scope.rebound.end()) {
         return false;
+    }
     problem.at(rebound->second, "bound for the second time here")
         .suggest("a function can only use a name that the script binds once; rename one of the "
                  "bindings");
@@ -38,8 +39,9 @@ static bool is_rebound(ModuleScope const& scope, std::string_view name, Diagnost
 static void add_actor_names(Actor const& actor, bool call, Names& names)
 {
     names.push_back(call ? "stop" : "self");
-    if (call && actor.storage)
+    if (call && actor.storage) {
         names.insert(names.end(), {"save", "reload", "erase", "stored_at"});
+    }
 }
 
 /// Returns the names in scope in the body and the enclosing actor. If `call` is set, it returns
@@ -49,63 +51,75 @@ std::vector<std::string_view> Lookup::names_here(bool call)
     Names own;
     for (Local const* local : body_.scopes.all()) {
         TypeKind const kind = resolve(local->type)->kind;
-        if (!call || kind == TypeKind::function || kind == TypeKind::variable)
+        if (!call || kind == TypeKind::function || kind == TypeKind::variable) {
             own.push_back(local->name);
+        }
     }
-    if (body_.acknowledgement && !call)
+    if (body_.acknowledgement && !call) {
         own.push_back("reply");
-    if (body_.actor)
+    }
+    if (body_.actor) {
         add_actor_names(*body_.actor, call, own);
-    if (body_.own_functions)
-        for (Function const* function : *body_.own_functions)
+    }
+    if (body_.own_functions) {
+        for (Function const* function : *body_.own_functions) {
             own.push_back(function->name);
+        }
+    }
     return own;
 }
 
 Expr* Lookup::undefined(ast::Name name, Role role)
 {
     bool const call = role == Role::callee;
-    if (body_.context.scope->is_poisoned(name.text))
+    if (body_.context.scope->is_poisoned(name.text)) {
         return error_node(name.span);
+    }
     if (name.text == "_") {
         environment_.unsupported(name.span, "`_` as a value",
                                  "write an explicit closure: `|value| value + 1`");
         return error_node(name.span);
     }
     // The user may have written a conversion as a call, such as `i64("3")` or `string(3)`.
-    if (call && name.text.front() >= 'a')
-        if (TypeRef const type = types().find_named(name.text, {}, name.span))
+    if (call && name.text.front() >= 'a') {
+        if (TypeRef const type = types().find_named(name.text, {}, name.span)) {
             return fail(
                 Diagnostic{Code::S0002, name.span,
                            fmt::format("`{}` is a type, not a function", name.text)}
                     .suggest(type == environment_.string()
                                  ? "to convert a value to a string, write `$\"{value}\"`"
                                  : fmt::format("convert a number with `as {}`", name.text)));
+        }
+    }
     Names const own = names_here(call);
     Names names =
         call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
     Diagnostic problem{
         call ? Code::S0002 : Code::S0001, name.span,
         fmt::format("undefined {} `{}`", call ? "function" : "identifier", name.text)};
-    if (name.text == "self" && body_.context.self && !body_.actor)
+    if (name.text == "self" && body_.context.self && !body_.actor) {
         return fail(problem.suggest("write `self` as the first parameter"));
+    }
     if (is_member(environment_, body_.context.self, name.text)) {
         std::string_view const also =
             body_.scopes.find("self") ? "" : ", with `self` as the first parameter";
         return fail(problem.suggest(fmt::format("write `self.{}`{}", name.text, also)));
     }
-    if (is_rebound(*body_.context.scope, name.text, problem))
+    if (is_rebound(*body_.context.scope, name.text, problem)) {
         return fail(std::move(problem));
-    if (!call && is_callable_name(*body_.context.scope, name.text))
+    }
+    if (!call && is_callable_name(*body_.context.scope, name.text)) {
         return fail(
             Diagnostic{Code::S0001, name.span, fmt::format("`{}` is not a value", name.text)}
                 .suggest(fmt::format("call it: `{}(…)`", name.text)));
+    }
     problem.note(call ? "no function with this name is in scope"
                       : "no binding with this name is in scope");
     if (std::string const near{nearest_name(name.text, own, names)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near), near);
-        if (Local const* local = body_.scopes.find(near))
+        if (Local const* local = body_.scopes.find(near)) {
             problem.at(local->span, fmt::format("`{}` bound here", near));
+        }
     } else if (std::string_view const advice = advice_for(name.text); !advice.empty()) {
         problem.suggest(std::string(advice));
     } else if (role == Role::target) {
@@ -118,9 +132,11 @@ Expr* Lookup::undefined(ast::Name name, Role role)
 Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
 {
     Names names;
-    for (auto const& [known, overloads] : module.functions)
-        if (overloads.front()->visible || !module.uses_visibility)
+    for (auto const& [known, overloads] : module.functions) {
+        if (overloads.front()->visible || !module.uses_visibility) {
             names.push_back(known);
+        }
+    }
     Diagnostic problem{
         Code::S0002, name.span,
         fmt::format("module `{}` has no function `{}`", module_name(module), name.text)};
@@ -130,15 +146,20 @@ Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
 
 Expr* Lookup::no_value_of_module(ModuleScope const& module, ast::Name name)
 {
-    if (module.is_poisoned(name.text))
+    if (module.is_poisoned(name.text)) {
         return error_node(name.span);
+    }
     Names names;
-    for (auto const& [known, symbol] : module.names)
-        if (symbol.kind != SymbolKind::module && (symbol.visible || !module.uses_visibility))
+    for (auto const& [known, symbol] : module.names) {
+        if (symbol.kind != SymbolKind::module && (symbol.visible || !module.uses_visibility)) {
             names.push_back(known);
-    for (auto const& [known, overloads] : module.functions)
-        if (overloads.front()->visible || !module.uses_visibility)
+        }
+    }
+    for (auto const& [known, overloads] : module.functions) {
+        if (overloads.front()->visible || !module.uses_visibility) {
             names.push_back(known);
+        }
+    }
     Diagnostic problem{
         Code::S0001, name.span,
         fmt::format("module `{}` has no member `{}`", module_name(module), name.text)};

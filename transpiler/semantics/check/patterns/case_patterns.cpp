@@ -18,15 +18,17 @@ bool is_result_pattern(ast::Pattern const* pattern)
 
 bool is_option_pattern(ast::Pattern const* pattern)
 {
-    if (!pattern)
+    if (!pattern) {
         return false;
+    }
     if (pattern->kind == ast::PatternKind::either) {
         auto const& parts = static_cast<ast::ManyPattern const*>(pattern)->elements;
         return std::any_of(parts.begin(), parts.end(), is_option_pattern);
     }
-    if (pattern->kind == ast::PatternKind::literal)
+    if (pattern->kind == ast::PatternKind::literal) {
         return static_cast<ast::LiteralPattern const*>(pattern)->value->kind ==
                ast::ExprKind::null_literal;
+    }
     auto const* path = ast::get_if<ast::PathPattern>(pattern);
     return path && path->path.size() == 1 &&
            (path->path[0].text == "Some" || path->path[0].text == "None");
@@ -38,17 +40,21 @@ bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_vi
 {
     TypeRef const scrutinee = resolve(type);
     ast::Name const name = path.back();
-    if (path.size() == 1 && (name.text == "Self" || name.text == "self"))
+    if (path.size() == 1 && (name.text == "Self" || name.text == "self")) {
         return true;
+    }
     Symbol const owner = types().find_path(path);
     bool const one_type = owner.kind == SymbolKind::variants || owner.kind == SymbolKind::structure;
     if (one_type && owner.variants == scrutinee->variants &&
-        owner.structure == scrutinee->structure)
+        owner.structure == scrutinee->structure) {
         return true;
-    if (owner && !one_type)
+    }
+    if (owner && !one_type) {
         return owner.is_type(); // an alias is accepted without being resolved
-    if (!owner && path.size() == 1 && types().find_named(name.text, {}, name.span))
+    }
+    if (!owner && path.size() == 1 && types().find_named(name.text, {}, name.span)) {
         return true; // a built-in type
+    }
     if (!owner) {
         types().unknown(name.text, name.span);
         return false;
@@ -77,10 +83,12 @@ static std::string_view wrapper_named(ast::PathPattern const& syntax)
     static constexpr Spelling spellings[] = {
         {"Some", "some"}, {"None", "none"}, {"Ok", "ok"}, {"Err", "err"}};
     std::string_view const text = syntax.path.back().text;
-    for (auto const& [name, made] : spellings)
+    for (auto const& [name, made] : spellings) {
         if (syntax.path.size() == 1 &&
-            (text == name || (text == made && (syntax.leading_dot || syntax.positional))))
+            (text == name || (text == made && (syntax.leading_dot || syntax.positional)))) {
             return name;
+        }
+    }
     return {};
 }
 
@@ -89,8 +97,9 @@ static std::string_view wrapper_named(ast::PathPattern const& syntax)
 static bool has_case(Inference const& inference, TypeRef type, std::string_view name)
 {
     type = inference.resolve(type);
-    if (type->kind == TypeKind::variants)
+    if (type->kind == TypeKind::variants) {
         return std::ranges::count(type->variants->cases, name, &Case::name) != 0;
+    }
     bool const wraps = type->kind == TypeKind::option || type->kind == TypeKind::result ||
                        type->kind == TypeKind::one_of;
     return wraps && std::ranges::any_of(type->arguments, [&](TypeRef part) {
@@ -108,23 +117,30 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     std::string_view const wrapper = wrapper_named(syntax);
     TypeRef const inner = parts_.cases.variants_of_expected(scrutinee);
     if (!wrapper.empty() && (bare || !inner || !parts_.cases.find_case(inner, last.text)) &&
-        (scrutinee->kind == TypeKind::option || scrutinee->kind == TypeKind::result))
+        (scrutinee->kind == TypeKind::option || scrutinee->kind == TypeKind::result)) {
         return wrapper_pattern(syntax, type, wrapper, mutable_bindings);
+    }
     bool const is_case = bare && has_case(inference_, scrutinee, last.text);
-    if (Pattern* made = is_case ? nullptr : parts_.patterns.constant(syntax, type))
+    if (Pattern* made = is_case ? nullptr : parts_.patterns.constant(syntax, type)) {
         return made;
-    if (scrutinee->kind == TypeKind::variants)
+    }
+    if (scrutinee->kind == TypeKind::variants) {
         if (Case const* case_ = parts_.cases.find_case(scrutinee, last.text)) {
             if (syntax.path.size() > 1 &&
-                !check_names_type(syntax.path.first(syntax.path.size() - 1), type, "a case"))
+                !check_names_type(syntax.path.first(syntax.path.size() - 1), type, "a case")) {
                 return path_pattern(syntax, environment_.error_type(), mutable_bindings);
+            }
             return case_or_failure(syntax, type, *case_, mutable_bindings);
         }
-    if (scrutinee->kind == TypeKind::one_of)
-        if (Pattern* made = protocol_pattern(syntax, scrutinee, mutable_bindings))
+    }
+    if (scrutinee->kind == TypeKind::one_of) {
+        if (Pattern* made = protocol_pattern(syntax, scrutinee, mutable_bindings)) {
             return made;
-    if (scrutinee->kind == TypeKind::open_error && names_case(syntax))
+        }
+    }
+    if (scrutinee->kind == TypeKind::open_error && names_case(syntax)) {
         return error_pattern(syntax, type, mutable_bindings);
+    }
     bool const misspelt = bare && !is_case && is_misspelt_case(last.text, scrutinee);
     // A case may match the content of an option, as `Red` matches a `?Color`.
     if (scrutinee->kind == TypeKind::option && !misspelt && (payload || !bare || is_case)) {
@@ -133,11 +149,13 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
             std::vector<Pattern*>{path_pattern(syntax, scrutinee->arguments[0], mutable_bindings)});
         return made;
     }
-    if (bare && !payload && !misspelt && !is_case)
+    if (bare && !payload && !misspelt && !is_case) {
         return parts_.patterns.variable(syntax, type, mutable_bindings);
+    }
     if (scrutinee->kind == TypeKind::error) {
-        for (ast::Pattern const* element : syntax.elements)
+        for (ast::Pattern const* element : syntax.elements) {
             parts_.patterns.pattern(element, scrutinee, mutable_bindings);
+        }
         bind_names(syntax.fields, mutable_bindings);
         return parts_.patterns.wildcard(syntax.span, scrutinee);
     }
@@ -146,8 +164,9 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
         bind_names(syntax.fields, mutable_bindings);
         return parts_.patterns.wildcard(syntax.span, environment_.error_type());
     }
-    if (scrutinee->kind == TypeKind::structure && syntax.named)
+    if (scrutinee->kind == TypeKind::structure && syntax.named) {
         return struct_pattern(syntax.fields, type, syntax.span, mutable_bindings);
+    }
     if (scrutinee->kind == TypeKind::variants || misspelt) {
         report_no_case(syntax, type);
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
@@ -164,16 +183,19 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
     Diagnostic problem{Code::S5003, last.span,
                        fmt::format("{} has no case `{}`", show(type), last.text)};
     if (!suggest_nearest(problem, last.text, case_names(scrutinee)) && syntax.positional &&
-        !begins_like_type(last.text))
+        !begins_like_type(last.text)) {
         problem.suggest("if the previous arm has several statements, put them in `do … end`");
-    else if (syntax.path.size() > 1 && scrutinee->variants == environment_.builtins.ask_error)
+    } else if (syntax.path.size() > 1 && scrutinee->variants == environment_.builtins.ask_error) {
         problem.suggest(
             fmt::format("match an error from the actor's handler with a guard: `e when e == {}.{}`",
                         syntax.path.front().text, last.text));
-    if (scrutinee->variants)
+    }
+    if (scrutinee->variants) {
         problem.at(scrutinee->variants->span, "declared here");
-    if (!body_.context.scope->is_poisoned(last.text))
+    }
+    if (!body_.context.scope->is_poisoned(last.text)) {
         report(std::move(problem));
+    }
 }
 
 /// Checks a pattern such as `IoError.NotFound` against a value that may be any error.
@@ -181,13 +203,15 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
                                      bool mutable_bindings)
 {
     Symbol owner;
-    if (syntax.path.size() > 1)
+    if (syntax.path.size() > 1) {
         owner = types().find_path(syntax.path.first(syntax.path.size() - 1), true);
+    }
     if (owner.variants && owner.variants->kind == VariantsKind::error) {
         Pattern* made = path_pattern(syntax, parts_.lookup.with_open_arguments(owner, syntax.span),
                                      mutable_bindings);
-        if (made->kind == PatternKind::case_)
+        if (made->kind == PatternKind::case_) {
             as<CasePattern>(*made).error = std::exchange(made->type, type);
+        }
         return made;
     }
     std::string const name(syntax.path.back().text);
@@ -205,8 +229,9 @@ Pattern* CasePatterns::case_or_failure(ast::PathPattern const& syntax, TypeRef t
     TypeRef const scrutinee = resolve(type);
     Pattern* made = case_pattern(syntax, type, case_, mutable_bindings);
     if (body_.has_cancelled_arm || syntax.path.back().text != "error" || syntax.positional ||
-        syntax.named || scrutinee->variants != environment_.builtins.nursery_result)
+        syntax.named || scrutinee->variants != environment_.builtins.nursery_result) {
         return made;
+    }
     auto* cancelled = pattern_node<CasePattern>(PatternKind::case_, syntax.span, type);
     cancelled->case_ = parts_.cases.find_case(scrutinee, "cancelled");
     auto* either = pattern_node<ManyPattern>(PatternKind::either, syntax.span, type);
@@ -226,8 +251,9 @@ Pattern* CasePatterns::protocol_pattern(ast::PathPattern const& syntax, TypeRef 
     for (std::size_t at = 0; at < type->arguments.size(); ++at) {
         TypeRef const part = type->arguments[at];
         bool const meant = owner.empty() || owner == part->variants->name;
-        if (!meant || !parts_.cases.find_case(part, last.text))
+        if (!meant || !parts_.cases.find_case(part, last.text)) {
             continue;
+        }
         if (found) {
             report(Diagnostic{Code::S0006, syntax.span,
                               fmt::format("`{}` is a message of both {} and {}", last.text,
@@ -241,8 +267,9 @@ Pattern* CasePatterns::protocol_pattern(ast::PathPattern const& syntax, TypeRef 
         place = at;
     }
     Pattern* made = found ? path_pattern(syntax, found, mutable_bindings) : nullptr;
-    if (made && made->kind == PatternKind::case_)
+    if (made && made->kind == PatternKind::case_) {
         as<CasePattern>(*made).protocol = place;
+    }
     return made;
 }
 
@@ -256,8 +283,9 @@ Pattern* CasePatterns::wrapper_pattern(ast::PathPattern const& syntax, TypeRef t
                                         fmt::format("`{}` cannot match {}", name, show(type)));
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
     }
-    if (name == "None")
+    if (name == "None") {
         return pattern_node<Pattern>(PatternKind::none, syntax.span, type);
+    }
     PatternKind const kind = name == "Some" ? PatternKind::some
                              : name == "Ok" ? PatternKind::ok
                                             : PatternKind::error;

@@ -13,11 +13,13 @@ namespace janus::semantics {
 void CasePatterns::bind_names(ast::List<ast::FieldPattern> fields, bool mutable_bindings)
 {
     TypeRef const unknown = environment_.error_type();
-    for (ast::FieldPattern const& field : fields)
-        if (field.pattern)
+    for (ast::FieldPattern const& field : fields) {
+        if (field.pattern) {
             parts_.patterns.pattern(field.pattern, unknown, mutable_bindings);
-        else if (field.name)
+        } else if (field.name) {
             parts_.patterns.bind(field.name, unknown, field.name.span, mutable_bindings);
+        }
+    }
 }
 
 /// The struct or case whose fields a pattern names.
@@ -35,18 +37,21 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
                                                 bool mutable_bindings)
 {
     std::vector<std::string_view> names;
-    for (Field const* known : owner.fields)
+    for (Field const* known : owner.fields) {
         names.push_back(known->name);
+    }
     for (ast::FieldPattern const& field : written) {
-        if (!field.name)
+        if (!field.name) {
             continue;
+        }
         auto const found = std::find(names.begin(), names.end(), field.name.text);
         if (found == names.end()) {
             Diagnostic problem{Code::S5003, field.name.span,
                                fmt::format("{} has no field `{}`", owner.name, field.name.text)};
             suggest_nearest(problem, field.name.text, names);
-            if (!body_.context.scope->is_poisoned(field.name.text))
+            if (!body_.context.scope->is_poisoned(field.name.text)) {
                 report(problem.at(owner.span, "declared here"));
+            }
             parts_.patterns.bind(field.name, environment_.error_type(), field.name.span,
                                  mutable_bindings);
             continue;
@@ -70,8 +75,9 @@ Pattern* CasePatterns::case_pattern(ast::PathPattern const& syntax, TypeRef type
     std::vector<Pattern*> elements(case_.fields.size(), nullptr);
     std::size_t next = 0;
     for (ast::Pattern const* element : syntax.elements) {
-        if (element->kind == ast::PatternKind::rest)
+        if (element->kind == ast::PatternKind::rest) {
             break;
+        }
         if (next >= elements.size()) {
             report(Diagnostic{Code::S5003, element->span,
                               fmt::format("case `{}` holds {}", case_.name,
@@ -85,8 +91,9 @@ Pattern* CasePatterns::case_pattern(ast::PathPattern const& syntax, TypeRef type
         ++next;
     }
     FieldOwner whole{fmt::format("case `{}`", case_.name), case_.span, owner, {}};
-    for (Field const& field : case_.fields)
+    for (Field const& field : case_.fields) {
         whole.fields.push_back(&field);
+    }
     made->elements = field_patterns(syntax.fields, whole, std::move(elements), mutable_bindings);
     return made;
 }
@@ -96,17 +103,19 @@ Pattern* CasePatterns::struct_pattern(ast::List<ast::FieldPattern> fields, TypeR
 {
     TypeRef const owner = resolve(type);
     if (owner->kind != TypeKind::structure || owner->structure->builtin) {
-        if (owner->kind != TypeKind::error)
+        if (owner->kind != TypeKind::error) {
             parts_.patterns.report_mismatch(
                 span, fmt::format("a struct pattern cannot match {}", show(type)));
+        }
         bind_names(fields, mutable_bindings);
         return parts_.patterns.wildcard(span, environment_.error_type());
     }
     Struct& structure = *owner->structure;
     auto* made = pattern_node<StructPattern>(PatternKind::structure, span, type);
     FieldOwner whole{fmt::format("struct `{}`", structure.name), structure.span, owner, {}};
-    for (Field const& field : structure.fields)
+    for (Field const& field : structure.fields) {
         whole.fields.push_back(&field);
+    }
     std::vector<Pattern*> elements(structure.fields.size(), nullptr);
     made->elements = field_patterns(fields, whole, std::move(elements), mutable_bindings);
     return made;

@@ -36,8 +36,9 @@ bool Patterns::is_constant(std::string_view name) const
         return local && (local->constant || (!local->mutable_ && begins_like_type(name)));
     }
     Global const* const global = body_.context.scope->find(name).global;
-    if (!global || global->mutable_)
+    if (!global || global->mutable_) {
         return false;
+    }
     auto const* let = ast::get_if<ast::Let>(environment_.global_syntax.at(global).statement);
     return (let && let->constant) || begins_like_type(name);
 }
@@ -49,8 +50,9 @@ ast::Expr* Patterns::constant_expression(ast::Path path)
     first->kind = ast::ExprKind::name;
     first->span = path[0].span;
     first->name = path[0];
-    if (path.size() == 1)
+    if (path.size() == 1) {
         return is_constant(path[0].text) ? first : nullptr;
+    }
     ast::Expr* whole = first;
     for (ast::Name const& name : path.subspan(1)) {
         auto* member = environment_.make<ast::Member>();
@@ -60,8 +62,9 @@ ast::Expr* Patterns::constant_expression(ast::Path path)
         member->name = name;
         whole = member;
     }
-    if (Global const* const global = parts_.lookup.path_symbol(whole).global)
+    if (Global const* const global = parts_.lookup.path_symbol(whole).global) {
         return global->mutable_ ? nullptr : whole;
+    }
     bool const is_limit = path.size() == 2 && (path[1].text == "MIN" || path[1].text == "MAX");
     TypeRef const owner = is_limit ? parts_.lookup.path_type(first) : nullptr;
     return owner && is_integer(owner) ? whole : nullptr;
@@ -69,8 +72,9 @@ ast::Expr* Patterns::constant_expression(ast::Path path)
 
 Pattern* Patterns::constant(ast::PathPattern const& syntax, TypeRef type)
 {
-    if (declares_ || syntax.leading_dot || syntax.positional || syntax.named)
+    if (declares_ || syntax.leading_dot || syntax.positional || syntax.named) {
         return nullptr;
+    }
     ast::Expr const* const written = constant_expression(syntax.path);
     return written ? compared_with(check(written), type) : nullptr;
 }
@@ -87,8 +91,9 @@ Pattern* Patterns::compared_with(Expr* constant, TypeRef type)
     Span const span = constant->span;
     TypeRef const scrutinee = resolve(type);
     TypeRef const own = resolve(constant->type);
-    if (is_error(constant) || scrutinee->kind == TypeKind::error)
+    if (is_error(constant) || scrutinee->kind == TypeKind::error) {
         return wildcard(span, environment_.error_type());
+    }
     if (scrutinee->kind == TypeKind::option && own->kind != TypeKind::option) {
         auto* made = pattern_node<ManyPattern>(PatternKind::some, span, type);
         made->elements =
@@ -100,10 +105,11 @@ Pattern* Patterns::compared_with(Expr* constant, TypeRef type)
     made->value = parts_.coercions.widens(scrutinee, own)
                       ? constant
                       : parts_.coercions.try_coerce(constant, type);
-    if (!made->value)
+    if (!made->value) {
         return report_mismatch(
             span, fmt::format("expected a pattern of type {}, found a constant of type {}",
                               show(type), show(own)));
+    }
     body_.compared.push_back(made->value);
     return made;
 }
@@ -114,9 +120,10 @@ Pattern* Patterns::variable(ast::PathPattern const& syntax, TypeRef type, bool m
     Local const* const hidden = outer_local(name.text);
     bool const is_doubtful = !declares_ || (begins_like_type(name.text) && is_constant(name.text));
     Pattern* const made = bind(name, type, syntax.span, mutable_binding);
-    if (is_doubtful && made->kind == PatternKind::binding)
+    if (is_doubtful && made->kind == PatternKind::binding) {
         body_.pattern_variables.push_back(
             {as<BindingPattern>(*made).local, hidden, body_.context.scope});
+    }
     return made;
 }
 

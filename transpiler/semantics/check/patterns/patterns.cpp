@@ -22,8 +22,9 @@ Pattern* Patterns::report_mismatch(Span span, std::string text)
 
 Pattern* Patterns::bind(ast::Name name, TypeRef type, Span span, bool mutable_)
 {
-    if (name.text == "_")
+    if (name.text == "_") {
         return wildcard(span, type);
+    }
     auto* made = pattern_node<BindingPattern>(PatternKind::binding, span, type);
     made->local = bind_name(name.text, name.span, type, mutable_, alternatives_);
     return made;
@@ -35,14 +36,17 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
                            Alternatives* among)
 {
     if (!among) {
-        for (Local const* earlier : bound_)
-            if (earlier->name == name)
+        for (Local const* earlier : bound_) {
+            if (earlier->name == name) {
                 report(
                     Diagnostic{Code::S0008, span, fmt::format("the pattern binds `{}` twice", name)}
                         .at(earlier->span, "first bound here"));
+            }
+        }
         Local* const made = declare(name, span, type, mutable_);
-        if (reading_pattern_)
+        if (reading_pattern_) {
             bound_.push_back(made);
+        }
         return made;
     }
     if (among->first) {
@@ -50,14 +54,16 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
         return among->names.back();
     }
     for (Local* local : among->names) {
-        if (local->name != name)
+        if (local->name != name) {
             continue;
+        }
         among->seen.push_back(local);
-        if (!inference_.unify(local->type, type))
+        if (!inference_.unify(local->type, type)) {
             report(Diagnostic{Code::S5003, span,
                               fmt::format("`{}` is {} here but {} in another alternative", name,
                                           show(type), show(local->type))}
                        .at(local->span, "first bound here"));
+        }
         return local;
     }
     report(
@@ -81,10 +87,11 @@ Pattern* Patterns::either_pattern(ast::ManyPattern const& syntax, TypeRef type,
         for (Local const* local : names.names) {
             bool const bound =
                 std::find(names.seen.begin(), names.seen.end(), local) != names.seen.end();
-            if (!names.first && !bound)
+            if (!names.first && !bound) {
                 report(Diagnostic{Code::S5003, alternative->span,
                                   fmt::format("this alternative does not bind `{}`", local->name)}
                            .at(local->span, "bound here"));
+            }
         }
         names.first = false;
     }
@@ -98,8 +105,9 @@ Pattern* Patterns::pattern(ast::Pattern const* syntax, TypeRef type, bool mutabl
     bool const inside = std::exchange(reading_pattern_, true);
     Pattern* made = part_of_pattern(syntax, type, mutable_bindings);
     reading_pattern_ = inside;
-    if (!inside)
+    if (!inside) {
         bound_.clear();
+    }
     return made;
 }
 
@@ -119,8 +127,9 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         made->inner = pattern(at.inner, type, mutable_bindings);
         // With several protocols, `m @ Inc` gives `m` the type of the protocol that declares `Inc`.
         bool const tells = made->inner->kind == PatternKind::case_ && !alternatives_;
-        if (CasePattern const* one = tells ? &as<CasePattern>(*made->inner) : nullptr)
+        if (CasePattern const* one = tells ? &as<CasePattern>(*made->inner) : nullptr) {
             made->local->type = one->error ? one->error : one->type;
+        }
         return made;
     }
     case Kind::literal:
@@ -130,10 +139,11 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         auto const& range = ast::as<ast::RangePattern>(*syntax);
         TypeRef const among = matched_type(resolve(type));
         if (among->kind == TypeKind::structure || among->kind == TypeKind::variants ||
-            among->kind == TypeKind::tuple || among->kind == TypeKind::boolean)
+            among->kind == TypeKind::tuple || among->kind == TypeKind::boolean) {
             return report_mismatch(
                 syntax->span,
                 fmt::format("a range pattern matches numbers or characters, not {}", show(among)));
+        }
         auto* made = pattern_node<LiteralPattern>(PatternKind::range, syntax->span, type);
         made->value = check_as(range.low, type);
         made->high = check_as(range.high, type);
@@ -149,8 +159,9 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         return parts_.case_patterns.struct_pattern(ast::as<ast::FieldsPattern>(*syntax).fields,
                                                    type, syntax->span, mutable_bindings);
     case Kind::rest:
-        if (resolve(type)->kind == TypeKind::error)
+        if (resolve(type)->kind == TypeKind::error) {
             break;
+        }
         return report_mismatch(syntax->span,
                                "`..` is only allowed inside a list, tuple or struct pattern");
     case Kind::bits:
@@ -165,8 +176,9 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
 {
     TypeRef const scrutinee = resolve(type);
     if (syntax.value->kind == ast::ExprKind::null_literal) {
-        if (scrutinee->kind != TypeKind::option && scrutinee->kind != TypeKind::error)
+        if (scrutinee->kind != TypeKind::option && scrutinee->kind != TypeKind::error) {
             return report_mismatch(syntax.span, fmt::format("{} is never null", show(type)));
+        }
         return pattern_node<Pattern>(PatternKind::none, syntax.span, type);
     }
     if (scrutinee->kind == TypeKind::option) {
@@ -180,18 +192,21 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
         negated ? PatternKind::not_literal : PatternKind::literal, syntax.span, type);
     Expr* value = check(syntax.value, type);
     made->value = parts_.coercions.try_coerce(value, type);
-    if (!made->value)
+    if (!made->value) {
         return report_mismatch(syntax.span, fmt::format("expected a pattern of type {}, found {}",
                                                         show(type), show(value->type)));
+    }
     return made;
 }
 
 bool Patterns::irrefutable(Pattern const& pattern) const
 {
     auto all = [&](NodeList<Pattern*> elements) {
-        for (Pattern const* element : elements)
-            if (element && !irrefutable(*element))
+        for (Pattern const* element : elements) {
+            if (element && !irrefutable(*element)) {
                 return false;
+            }
+        }
         return true;
     };
     switch (pattern.kind) {

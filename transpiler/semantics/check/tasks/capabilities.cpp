@@ -12,8 +12,9 @@ namespace {
 std::string listed(std::vector<std::string_view> const& capabilities)
 {
     std::string text;
-    for (std::string_view const one : capabilities)
+    for (std::string_view const one : capabilities) {
         text += fmt::format("{}`.{}`", text.empty() ? "" : ", ", one);
+    }
     return text;
 }
 
@@ -63,23 +64,26 @@ void Contexts::require(Function const& callee, CapabilityFacts const& facts, Spa
     std::vector<std::string_view> unknown;
     auto const need = [&](std::string_view capability) {
         Truth const known = facts.knows(capability);
-        if (known != Truth::yes)
+        if (known != Truth::yes) {
             (known == Truth::no ? missing : unknown).push_back(capability);
+        }
     };
-    for (std::string_view const capability : callee.capabilities)
+    for (std::string_view const capability : callee.capabilities) {
         need(capability);
+    }
     ast::Expr const* where = where_of(callee);
     Truth const holds =
         where && callee.context ? evaluate(where, callee.context->name, facts) : Truth::yes;
-    if (holds != Truth::yes)
+    if (holds != Truth::yes) {
         for_each_proof(where, true, [&](ast::Name, std::string_view one) { need(one); });
-    if (holds == Truth::no || !missing.empty())
+    }
+    if (holds == Truth::no || !missing.empty()) {
         report(
             Diagnostic{Code::S0101, call,
                        fmt::format("`{}` needs {}, which this context does not have", callee.name,
                                    missing.empty() ? "further capabilities" : listed(missing))}
                 .at(callee.span, "declared here"));
-    else if ((holds == Truth::unknown || !unknown.empty()) && !can_report_denial(callee))
+    } else if ((holds == Truth::unknown || !unknown.empty()) && !can_report_denial(callee)) {
         report(Diagnostic{Code::S3001, call,
                           fmt::format("`{}` needs {}, which this context may not have", callee.name,
                                       unknown.empty() ? "further capabilities" : listed(unknown))}
@@ -88,6 +92,7 @@ void Contexts::require(Function const& callee, CapabilityFacts const& facts, Spa
                    .suggest("check first with `if ctx.has(…) do`, or require it with `with ctx "
                             "where ctx.has(…)`")
                    .at(callee.span, "declared here"));
+    }
 }
 
 CapabilityFacts Contexts::facts_of(Expr const& context) const
@@ -95,29 +100,36 @@ CapabilityFacts Contexts::facts_of(Expr const& context) const
     CapabilityFacts facts;
     if (context.kind == ExprKind::local) {
         Local const* local = as<LocalRef>(context).local;
-        if (auto const found = facts_.find(local); found != facts_.end())
+        if (auto const found = facts_.find(local); found != facts_.end()) {
             facts = found->second;
-        for (auto const& [about, capability] : proofs_)
-            if (about == local)
+        }
+        for (auto const& [about, capability] : proofs_) {
+            if (about == local) {
                 facts.has.insert(capability);
+            }
+        }
     }
-    if (context.kind != ExprKind::call)
+    if (context.kind != ExprKind::call) {
         return facts;
+    }
     auto const& call = as<Call>(context);
     bool const of_context = call.function->kind == FunctionKind::builtin && call.function->owner &&
                             call.function->owner->structure == environment_.builtins.context;
-    if (!of_context)
+    if (!of_context) {
         return facts;
+    }
     if (call.function->is_static) {
         facts.everything = true;
         return facts;
     }
     facts = facts_of(*call.arguments[0]);
-    if (call.function->name != "only")
+    if (call.function->name != "only") {
         return facts;
+    }
     std::set<std::string_view> names;
-    for (Expr const* name : as<Many>(*call.arguments[1]).elements)
+    for (Expr const* name : as<Many>(*call.arguments[1]).elements) {
         names.insert(as<Text>(*name).value);
+    }
     return facts.limited_to(names);
 }
 
@@ -144,23 +156,28 @@ Expr* Contexts::has(Expr* receiver, std::vector<std::string_view> const& capabil
 Expr* Contexts::method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {
     Struct& context = *environment_.builtins.context;
-    if (name.text == "cancel" && arguments.written.empty())
+    if (name.text == "cancel" && arguments.written.empty()) {
         return call_builtin(builtin_method(context, "cancel_all"), {receiver},
                             scalar(TypeKind::void_), arguments.span);
-    if (name.text != "has" && name.text != "only")
+    }
+    if (name.text != "has" && name.text != "only") {
         return nullptr;
+    }
     auto const names = capability_names(arguments.written);
-    if (!names || arguments.written.empty())
+    if (!names || arguments.written.empty()) {
         return fail(Diagnostic{Code::S2001, arguments.span,
                                fmt::format("`{}` takes the names of capabilities", name.text)}
                         .suggest(fmt::format("write `{}(.fs_read)`", name.text)));
-    for (ast::Argument const& argument : arguments.written)
+    }
+    for (ast::Argument const& argument : arguments.written) {
         warn_of_misspelt_capability(environment_,
                                     ast::as<ast::Literal>(*argument.value).path[0].text,
                                     argument.value->span);
+    }
     std::vector<std::string_view> const listed_names{names->begin(), names->end()};
-    if (name.text == "has")
+    if (name.text == "has") {
         return has(receiver, listed_names, arguments.span);
+    }
     return call_builtin(builtin_method(context, "only"),
                         {receiver, capability_list(listed_names, arguments.span)}, receiver->type,
                         arguments.span);
@@ -170,8 +187,9 @@ void Contexts::learn(ast::Expr const* condition, bool holds)
 {
     for_each_proof(condition, holds, [&](ast::Name name, std::string_view capability) {
         Local const* local = find_local(name.text);
-        if (local && !local->mutable_)
+        if (local && !local->mutable_) {
             proofs_.emplace_back(local, capability);
+        }
     });
 }
 
@@ -179,8 +197,9 @@ void Contexts::note(Local const& local, Expr const& value)
 {
     TypeRef const type = value.type ? resolve(value.type) : nullptr;
     if (!local.mutable_ && type && type->kind == TypeKind::structure &&
-        type->structure == environment_.builtins.context)
+        type->structure == environment_.builtins.context) {
         facts_[&local] = facts_of(value);
+    }
 }
 
 } // namespace janus::semantics

@@ -10,8 +10,9 @@ namespace {
 
 ast::Expr const* without_await(ast::Expr const* expression)
 {
-    while (expression->kind == ast::ExprKind::paren || expression->kind == ast::ExprKind::await)
+    while (expression->kind == ast::ExprKind::paren || expression->kind == ast::ExprKind::await) {
         expression = static_cast<ast::Wrapped const*>(expression)->operand;
+    }
     return expression;
 }
 
@@ -33,8 +34,9 @@ Expr* Channels::check_matched(ast::Expr const* expression, ast::Pattern const* p
 
 Call* Channels::channel_call(Expr* expression) const
 {
-    if (expression->kind != ExprKind::call)
+    if (expression->kind != ExprKind::call) {
         return nullptr;
+    }
     auto& call = as<Call>(*expression);
     Function const& function = *call.function;
     bool const channel = function.kind == FunctionKind::builtin && function.owner &&
@@ -62,9 +64,10 @@ Expr* Channels::channel_failure(Span span)
     TypeRef const error = closed->type;
     TypeRef const function_error = parts_.jumps.function_error_type();
     bool const escapes = parts_.jumps.errors_escape();
-    if (!escapes && (!function_error || !parts_.coercions.error_fits(error, function_error)))
+    if (!escapes && (!function_error || !parts_.coercions.error_fits(error, function_error))) {
         return call_builtin(*environment_.prelude.functions.at("channel.closed").front(), {},
                             scalar(TypeKind::never), span);
+    }
     auto* made = node<Jump>(ExprKind::return_, span, scalar(TypeKind::never));
     made->value =
         escapes ? convert(Conversion::fail,
@@ -77,10 +80,12 @@ Expr* Channels::channel_failure(Span span)
 Expr* Channels::unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef expected)
 {
     Call* call = channel_call(made);
-    if (!call || fallible_ == syntax)
+    if (!call || fallible_ == syntax) {
         return made;
-    if (expected && resolve(expected)->kind == TypeKind::result)
+    }
+    if (expected && resolve(expected)->kind == TypeKind::result) {
         return made;
+    }
     TypeRef const value = resolve(made->type)->arguments[0];
     TypeRef const error = resolve(made->type)->arguments[1];
     TypeRef const function_error = parts_.jumps.function_error_type();
@@ -99,8 +104,9 @@ Expr* Channels::unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef
 Expr* Channels::channel_of(ast::Call const& expression, TypeRef expected)
 {
     // If the type is written, the profile has already been checked there.
-    if (!expected)
+    if (!expected) {
         need_service(expression.callee->span, "channels");
+    }
     TypeRef const type = environment_.types.structure(environment_.builtins.channel,
                                                       {any_or_integer(expression.span)});
     return parts_.methods.call_static(type, {nullptr, expression.arguments, expression.span},

@@ -37,24 +37,29 @@ void Contexts::forget(Mark mark)
 
 std::vector<Stmt*> Contexts::enter(Function const& function)
 {
-    if (!function.context)
+    if (!function.context) {
         return {};
+    }
     Span const span = function.context->span;
     ast::Expr const* where = where_of(function);
     enclosing_.push_back(local_ref(function.context, span));
     std::vector<Stmt*> before;
     if (can_report_denial(function)) {
-        if (!function.capabilities.empty())
+        if (!function.capabilities.empty()) {
             before.push_back(
                 denial(function,
                        has(local_ref(function.context, span), function.capabilities, span), span));
-        if (where)
+        }
+        if (where) {
             before.push_back(denial(function, parts_.operators.boolean(where), where->span));
+        }
     }
-    for (std::string_view const capability : function.capabilities)
+    for (std::string_view const capability : function.capabilities) {
         proofs_.emplace_back(function.context, capability);
-    if (where)
+    }
+    if (where) {
         learn(where, true);
+    }
     return before;
 }
 
@@ -102,8 +107,9 @@ Expr* Contexts::tail(ast::WithContext const& syntax, Want want, TypeRef expected
 Expr* Contexts::spawn(ast::WithContext const& syntax, Expr* nursery, Span span)
 {
     auto const* call = ast::get_if<ast::Call>(call_inside(syntax.operand));
-    if (!call)
+    if (!call) {
         return fail(Diagnostic{Code::S2001, span, "only a call takes a context"});
+    }
     return check_with_context(syntax,
                               [&] { return parts_.tasks.spawn_call(*call, nursery, span); });
 }
@@ -117,8 +123,9 @@ Expr* Contexts::check_with_context(ast::WithContext const& syntax,
     std::size_t const used = pending_contexts_.size();
     Expr* made = operand();
     bool const taken = pending_contexts_.size() < used;
-    if (taken)
+    if (taken) {
         return made;
+    }
     pending_contexts_.pop_back();
     return is_error(made)
                ? made
@@ -142,8 +149,9 @@ Expr* Contexts::root(Span span)
 /// pass a context, so they get the root context.
 bool Contexts::is_entry_point() const
 {
-    if (body_.actor || body_.frames.empty())
+    if (body_.actor || body_.frames.empty()) {
         return true;
+    }
     Function const* outermost = body_.frames.front()->function;
     bool const declared = outermost && environment_.function_syntax.contains(outermost);
     // This includes a `main` that C++ calls, although it is not the program's entry point.
@@ -154,10 +162,12 @@ bool Contexts::is_entry_point() const
 
 Expr* Contexts::surrounding(Function const& callee, Span call)
 {
-    if (!enclosing_.empty())
+    if (!enclosing_.empty()) {
         return local_ref(as<LocalRef>(*enclosing_.back()).local, call);
-    if (is_entry_point())
+    }
+    if (is_entry_point()) {
         return root(call);
+    }
     return fail(
         Diagnostic{Code::S0101, call,
                    fmt::format("`{}` needs a context, and there is none here", callee.name)}
@@ -170,8 +180,9 @@ Expr* Contexts::surrounding(Function const& callee, Span call)
 Expr* Contexts::argument(Function const& callee, Span call)
 {
     if (!callee.context) {
-        if (!callee.capabilities.empty())
+        if (!callee.capabilities.empty()) {
             check_foreign(callee, call);
+        }
         return nullptr;
     }
     auto const same = [&](auto const& entry) {
@@ -187,18 +198,20 @@ Expr* Contexts::argument(Function const& callee, Span call)
     } else {
         context = surrounding(callee, call);
     }
-    if (is_error(context))
+    if (is_error(context)) {
         return context;
+    }
     CapabilityFacts const facts = facts_of(*context);
     if (written && written->where) {
         auto const* name = ast::get_if<ast::NameExpr>(written->context);
         Truth const holds = evaluate(written->where, name ? name->name.text : "", facts);
-        if (holds != Truth::yes)
+        if (holds != Truth::yes) {
             report(Diagnostic{holds == Truth::no ? Code::S0101 : Code::S3001, written->where->span,
                               holds == Truth::no
                                   ? "this condition is false for the context"
                                   : "this condition is not known to hold for the context"}
                        .suggest("check it with `if` before the call"));
+        }
     }
     require(callee, facts, call);
     return context;
@@ -207,8 +220,9 @@ Expr* Contexts::argument(Function const& callee, Span call)
 void Contexts::check_foreign(Function const& callee, Span call)
 {
     Expr* context = surrounding(callee, call);
-    if (!is_error(context))
+    if (!is_error(context)) {
         require(callee, facts_of(*context), call);
+    }
 }
 
 } // namespace janus::semantics

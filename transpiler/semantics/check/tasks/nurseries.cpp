@@ -9,24 +9,28 @@ namespace janus::semantics {
 
 void Tasks::record_task_error(Local const& nursery, TypeRef result)
 {
-    if (result->kind == TypeKind::result)
+    if (result->kind == TypeKind::result) {
         body_.task_errors[&nursery].push_back(resolve(result->arguments[1]));
+    }
 }
 
 Expr* Tasks::nursery_spawn(Expr* nursery, CallArguments const& arguments)
 {
-    if (arguments.written.empty() || !arguments.written[0].value)
+    if (arguments.written.empty() || !arguments.written[0].value) {
         return fail(
             Diagnostic{Code::S2001, arguments.span, "`spawn` needs a function and its arguments"});
+    }
     ast::Expr const* function = ast::without_parentheses(arguments.written[0].value);
     if (function->kind == ast::ExprKind::closure && arguments.written.size() == 1) {
         auto const& closure_syntax = ast::as<ast::Closure>(*function);
-        if (closure_syntax.parameters.empty())
+        if (closure_syntax.parameters.empty()) {
             return spawn_block(*closure_syntax.body, nursery, arguments.span);
+        }
     }
     if (auto const* whole = ast::get_if<ast::Call>(function);
-        whole && arguments.written.size() == 1)
+        whole && arguments.written.size() == 1) {
         return spawn_call(*whole, nursery, arguments.span);
+    }
     ast::Call call;
     call.kind = ast::ExprKind::call;
     call.span = arguments.span;
@@ -59,8 +63,9 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
     made->limit = nursery_limit(expression);
     body_.scopes.push();
     Contexts::Mark const known = parts_.contexts.mark();
-    if (expression.context)
+    if (expression.context) {
         made->context = parts_.contexts.of_nursery(*expression.context);
+    }
     made->nursery = declare(expression.name ? expression.name.text : "nursery",
                             expression.name ? expression.name.span : expression.span,
                             environment_.types.structure(environment_.builtins.nursery), false);
@@ -75,9 +80,10 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
         made->type = scalar(TypeKind::void_);
         made->form = NurseryBlock::Form::caught;
         body_.scopes.push();
-        if (expression.error && expression.error.text != "_")
+        if (expression.error && expression.error.text != "_") {
             made->error = declare(expression.error.text, expression.error.span,
                                   environment_.open_error(), false);
+        }
         made->handler = parts_.statements.block(
             *expression.handler, want == Want::outcome ? want : Want::nothing, nullptr);
         body_.scopes.pop();
@@ -99,22 +105,26 @@ void Tasks::check_task_errors(NurseryBlock& made)
     TypeRef const function_error = made.propagates_as;
     auto const found = body_.task_errors.find(made.nursery);
     if (!function_error || function_error->kind == TypeKind::open_error ||
-        found == body_.task_errors.end())
+        found == body_.task_errors.end()) {
         return;
+    }
     std::vector<TypeRef> narrower;
     for (TypeRef error : found->second) {
         error = resolve(error);
         if (error == function_error ||
-            std::find(narrower.begin(), narrower.end(), error) != narrower.end())
+            std::find(narrower.begin(), narrower.end(), error) != narrower.end()) {
             continue;
-        if (parts_.coercions.error_fits(error, function_error) && error->kind == TypeKind::variants)
+        }
+        if (parts_.coercions.error_fits(error, function_error) &&
+            error->kind == TypeKind::variants) {
             narrower.push_back(error);
-        else
+        } else {
             report(Diagnostic{
                 Code::S2001, made.span,
                 fmt::format("error {} of a task does not fit the function's error type {}",
                             show(error), show(function_error))}
                        .suggest("handle it: `nursery do … end catch |e| do … end`"));
+        }
     }
     made.narrower = list(narrower);
 }

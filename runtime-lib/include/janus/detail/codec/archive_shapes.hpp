@@ -33,13 +33,14 @@ inline constexpr unsigned archive_library_version = 19;
 
 template <class T>
 concept StdMap = is_instance<std::map, T> || is_instance<std::multimap, T> ||
-    is_instance<std::unordered_map, T> || is_instance<std::unordered_multimap, T>;
+                 is_instance<std::unordered_map, T> || is_instance<std::unordered_multimap, T>;
 template <class T>
 concept StdSet = is_instance<std::set, T> || is_instance<std::multiset, T> ||
-    is_instance<std::unordered_set, T> || is_instance<std::unordered_multiset, T>;
+                 is_instance<std::unordered_set, T> || is_instance<std::unordered_multiset, T>;
 template <class T>
-concept StdCollection = StdMap<T> || StdSet<T> || is_instance<std::vector, T> ||
-    is_instance<std::deque, T> || is_instance<std::list, T> || is_instance<std::basic_string, T>;
+concept StdCollection =
+    StdMap<T> || StdSet<T> || is_instance<std::vector, T> || is_instance<std::deque, T> ||
+    is_instance<std::list, T> || is_instance<std::basic_string, T>;
 template <class T>
 concept StdTuple = TupleShape<T> || is_instance<std::pair, T>;
 template <class T>

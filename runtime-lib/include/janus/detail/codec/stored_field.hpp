@@ -39,7 +39,7 @@ template <class T> LocalField<T> local_field(T& value)
 }
 
 template <class Archive, class T>
-    requires(!requires(Archive & archive, LocalField<T> const& field) { archive.operator&(field); })
+    requires(!requires(Archive& archive, LocalField<T> const& field) { archive.operator&(field); })
 Archive& operator&(Archive& archive, LocalField<T> const&)
 {
     return archive;

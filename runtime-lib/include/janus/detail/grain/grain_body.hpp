@@ -30,20 +30,14 @@ template <class T> struct grain_table {
 namespace janus::detail {
 
 template <class T>
-concept StatesDurability = requires
-{
-    bool{actor_traits<T>::durable};
-};
+concept StatesDurability = requires { bool{actor_traits<T>::durable}; };
 
 template <class T> constexpr bool is_durable()
 {
     if constexpr (StatesDurability<T>) {
         return actor_traits<T>::durable;
     } else {
-        return requires(T & grain, StateWriter & writer)
-        {
-            grain.serialize(writer, 0u);
-        };
+        return requires(T& grain, StateWriter& writer) { grain.serialize(writer, 0u); };
     }
 }
 
@@ -63,10 +57,8 @@ template <class... Parts> std::tuple<Parts...> values_of(std::tuple<Parts&...>);
 template <class T> using SessionFields = decltype(values_of(std::declval<T&>().janus_session()));
 
 template <class T, class... Arguments>
-concept RemindableWith = requires(T& grain, Arguments const&... arguments)
-{
-    grain.on_reminder(arguments...);
-};
+concept RemindableWith =
+    requires(T& grain, Arguments const&... arguments) { grain.on_reminder(arguments...); };
 template <class T>
 concept HasReminderHook =
     RemindableWith<T, String, Timestamp> || RemindableWith<T, String> || RemindableWith<T>;
@@ -328,7 +320,7 @@ concept HasTransient = actor_traits<T>::has_transient;
 // coroutine can then be destroyed and started again.
 template <class T>
 concept Hibernates = actor_traits<T>::hibernates &&
-    (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
+                     (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
 
 template <class T> constexpr bool can_migrate()
 {

@@ -46,10 +46,7 @@ template <class T> constexpr MailboxOptions mailbox_of()
 }
 
 template <class T>
-concept HasReductions = requires
-{
-    actor_traits<T>::reductions;
-};
+concept HasReductions = requires { actor_traits<T>::reductions; };
 
 template <class T> constexpr std::uint16_t iterations_of_actor()
 {
@@ -70,16 +67,10 @@ template <class T> constexpr Pledge pledge_of()
 }
 
 template <class T>
-concept SharesVariables = requires
-{
-    requires actor_traits<T>::shares_variables;
-};
+concept SharesVariables = requires { requires actor_traits<T>::shares_variables; };
 
 template <class T>
-concept HasReentrantMessages = requires
-{
-    actor_traits<T>::reentrant.size();
-};
+concept HasReentrantMessages = requires { actor_traits<T>::reentrant.size(); };
 
 template <class T> constexpr std::span<std::string_view const> reentrant_messages()
 {

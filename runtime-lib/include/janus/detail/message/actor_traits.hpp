@@ -14,12 +14,9 @@ namespace janus {
 template <class T> struct actor_traits;
 
 template <class T>
-concept ActorClass = requires
-{
+concept ActorClass = requires {
     typename actor_traits<T>::message;
-    {
-        actor_traits<T>::name
-        } -> std::convertible_to<std::string_view>;
+    { actor_traits<T>::name } -> std::convertible_to<std::string_view>;
 };
 
 namespace detail {
@@ -33,10 +30,7 @@ constexpr std::string_view shown_name(std::string_view stored)
 
 template <class T> inline constexpr bool is_grain = false;
 template <class T>
-    requires requires
-    {
-        requires actor_traits<T>::grain;
-    }
+    requires requires { requires actor_traits<T>::grain; }
 inline constexpr bool is_grain<T> = true;
 
 } // namespace detail

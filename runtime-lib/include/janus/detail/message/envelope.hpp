@@ -80,8 +80,8 @@ static_assert(sizeof(Envelope) == 48);
 
 // Blocks are aligned to 16 bytes; few payloads need that.
 template <class M>
-inline constexpr std::size_t payload_offset = (sizeof(Envelope) + alignof(M) - 1) / alignof(M) *
-                                              alignof(M);
+inline constexpr std::size_t payload_offset =
+    (sizeof(Envelope) + alignof(M) - 1) / alignof(M) * alignof(M);
 
 template <class M> void* payload_of(Envelope* envelope) noexcept
 {
@@ -133,8 +133,9 @@ inline constexpr PayloadOperations payload_operations{
 
 // True if P is a whole message of type M, or one case of M.
 template <class P, class M>
-concept PayloadFor = std::is_same_v<std::remove_cvref_t<P>, M> ||
-    CaseOf<std::remove_cvref_t<P>, M> ||(!Sum<M> && std::is_convertible_v<P&&, M>);
+concept PayloadFor =
+    std::is_same_v<std::remove_cvref_t<P>, M> || CaseOf<std::remove_cvref_t<P>, M> ||
+    (!Sum<M> && std::is_convertible_v<P&&, M>);
 
 template <class M, class P> Envelope* make_envelope(P&& content)
 {

@@ -38,11 +38,9 @@ class SpinLock {
 public:
     void lock() noexcept
     {
-        while (is_held_.exchange(true, std::memory_order_acquire))
-            [[unlikely]]
-            {
-                wait();
-            }
+        while (is_held_.exchange(true, std::memory_order_acquire)) [[unlikely]] {
+            wait();
+        }
     }
     void unlock() noexcept { is_held_.store(false, std::memory_order_release); }
 

@@ -136,7 +136,7 @@ public:
     }
 
 private:
-    template <class Value> ChildSpec with(Value ChildSpec::*member, Value value) const
+    template <class Value> ChildSpec with(Value ChildSpec::* member, Value value) const
     {
         ChildSpec changed = *this;
         changed.*member = value;

@@ -63,36 +63,27 @@ public:
     SpawnedTask() = default;
     /// A task whose function returns nothing serves as one that yields a `Unit`.
     template <std::same_as<void> Void>
-        requires std::is_same_v<T, Unit> SpawnedTask(SpawnedTask<Void> other)
-            : record_(std::move(other.record_))
-        {}
-        explicit SpawnedTask(std::shared_ptr<detail::TaskRecordOf<T>> record)
-            : record_(std::move(record))
-        {}
+        requires std::is_same_v<T, Unit>
+    SpawnedTask(SpawnedTask<Void> other) : record_(std::move(other.record_))
+    {}
+    explicit SpawnedTask(std::shared_ptr<detail::TaskRecordOf<T>> record)
+        : record_(std::move(record))
+    {}
 
-        Joining<T> join(std::source_location where = std::source_location::current()) const
-        {
-            return Joining<T>(record_, where);
-        }
-        // Cancels the task, which notices that at its next wait.
-        void cancel() const noexcept
-        {
-            record_->cancel();
-        }
-        bool is_done() const noexcept
-        {
-            return record_->is_done();
-        }
-        String to_text() const
-        {
-            return String("Task");
-        }
-        friend bool operator==(SpawnedTask const&, SpawnedTask const&) = default;
+    Joining<T> join(std::source_location where = std::source_location::current()) const
+    {
+        return Joining<T>(record_, where);
+    }
+    // Cancels the task, which notices that at its next wait.
+    void cancel() const noexcept { record_->cancel(); }
+    bool is_done() const noexcept { return record_->is_done(); }
+    String to_text() const { return String("Task"); }
+    friend bool operator==(SpawnedTask const&, SpawnedTask const&) = default;
 
-    private:
-        template <class> friend class SpawnedTask;
+private:
+    template <class> friend class SpawnedTask;
 
-        std::shared_ptr<detail::TaskRecordOf<T>> record_;
+    std::shared_ptr<detail::TaskRecordOf<T>> record_;
 };
 
 namespace detail {

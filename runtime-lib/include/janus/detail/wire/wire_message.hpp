@@ -53,8 +53,8 @@ inline constexpr bool is_spelled<std::array<T, n>> = is_spelled<T>;
 template <template <class...> class G, class... Parts>
 inline constexpr bool is_spelled<G<Parts...>> =
     (HasTypeInfo<G<Parts...>> || OptionShape<G<Parts...>> || ResultShape<G<Parts...>> ||
-     TupleShape<G<Parts...>> || SequenceShape<G<Parts...>> ||
-     is_actor_ref<G<Parts...>>)&&(is_spelled<Parts>&&...);
+     TupleShape<G<Parts...>> || SequenceShape<G<Parts...>> || is_actor_ref<G<Parts...>>) &&
+    (is_spelled<Parts> && ...);
 
 template <class M>
 inline constexpr auto message_letters = []() {

@@ -50,10 +50,7 @@ struct ReplyWireType;
 // std::is_default_constructible cannot be used here. For a nested class it may be evaluated before
 // the default member initializers are known, and the compiler then caches the wrong result.
 template <class T>
-concept HasDefault = requires
-{
-    T{};
-};
+concept HasDefault = requires { T{}; };
 
 // Passed to `WireType::make` instead of an index, to make the value empty.
 inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
