@@ -14,26 +14,6 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-std::string case_name(Case const& one, Variants const& owner)
-{
-    std::string const name = spell_name(one.name);
-    bool const taken =
-        name == "value" || name == "Case" || name == "serialize" || name == spell_name(owner.name);
-    return taken ? name + "_" : name;
-}
-
-static bool depends_on_parameter(TypeRef type)
-{
-    return type->kind == TypeKind::parameter ||
-           std::any_of(type->arguments.begin(), type->arguments.end(), depends_on_parameter);
-}
-
-std::string case_type(ModuleContext const& module, TypeRef owner, Case const& one)
-{
-    return fmt::format("{}{}::{}", depends_on_parameter(owner) ? "typename " : "",
-                       module.spell(owner), case_name(one, *owner->variants));
-}
-
 cpp::Expr Values::value(Expr& expression, Use use)
 {
     if (auto const known = body_.evaluated.find(&expression); known != body_.evaluated.end()) {

@@ -4,32 +4,13 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/module_parts.hpp"
 #include "semantics/declare/script_names.hpp"
+#include "semantics/declare/test_name.hpp"
 
 #include <fmt/format.h>
 
 #include <string>
 
 namespace janus::semantics {
-
-ast::Annotation const* find_annotation(ast::List<ast::Annotation> annotations,
-                                       std::string_view name)
-{
-    for (ast::Annotation const& annotation : annotations) {
-        if (annotation.name.text == name) {
-            return &annotation;
-        }
-    }
-    return nullptr;
-}
-
-std::string_view annotation_text(ast::Annotation const* annotation)
-{
-    if (!annotation || annotation->arguments.empty()) {
-        return {};
-    }
-    auto const* text = ast::get_if<ast::StringLiteral>(annotation->arguments[0].value);
-    return text ? text->value : std::string_view{};
-}
 
 Function* make_function(Environment& environment, ast::Function const& syntax, ModuleScope& scope,
                         FunctionKind kind)
@@ -341,26 +322,6 @@ void Declarer::global(ast::Stmt const& syntax, ast::Name name, bool mutable_, bo
     declarations_.globals.push_back({&made, &syntax, &scope_});
     environment_.global_syntax.emplace(&made, GlobalSyntax{&syntax, &scope_});
     add(Declaration::Kind::global)->global = &made;
-}
-
-/// Derives the name of a test's function from the letters and digits of its title.
-std::string test_name(std::string_view title)
-{
-    constexpr std::size_t max_length = 48;
-    std::string name = "test";
-    bool gap = true;
-    for (char const letter : title.substr(0, max_length)) {
-        bool const fits = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-                          (letter >= '0' && letter <= '9');
-        if (fits && gap) {
-            name += '_';
-        }
-        if (fits) {
-            name += letter;
-        }
-        gap = !fits;
-    }
-    return name;
 }
 
 /// Declares a test as a function without parameters. An error that it returns fails the test.

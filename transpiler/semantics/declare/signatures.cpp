@@ -1,5 +1,6 @@
 // Resolves the signatures of types, traits and impls.
 #include "semantics/advice/candidates.hpp"
+#include "semantics/declare/case_numbers.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/json_names.hpp"
 #include "semantics/declare/stored_names.hpp"
@@ -29,7 +30,6 @@ private:
     void structure(Declared<Struct, ast::Struct> const& declared);
     void variants(Declared<Variants, ast::Variants> const& declared);
     Case make_case(Variants const& owner, ast::Variant const& syntax, TypeReader& reader);
-    void number_cases(Variants& variants, ast::Variants const& syntax);
     void trait(Declared<Trait, ast::Trait> const& declared);
     void impl(Declared<Impl, ast::Impl> const& declared);
     bool report_second_impl(Declared<Impl, ast::Impl> const& declared, TypeRef trait);
@@ -160,47 +160,6 @@ Case SignatureResolver::make_case(Variants const& owner, ast::Variant const& syn
     return made;
 }
 
-void SignatureResolver::number_cases(Variants& variants, ast::Variants const& syntax)
-{
-    bool const flags = variants.kind == VariantsKind::flags;
-    std::int64_t next = flags ? 1 : 0;
-    if (flags && variants.cases.size() > 62) {
-        environment_.report(Code::S2001, variants.span, "a `flags` type has at most 62 cases");
-    }
-    for (std::size_t at = 0; at < variants.cases.size(); ++at) {
-        if (ast::Expr const* value = syntax.variants[at].value) {
-            bool negative = false;
-            if (auto const* unary = ast::get_if<ast::Unary>(value);
-                unary && unary->op == ast::UnaryOp::minus) {
-                negative = true;
-                value = unary->operand;
-            }
-            auto const* number = ast::get_if<ast::IntLiteral>(value);
-            if (!number || number->high || number->low > 0x7fffffff) {
-                environment_.report(
-                    Code::S2001, value->span,
-                    "the value of an enum case must be an integer literal that fits i32");
-            } else {
-                next = negative ? -static_cast<std::int64_t>(number->low)
-                                : static_cast<std::int64_t>(number->low);
-            }
-        }
-        for (std::size_t before = 0; before < at; ++before) {
-            if (variants.cases[before].number == next) {
-                environment_.report(Diagnostic{Code::S0008, variants.cases[at].span,
-                                               fmt::format("two cases have the value {}", next)}
-                                        .at(variants.cases[before].span, "first used here"));
-            }
-        }
-        variants.cases[at].number = next;
-        if (!flags) {
-            ++next;
-        } else if (at < 62) {
-            next = next > 0 ? next * 2 : 1;
-        }
-    }
-}
-
 void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declared)
 {
     Variants& made = *declared.entity;
@@ -225,7 +184,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
         !payload && (made.kind == VariantsKind::enumeration || made.kind == VariantsKind::flags) &&
         made.generics.empty();
     if (made.payload_free) {
-        number_cases(made, *declared.syntax);
+        number_cases(environment_, made, *declared.syntax);
     }
     // Drop duplicate cases. No arm could match them, which would cause further errors.
     std::unordered_set<std::string_view> names;
