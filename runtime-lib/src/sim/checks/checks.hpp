@@ -1,6 +1,6 @@
 #pragma once
 // Checks observes all nodes of a simulated world and forwards each event to the checks in this
-// folder, one for each invariant in docs/guides/simulator.md. The checks know nothing about the
+// folder, one for each invariant in docs/internals/simulator.md. The checks know nothing about the
 // program, and keep their own records instead of trusting the code under test.
 
 #include <map>
