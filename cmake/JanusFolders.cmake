@@ -47,11 +47,13 @@ endfunction()
 # Compiles the files of each folder in unity batches, because most of the time goes into parsing
 # headers. Names in unnamed namespaces must therefore be unique within a folder. Two warnings are
 # disabled: g++ treats the included files as headers and objects to types from unnamed namespaces,
-# and clang reports names from different files as shadowing each other.
+# and names from different files are reported as shadowing each other. g++ still checks shadowing in
+# a release build, whose units are small.
 function(janus_compile_together target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_compile_options(${target} PRIVATE
-    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage> $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
+    $<$<OR:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Debug>>:-Wno-shadow>)
   set(files_in_one_go 16)
   set(last_folder "")
   foreach(source IN LISTS ARGN)
