@@ -14,7 +14,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 export CCACHE_DISABLE=1 GOCACHE="$work/go-cache"
 
-# Appends wall seconds, processor seconds and the megabytes of the largest process to the file.
+# Appends the wall seconds, the CPU seconds and the megabytes of the largest process to the file.
 timed() { # FILE COMMAND...
     local begun=$EPOCHREALTIME
     "${builds[now]}/bin/workloads/measure" usage "${@:2}" >log 2>&1 || { cat log >&2 && exit 1; }

@@ -8,7 +8,7 @@ include("${CMAKE_CURRENT_LIST_DIR}/arm_libraries.cmake")
 
 set(library_path "${JANUS_CROSS_LIBRARIES}/usr/lib/aarch64-linux-gnu")
 string(APPEND library_path ":${JANUS_CROSS_LIBRARIES}/lib/aarch64-linux-gnu")
-# qemu's default processor has pointer authentication, which is slow to emulate.
+# qemu's default CPU has pointer authentication, which is slow to emulate.
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -cpu neoverse-n1 -L /usr/aarch64-linux-gnu
   -E "LD_LIBRARY_PATH=${library_path}")
 

@@ -61,7 +61,7 @@ await prints "503 Service Unavailable" curl -is "$admin/readyz"
 expect ok curl -fs "$admin/livez"
 end_node b 0
 
-# A node cannot join while the only member is frozen, but its admin port answers.
+# A node cannot join while the only member is frozen, but its admin port responds.
 kill -STOP "${process[a]}"
 start_node d shop --tls tls --serve --admin 127.0.0.1:0
 await has_said d "health and metrics are at"

@@ -40,14 +40,14 @@ await has_said b "a connection is refused: TLS"
 ! has_said b "this node 'b' is up" || give_up "a foreign certificate was accepted"
 has_said b "node 'a' is listed at" || give_up "a node is called up before it has answered"
 await prints "node 'b' could not join" janusc cluster doctor
-# With these files it gets in, without another start.
+# Once it has the right certificates, node b joins without being restarted.
 cp tls/* foreign
 await has_said b "this node 'b' is up"
 await prints "no problems found" janusc cluster doctor
 shop <<<"add ann apples" >said.log 2>&1
 env -u JANUS_CLUSTER -u JANUS_TLS shop <<<"show" >said.log
 has_said said ActiveElsewhere || give_up "a program without --cluster took a grain of the cluster"
-# The other way round.
+# Conversely, the cluster must not take a grain from a program that runs without --cluster.
 mkfifo orders
 start_node stray sh -c 'unset JANUS_CLUSTER JANUS_TLS JANUS_NODE; exec shop <>orders >&2'
 echo "add bob figs" >orders
@@ -70,12 +70,13 @@ expect janus_dump janusc state dump --store "${JANUS_STORE/user=janus/user=reade
 server sql "UPDATE janus_members SET version = 0"
 await has_said a "the store has lost its last writes"
 expect "b>" shop --node b
-# A whole cluster that was killed leaves no proof there.
+# With PostgreSQL, killing the whole cluster leaves no proof in the store that its nodes are dead.
 end_node a KILL
 await prints "node 'a' sends no heartbeats" janusc cluster doctor
 start_node a shop --serve
 await has_said a "still runs, for up to 120 s. .* evict a"
-# It listens to signals before it joins; else one just after that would end it without a drain.
+# A node handles signals even before it joins. Otherwise a signal just after joining would end it
+# without a drain.
 kill "${process[a]}"
 await has_said a "was stopped before it had joined"
 start_node a shop --serve

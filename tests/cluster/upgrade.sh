@@ -27,12 +27,12 @@ has_said caller "down c shutdown" || give_up "the watcher was not told"
 echo 1<>keyboard
 end_node caller 0
 
-# A reminder outlives the node of its grain, though nobody sends that anything.
+# A reminder fires after its grain's node has died, even if the grain gets no message.
 kill_nodes
 join_node d program old --serve --offers abacus
 await has_said d ring
 
-# A supervisor does not take that for a crash of its child.
+# A supervisor does not treat the death of that node as a crash of its child.
 join_node e program old --serve --offers abacus
 join_node caller program old idle
 await has_said caller supervising
@@ -40,13 +40,13 @@ end_node d KILL
 await has_said e ring
 end_node caller TERM
 
-# It also outlives the name of its grain.
+# A reminder also survives the renaming of its grain.
 kill_nodes
 mkdir renamed
 sed 's/\bCounter\b/Meter/; s/^grain/@was("counters.Counter")\n&/' old/counters.jan \
     >renamed/counters.jan
 join_node f program renamed --serve --offers abacus
 await has_said f ring
-# A node with the former name does not wake it a second time.
+# A program that uses the former name cannot activate the grain a second time.
 prints ActiveElsewhere janusc run --store shop.db old/counters.jan -- --offers abacus ||
     give_up "a renamed grain has two owners"

@@ -33,7 +33,7 @@ expect "complaints that name the package of a missing library" 1 "$(configure GN
     "-DJANUS_SOURCE=$JANUS_SOURCE" -DCMAKE_DISABLE_FIND_PACKAGE_pegtl=ON |
     grep -c "apt-get install tao-pegtl-dev")"
 
-# Without CMake the first header says it.
+# Without CMake, the first included header reports that the compiler is too old.
 said="$(echo '#include <janus/actor.hpp>' | "$CXX_COMPILER" -std=c++20 "-I$STAGING/include" -w \
     -U__GNUC__ -D__GNUC__=11 -U__clang_major__ -D__clang_major__=14 -E -x c++ - 2>&1 >/dev/null |
     grep -c "needs g++ 12 or clang 16" || true)"

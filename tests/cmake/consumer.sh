@@ -21,7 +21,8 @@ for file in chat/room.jan.hpp chat/room.jan.cpp chat/room.jan.d chat/room.jan.st
     test -f "$generated/$file" || expect "generated file" "$file" "missing"
 done
 
-# g++ takes the limit for inlining from the precompiled header, so both must have the same.
+# g++ takes the inlining limit from the precompiled header, so the header and the sources must be
+# compiled with the same limit.
 limit_of() { # FILE
     grep "\"command\".*chat_protocol.dir.* -c .*$1" "$build/compile_commands.json" |
         sed 's/.*max-inline-insns-auto=\([0-9]*\).*/\1/; t; s/.*/none/' | sort -u
@@ -29,12 +30,12 @@ limit_of() { # FILE
 test -n "$(limit_of room.jan.cpp)" || expect "command" "room.jan.cpp" "missing"
 expect "limit for inlining" "$(limit_of room.jan.cpp)" "$(limit_of cmake_pch.hxx.cxx)"
 
-# RELATIVE_PATHS: what is built does not tell where.
+# With RELATIVE_PATHS, the build output does not contain the source or build folder.
 expect "#line" '"app.jan"' "$(sed -n 's/^#line [0-9]* \(.*app.jan"\)$/\1/p' \
     "$build/program_janus/app.jan.cpp" | sort -u)"
 object=$(find "$build" -name "app.jan.cpp.o*")
 folders="$TEST_FOLDER/consumer $build"
-# A sanitizer notes the file it compiles, whatever it is told to call it.
+# A sanitizer records the real path of the compiled file, despite -ffile-prefix-map.
 if grep -q "fsanitize" "$STAGING/lib/janus/toolchain.txt"; then
     folders="$TEST_FOLDER/consumer"
 fi

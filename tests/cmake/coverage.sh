@@ -20,7 +20,8 @@ bcd" "$("$(program_in "$build" program)")"
 
 cd "$build"
 "$gcov" "$(find . -name 'counted.jan.cpp.gcda')" >gcov.log
-# A line: `  2*:   12:text // runs 2`; a star says that a part of it never ran, ##### is 0.
+# A line of gcov's output looks like `  2*:   12:text // runs 2`. A star means that a part of the
+# line never ran, and ##### means 0.
 sed -nE 's,^ *([0-9]+|#+)\*?: *([0-9]+):.*,\2 \1,p' counted.jan.gcov | sed 's/#.*/0/' >counted
 grep -nE '// runs [0-9]+$' "$TEST_FOLDER/coverage/counted.jan" | sed -E 's,:.* , ,' >wanted
 test -s wanted

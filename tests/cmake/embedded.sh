@@ -11,7 +11,7 @@ configure_project "$TEST_FOLDER/embedded" "$build" "-DJANUS_SOURCE=$JANUS_SOURCE
 "$CMAKE" --build "$build" --target janus_generate
 "$CMAKE" --build "$build" --target CMakeFiles/embedded.dir/embedded_janus/hello.jan.cpp.o
 
-# A subproject brings its tests, examples and install rules to nobody.
+# As a subproject, Janus adds no tests, examples or install rules to the parent project.
 if grep -q "_tests:" "$build/build.ninja"; then
     expect "tests in a subproject" "none" "some"
 fi

@@ -20,8 +20,8 @@ if grep -E '/(asio|beast|archive|serialization|fmt|tao|CLI)/|/sqlite3\.h$' "$WOR
     exit 1
 fi
 
-# One header after the other, each followed by the names it is included for. In the other order too,
-# so that no header lives on those before it.
+# Include the headers one by one, each followed by the names that it must provide. Repeat that in
+# reverse order, so that no header relies on those before it.
 cd "$JANUS_SOURCE/transpiler"
 { cat ../templates/cpp/*; find . -name '*.cpp' -exec grep -h '"' {} +; } |
     grep -oE 'janus::[A-Za-z][A-Za-z0-9_]*[A-Za-z0-9](::)?' | sed 's/janus:://' | sort -u |

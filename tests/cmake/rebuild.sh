@@ -12,12 +12,12 @@ rm -rf "$folder"
 mkdir -p "$folder"
 cp -r "$TEST_FOLDER/rebuild/source" "$sources"
 
-# An own copy of the installed tree: one case touches janusc.
+# Use a private copy of the installed tree, because one case touches janusc.
 cp -r "$STAGING" "$folder/staging"
 configure_project "$sources" "$build" "-DJanus_ROOT=$folder/staging"
 
-# Make compares whole seconds on some file systems: an edit must not share one with what it
-# outdates.
+# Waits for the next second. Make compares whole seconds on some file systems, so an edit must not
+# fall in the same second as the outputs that it makes stale.
 settle() {
     if [ "$GENERATOR" = "Unix Makefiles" ]; then
         touch "$folder/mark"
@@ -69,7 +69,7 @@ if "$CMAKE" --build "$build" >"$folder/log" 2>&1; then
     expect "build with a syntax error" "failure" "success"
 fi
 place='^[^ ]*numbers\.jan:5:[0-9]*: error\['
-# Importers that were built at the same time say the same.
+# Importers that are built in parallel repeat the error, so count only distinct locations.
 expect "errors that name their place" 1 "$(grep -o "$place" "$folder/log" | sort -u | grep -c .)"
 cmp "$build/base/base_janus/numbers.jan.cpp" "$folder/numbers.jan.cpp"
 settle

@@ -22,7 +22,7 @@ expect() { # WHAT EXPECTED ACTUAL
     echo "ok: $1: $3"
 }
 
-# Where a program lands differs between single and multi configuration generators.
+# Prints the path of a program, which differs between single- and multi-configuration generators.
 program_in() { # FOLDER NAME
     if [ -x "$1/Debug/$2" ]; then
         echo "$1/Debug/$2"

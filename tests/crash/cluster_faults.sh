@@ -8,7 +8,8 @@ cut=proxy
 
 host_of() { echo "127.0.0.$(($1 + 1))"; } # NODE
 
-# Each start has a proxy of its own, so that the port of a dead node refuses, as without one.
+# Each start gets a new proxy, so that a dead node's port refuses connections as it would without a
+# proxy.
 start_writer() { # NODE
     local port addresses=(--listen "$(host_of "$1"):0")
     if [[ $cut == proxy ]]; then

@@ -30,7 +30,8 @@ for count in kills nodes freeze; do
     [[ "${!count}" =~ ^[1-9][0-9]*$ ]] || { echo "crash: --$count needs a number" >&2 && exit 2; }
 done
 [[ $cut =~ ^(route|proxy|)$ ]] || { echo "crash: --cut is route or proxy" >&2 && exit 2; }
-# A network of its own, where that is allowed and the store needs none, can be cut by a route.
+# Run in a private network namespace, in which a route can cut the links between nodes. That needs
+# permission to create one, and a store that does not use the network.
 if [[ $nodes != 1 && $cut != proxy && $store != *://* && -z ${own_network:-} ]] &&
     unshare -n ip link set lo up 2>/dev/null; then
     own_network=yes exec unshare -n bash "$0" "${arguments[@]}"
@@ -57,7 +58,8 @@ esac
 cd "$work"
 mkfifo "$work/lines"
 
-# It is killed when it has printed so many bytes; one in eight while it starts.
+# Runs the writer and kills it after a random amount of output. One run in eight is killed while it
+# starts.
 run_and_kill() {
     "$program" --store "$store" write "$name" "$run" >"$work/lines" &
     local victim=$! status=0
@@ -76,14 +78,15 @@ run_and_kill() {
         echo
     } <"$work/lines" >>"$work/history"
     wait $victim || status=$?
-    # 2: the server was away just when it started.
+    # The exit code 2 means that the store's server was down when the writer started.
     ((status == 137 || (status == 2 && run % 10 == 5))) ||
         give_up "exit code $status after $run kills"
 } 2>>errors.log
 
 ((nodes == 1)) || source "$here/cluster_faults.sh"
 
-# New grains now and then: else they would only be large, and slow to wake.
+# Switch to new grains every 50 runs, because otherwise all grains would be large and slow to
+# activate.
 acknowledged=0
 for ((run = 1; run <= kills; ++run)); do
     name="${work##*/} $(((run - 1) / 50))"

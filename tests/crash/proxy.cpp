@@ -27,7 +27,8 @@ struct Connection {
     }
 };
 
-// Bytes wait at a cut and are not lost, as TCP would send them again. So does the end.
+// Forwards one direction of a connection. During a cut, bytes and the end of the stream are delayed
+// and not lost, because TCP would retransmit them.
 void copy(Connection const& connection, bool is_inward)
 {
     int const from = is_inward ? connection.outer : connection.inner;

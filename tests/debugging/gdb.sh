@@ -144,7 +144,8 @@ expect_lines 'stock = Stock <2>' 'shop = Shop <3>' \
     'a reply from Shop <3>' 'a message' 'ShopMsg.Order' \
     'exception thrown' "at $work/shop.jan:$crash" 'Saved corefile'
 
-# The same crash from the core file, by somebody who trusts the folder of the programs.
+# Inspect the same crash in the core file, as a user who lets gdb load scripts from the programs'
+# folder.
 program=$(ls -t cache/entry/program-*/program)
 {
     echo "set width 0"

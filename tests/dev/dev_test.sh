@@ -55,7 +55,7 @@ if ((EUID == 0)); then
     expect 2 "apt was called: install" janusc
 fi
 
-# With a Boost of one's own, Debian's is not asked for.
+# If Boost_ROOT is given, Debian's Boost packages are not requested.
 boost=-DBoost_ROOT=/opt/boost
 output="$(env -u Boost_ROOT PATH="$tools" CI=1 "$dev" "$boost" janusc 2>&1 </dev/null)" && exit 1
 if [[ "$output" == *libboost* ]]; then

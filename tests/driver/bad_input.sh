@@ -65,12 +65,12 @@ expect_code 1
 run check nul.jan
 expect_code 1 'nul.jan:'
 
-# A name of a megabyte is a name; the message about it is not a megabyte.
+# An identifier may be a megabyte long, but the diagnostic about it must stay short.
 { printf 'func main() do\n    println('; repeat 'abcdefghij' 100000; printf ')\nend\n'; } >name.jan
 run check name.jan
 expect_code 1 'error[S0001]'
 
-# However many mistakes: at most 20 are printed for a file, and the rest is counted.
+# At most 20 errors are printed for a file, and the rest are only counted.
 {
     echo 'func main() do'
     for _ in $(seq 1000); do echo '    println(nobody)'; done
@@ -121,7 +121,7 @@ expect_code 2 "cannot read 'pipe.jan'"
 run check /dev/zero
 expect_code 2 '/dev/zero'
 
-# Who may read everything cannot be refused.
+# Skip this case for root, which can read every file.
 if [ "$(id -u)" != 0 ]; then
     echo 'func main() do end' >secret.jan
     chmod 000 secret.jan

@@ -5,7 +5,8 @@ set -uo pipefail
 export JANUS_CACHE_DIR=$work/cache
 limit=250
 
-# compiles COUNT OUTPUT WORDS...: a run that makes so many new objects, and says nothing of it.
+# compiles COUNT OUTPUT WORDS...: expects a run to compile COUNT new objects, without reporting
+# that.
 compiles() {
     local count=$1 wanted=$2 made
     shift 2
@@ -25,7 +26,8 @@ printf 'import words\nimport numbers\nprintln(word(), number())\n' >one/main.jan
 compiles 4 a1 one/main.jan
 [ -z "$(find cache -name 'precompiled-*')" ] || fail "the installation's header is not used"
 
-# A body, also if lines move; an interface and its importer; another program with the same module.
+# Check what is recompiled after a change to a body that shifts lines, after a change to an
+# interface (the importer too), and for another program that uses the same module.
 sed -i 's/do 1 end/do\n    2\nend/' one/numbers.jan
 compiles 1 a2 one/main.jan
 echo 'pub func other() do end' >>one/words.jan
@@ -33,18 +35,18 @@ compiles 2 a2 one/main.jan
 printf 'import words\nprintln(word())\n' >one/second.jan
 compiles 1 a one/second.jan
 
-# Modules of one name never mix, even if they are named in the same way.
+# Modules with the same name are never confused, even if their relative paths are the same.
 cp one/second.jan two
 sed 's/"a"/"b"/' one/words.jan >two/words.jan
 [ "$(for each in one two one; do (cd $each && "$janusc" run second.jan); done | xargs)" = \
     "a b a" ] || fail "two programs share a module"
 
-# Damage that no linker would notice.
+# The cache detects damage that a linker would not notice.
 find cache/entry -name module.o -o -name program | xargs sed -i 's/second/SECOND/; s/words/WORDS/'
 find cache/entry -name note | xargs truncate -s 5
 compiles 2 a one/second.jan
 
-# What an older version has left goes with the rest.
+# Clearing the cache also removes the entries of older versions.
 echo old >cache/entry/program-0123456789abcdef0123456789abcdef
 run cache
 grep -qE '^  modules +[1-9]' output || fail "janusc cache shows no modules: $(cat output)"
@@ -58,7 +60,7 @@ expect_output a
 run run one/second.jan --cache-size much
 expect_code 2 "'much' is not a valid size"
 
-# Removed in the middle of a build: by a linker, which fails as it would on a full disk.
+# The cache is removed in the middle of a build, by a fake linker that fails as on a full disk.
 mkdir tools
 printf '#!/bin/sh\nrm -rf "%s"\nexit 1\n' "$work/cache" >tools/ld.mold
 chmod +x tools/ld.mold
@@ -67,14 +69,14 @@ COMPILER_PATH=$work/tools PATH=$work/tools:$PATH run run alone.jan
 expect_code 0 'built without the cache'
 expect_output 'all the same'
 
-# Files of others stay, wherever the cache is put.
+# Clearing the cache never removes files that janusc did not create.
 mkdir -p home/{work,entry}
 echo mine | tee home/{work,entry}/my-thesis >/dev/null
 touch -d yesterday home/*/my-thesis
 JANUS_CACHE_DIR=home run cache clear
 [ "$(cat home/*/my-thesis | wc -l)" = 2 ] || fail "the cache removes what is not its own"
 
-# A header that the environment leads to is looked at like any other.
+# A change is also detected in a header that is found through an environment variable.
 mkdir far
 printf 'use cpp "far.hpp"\nextern func far() -> i32 = "::far"\nprintln(far())\n' >near.jan
 for value in 1 2; do
@@ -83,7 +85,7 @@ for value in 1 2; do
     expect_output $value
 done
 
-# A terminal sees the progress.
+# Progress is shown on a terminal.
 TERM=xterm script -qec "'$janusc' run alone.jan" /dev/null </dev/null >output
 grep -q 'janusc: compiling alone.jan' output || fail "no progress on a terminal: $(cat output)"
 

@@ -86,7 +86,7 @@ expect_code 1 'error[W0006]'
 run run partial.jan --cluster shop
 expect_code 2 'Put the options of the program after --'
 
-# A store in the wrong place is not shown, because it may contain a password.
+# A store URL in the wrong position is not echoed, because it may contain a password.
 url=postgresql://ann:hunter2@db/shop
 for words in "$url" "--store=$url state ls" "state $url ls" "state ls $url" "state ls --stor=$url" \
     "cluster nodes --store postgresql://ann:a hunter2@db $url" "run partial.jan $url" \

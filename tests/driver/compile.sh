@@ -51,7 +51,7 @@ printf 'import user\nimpl i64 { func twice(self) -> i64 do self * 2 end }\n' >sr
 run check src/numbers.jan --module-root src
 expect_code 1 'error[S4004]' 'which `user` does not import'
 
-# A task that captures a `T` takes turns with its spawner if that `T` is a view.
+# A task that captures a `T` runs on its spawner's strand if that `T` is a view.
 for argument in numbers 'numbers[0..<1] as []i64'; do
     cat >src/task.jan <<JAN
 func beside[T](value: T) do nursery do spawn do println(value) end end end
@@ -63,13 +63,13 @@ JAN
 done >sharing
 diff - sharing <<<$'numbers: 0\nnumbers[0..<1] as []i64: 1' || fail "a task shares a view"
 
-# Nothing changes on disk if nothing changes in the text.
+# An output file is not rewritten if its text is unchanged.
 touch -d '2020-01-01' out/app.jan.hpp out/app.jan.cpp
 run compile src/app.jan --module-root src --out-dir out
 expect_code 0
 [ -z "$(find out -name '*.jan.*' -newermt 2020-01-02)" ] || fail "an unchanged file was written"
 
-# Nor if there is an error.
+# No output file is written if there is an error.
 sed -i 's/4/nobody/' src/app.jan
 run compile src/app.jan --module-root src --out-dir out
 expect_code 1 'error[S0001]'
@@ -80,7 +80,7 @@ expect_code 0
 [ -n "$(find out -name 'app.jan.cpp' -newermt 2020-01-02)" ] ||
     fail "a changed file was not written"
 
-# --no-main, fellows, several files.
+# Test --no-main, and files that are compiled together.
 grep -q 'int main(' out/app.jan.cpp || fail "there is no main"
 run compile src/app.jan --module-root src --out-dir no_main --no-main
 expect_code 0
@@ -97,14 +97,14 @@ expect_code 0
 run compile a.jan --out-dir alone
 expect_code 1 'error[S0002]'
 
-# Folders that cannot be written.
+# An output folder that cannot be written is reported.
 echo text >file
 run compile b.jan --out-dir file
 expect_code 2 "cannot write 'file/b.jan.hpp'" '--out-dir'
 run compile b.jan --out-dir /dev/null/out
 expect_code 2 "cannot write '/dev/null/out/b.jan.hpp'"
 
-# emit prints the same.
+# `emit` prints the files that `compile` writes.
 run emit src/app.jan --module-root src --no-line
 expect_code 0
 [ "$(grep -c '^// ---- ' output)" = 2 ] || fail "emit does not print two files"

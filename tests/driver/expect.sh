@@ -8,7 +8,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work" || exit 2
 failures=0
 
-# A generous limit: whatever the input, the answer comes soon.
+# The timeout in seconds. It is generous, because janusc should finish quickly on any input.
 limit=60
 
 fail() {
@@ -23,7 +23,7 @@ run() {
     called="janusc $(printf '%.60s ' "$@")"
 }
 
-# expect_code N [TEXT...]: the exit code, and what standard error contains.
+# expect_code N [TEXT...]: expects the exit code N, and each TEXT in standard error.
 expect_code() {
     local wanted=$1
     shift

@@ -27,7 +27,7 @@ run run a.jan -- -- --odd 'two words'
 expect_code 7
 [ "$(ls -i "$JANUS_CACHE_DIR/entry")" = "$built" ] || fail "the second run built the program again"
 
-# A change is noticed, and so is going back.
+# A change to the source is detected, and so is reverting it.
 sed -i 's/return 7/return 8/' a.jan
 run run a.jan
 expect_code 8
@@ -35,7 +35,7 @@ sed -i 's/return 8/return 7/' a.jan
 run run a.jan
 expect_code 7
 
-# A file that appears where an import was looked for first counts.
+# A new file is detected if it shadows an import that was found later in the search path.
 mkdir lib
 printf 'pub func word() -> String do "lib" end\n' >lib/words.jan
 printf 'import words\nfunc main() do\n    println(word())\nend\n' >b.jan
@@ -47,7 +47,7 @@ run run b.jan -I lib
 expect_code 0
 expect_output near
 
-# Two at once want the same program.
+# Two concurrent runs may build the same program.
 printf 'func main() do\n    println("both")\nend\n' >c.jan
 "$janusc" run c.jan >first 2>&1 &
 "$janusc" run c.jan >second 2>&1
@@ -56,7 +56,7 @@ wait
 both" ] || fail "two runs at once: $(cat first second)"
 [ -z "$(ls -A cache/work)" ] || fail "a work folder stays behind"
 
-# Problems come before anything is built; standard output stays empty.
+# Errors are reported before anything is built, and standard output stays empty.
 sed -i 's/"both"/both/' c.jan
 run run c.jan
 expect_code 1 'error[S0001]'
@@ -82,7 +82,7 @@ TEXT
     done
 done
 
-# Things that cannot work say so.
+# A missing or broken toolchain is reported.
 JANUS_CXX=no-such-compiler run run a.jan
 expect_code 1 'no-such-compiler' 'janusc doctor'
 JANUS_CXX=false run run a.jan
@@ -92,7 +92,7 @@ expect_code 2 '/no/such/file' 'JANUS_TOOLCHAIN'
 JANUS_CACHE_DIR=/dev/null/cache run run a.jan
 expect_code 7 'built without the cache' '/dev/null/cache' 'JANUS_CACHE_DIR'
 
-# An edited header of `use cpp` is noticed, and so is going back.
+# A change to a header of `use cpp` is detected, and so is reverting it.
 echo 'inline long answer() { return 41; }' >answer.hpp
 cat >foreign.jan <<'TEXT'
 use cpp "answer.hpp"

@@ -47,7 +47,7 @@ visit: {"On":{"day":3}}
 born: [[2019,"Al"],[2024,"Mo"]]
 tasks: [3,1]'
 
-# What `get` prints, `set` takes.
+# `set` accepts every value that `get` prints.
 cp output shown
 while IFS=: read -r field value; do
     run state set zoo.Pen north 7 "$field" "$value"

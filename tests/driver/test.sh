@@ -81,7 +81,7 @@ expect_output 'counted with ["one", "two"]
 ok    actors answer
 1 passed, 0 failed, 1 filtered out'
 
-# Outside of test mode the blocks are not there.
+# Outside of test mode, `test` blocks are ignored.
 run run sums.jan
 expect_code 0
 expect_output "main"
@@ -90,12 +90,12 @@ echo 'func main() do println(1) end' >none.jan
 run test none.jan
 expect_code 1 "nothing to test: there is no \`test \"name\" do … end\` in 'none.jan'"
 
-# `check` looks into tests.
+# `check` also checks `test` blocks.
 printf 'test "t" do\n    println(nothing)\nend\n' >mistake.jan
 run check mistake.jan
 expect_code 1 'undefined identifier `nothing`'
 
-# An error that the runtime has made is reported at the line of the program that spawned its task.
+# An error that the runtime creates is reported at the line of the program that spawned its task.
 cat >door.jan <<'TEXT'
 message DoorMsg { Open(Reply[i64]) }
 actor Door implements DoorMsg do
@@ -118,7 +118,7 @@ for line in 8 13; do
     grep -q "at door.jan:$line" output || fail "no failure is reported at door.jan:$line"
 done
 
-# For other builds: `emit` and `compile` write the same program.
+# `emit` and `compile` can write the same test program, for use in other build systems.
 run emit --no-line --tests sums.jan
 expect_code 0
 grep -q 'return janus::run_tests(argc, argv, "sums", &sums::main_);' output ||
@@ -126,7 +126,7 @@ grep -q 'return janus::run_tests(argc, argv, "sums", &sums::main_);' output ||
 run emit --no-line sums.jan
 grep -q 'test' output && fail "tests without --tests"
 
-# A function of C++ may do anything, so its author says whether a simulation may call it.
+# A C++ function may do anything, so its author must declare whether a simulation may call it.
 cat >foreign.jan <<'TEXT'
 use cpp "cmath"
 extern func cube_root(x: f64) -> f64 = "std::cbrt"

@@ -38,7 +38,7 @@ version bonus '@revision(2)' Card coins 'migrate from 1 to 2 do coins = 100 + ol
 version points '@revision(2)' Card points 'migrate from 1 to 2 do points = old.coins end'
 version renamed '@was("club.Card")' Pass coins ''
 
-# A step runs once, also if the former version writes in between.
+# A schema migration step runs only once, even if the former version writes in between.
 expect_run first 1 add a
 expect_run bonus 102 add a
 expect_run first 103 add a
@@ -63,7 +63,7 @@ expect_run cents 1 add a
 expect_run euros '' add a
 expect_code 1 'is of revision 2, which has no `lines.euros`'
 
-# All older names are needed, the latest first.
+# All former names must be listed, the latest first.
 renaming() { # ANNOTATIONS GRAIN EXIT-CODE TEXT
     rm -rf again && version again "$1" "$2" coins ''
     run schema diff renamed/club.jan again/club.jan
@@ -90,7 +90,7 @@ expect_run renamed '["b", "c", "d"]["d", "e"]'
 expect_run renamed 1 add a
 expect_run renamed 3 add d
 
-# What the former version has written since is in a dump.
+# A dump includes what the former version has written since then.
 export JANUS_STORE=names.db
 expect_run first 2 add a
 run state dump

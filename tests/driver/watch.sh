@@ -12,7 +12,7 @@ watch() {
     exec 3<said
 }
 
-# Reads up to a line with this text; what came before it is in $before.
+# Reads up to a line that contains the text, and leaves the preceding lines in $before.
 await() {
     local line
     before=""

@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* bytes, std::size_t siz
     auto const& file =
         sources.add("any.jan", "any", std::string(reinterpret_cast<char const*>(bytes), size));
     ast::Module const module = syntax::parse(file, problems);
-    // Whatever is not understood is said.
+    // An incomplete parse must have reported an error.
     if (!module.complete && !problems.has_errors()) {
         std::abort();
     }

@@ -19,7 +19,7 @@ void take(std::string_view bytes)
         std::abort();
     }
     if (message.envelope != nullptr) {
-        // What was understood can be sent again.
+        // A message that was decoded must be safe to encode again.
         (void)node.send(message.envelope);
     }
 }

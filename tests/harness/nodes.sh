@@ -10,7 +10,7 @@ give_up() {
     exit 1
 } >&2
 
-# Until the command succeeds, for a minute at most.
+# Repeats the command until it succeeds, for at most a minute.
 await() {
     local limit=$((SECONDS + 60))
     until "$@"; do

@@ -19,7 +19,7 @@ else
     first=$2
 fi
 
-# expected KEY: the texts of these comments, a line each.
+# expected KEY: prints the text of each `KEY:` comment in the program, one per line.
 expected() {
     sed -nE "s,^[[:space:]]*(//|#) ?$1: ?(.*)$,\2,p" "$first"
 }

@@ -29,7 +29,7 @@ for seed in 1 2 3 4 5 6 7 8; do
     [ $seed -gt 4 ] && faults=all
     "$executable" "$word" --sim --seed $seed --faults $faults >"$work/all" 2>"$work/error"
     code=$?
-    # The last line is the simulator's own.
+    # Drop the last line, which the simulator prints and not the program.
     sed '$d' "$work/all" >"$work/output"
     if [ $code != 0 ] || ! cmp -s "$work/wanted" "$work/output"; then
         failed=1

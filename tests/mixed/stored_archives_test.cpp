@@ -43,7 +43,7 @@ struct Nothing {
 
 enum class Colour : char { red, green };
 
-// It has a free `serialize`, no names, and a container that only Boost knows.
+// This class has a free `serialize`, unnamed fields, and a container that only Boost supports.
 struct Assorted : Cash<int> {
     std::vector<bool> flags;
     std::unordered_map<int, std::optional<std::optional<float>>> options;

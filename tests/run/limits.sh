@@ -47,7 +47,7 @@ func main() do
 end
 TEXT
 
-# The message is the runtime's own, or in a build with sanitizers theirs.
+# The runtime reports the overflow, except in a sanitizer build, where AddressSanitizer does.
 run run limits.jan -- deep
 if grep -q 'AddressSanitizer' error; then
     grep -q 'stack-overflow' error || fail "no exhausted stack is reported"

@@ -362,7 +362,7 @@ public:
         std::lock_guard const guard(lock_); // any thread may log
         text_ += line;
     }
-    // A backtrace may still be on its way.
+    // Takes the lock, because another thread may still be logging a backtrace.
     std::string text() const
     {
         std::lock_guard const guard(lock_);
@@ -408,7 +408,7 @@ TEST_CASE("a crash ends the actor, and its callers learn of it", "[runtime]")
     seams.log = &lines;
     janus::ActorSystem system{workers(1), seams};
     REQUIRE(system.run(&crash_program) == "ActorDead ActorDead dead");
-    // A slow machine may say before that the actor is stuck in its report.
+    // Search the whole log, because a slow machine may first report the actor as stuck.
     REQUIRE(lines.text().find("crash: Counter <2>: panic P003") != std::string::npos);
 }
 

@@ -6,8 +6,8 @@
 
 namespace soak {
 
-/// Sends asks that are never answered, as fast as possible, for `duration`. Returns how many of
-/// them have not timed out long after their deadline. Call it from a task or from `main`.
+/// Sends asks that never get a reply, as fast as possible, for `duration`. Returns how many of them
+/// have not timed out long after their deadline. Call it from a task or from `main`.
 janus::Task<std::int64_t> count_lost_timeouts(janus::Duration duration);
 
 } // namespace soak

@@ -24,7 +24,7 @@ janus::Behaviour Hand::run(janus::Mailbox<Order>& inbox)
     }
 }
 
-// One in sixteen does not start.
+// One start in sixteen fails.
 void Hand::on_start()
 {
     if (tally().started.fetch_add(1, std::memory_order_relaxed) % 16 == 15) {
@@ -167,7 +167,7 @@ janus::Behaviour Auditor::run(janus::Mailbox<Order>& inbox)
     }
 }
 
-// Some give up soon, which their own supervisor must cope with.
+// One supervisor in four gives up after three restarts, which its parent must cope with.
 janus::Intensity Crew::intensity() const
 {
     return {.max_restarts = seed % 4 == 0 ? 3 : 1'000'000, .period = janus::seconds(1)};

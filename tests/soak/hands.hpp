@@ -15,22 +15,22 @@ namespace soak {
 struct Order {
     enum class Do : std::uint8_t {
         count,  // only counts
-        wait,   // answers after `amount` microseconds
-        forget, // never answers
-        twice,  // answers twice
+        wait,   // replies after `amount` microseconds
+        forget, // never replies
+        twice,  // replies twice
         panic,  // crashes
-        raise,  // crashes with an exception of C++
+        raise,  // crashes with a C++ exception
         leave,  // stops itself
-        pass,   // asks `other` to wait, and answers
+        pass,   // asks `other` to wait, and then replies
         watch,  // monitors `other`
-        ignore, // and no longer
-        bind,   // links itself with `other`
-        part,   // and no longer
-        trap,   // is told of the ends of those it is linked with
+        ignore, // stops monitoring
+        bind,   // links to `other`
+        part,   // unlinks from `other`
+        trap,   // traps the exits of linked actors if `amount` is even, or else stops trapping
         flood,  // sends `amount` messages to `other`
-        later,  // sends one after `amount` microseconds; an odd amount is taken back
-        tasks,  // `amount` tasks, of which one fails if that is odd
-        audit   // of an Auditor: monitors `other`
+        later,  // sends a message after `amount` microseconds, but cancels it if `amount` is odd
+        tasks,  // starts `amount` tasks, of which one fails if `amount` is odd
+        audit   // makes an Auditor monitor `other`
     };
 
     Do what = Do::count;
@@ -43,7 +43,7 @@ struct Order {
 
 using Ref = janus::ActorRef<Order>;
 
-// What happened, for all threads to count.
+// Counters of events, which all threads update.
 struct Tally {
     std::atomic<std::int64_t> handled{0};
     std::atomic<std::int64_t> started{0};
@@ -96,7 +96,7 @@ private:
     std::int64_t const depth;
 };
 
-// Ends in any way within `limit`.
+// Sends a request, which must complete or fail within `limit`.
 janus::Task<bool> ask(Ref actor, Order::Do what, std::int64_t amount, Ref other,
                       janus::Duration limit);
 

@@ -37,14 +37,14 @@ using Do = Order::Do;
 using janus::detail::SeededRandom;
 
 constexpr std::int64_t round_milliseconds = 2'000;
-constexpr unsigned max_round_seconds = 120; // seconds, under sanitizers and beside other work
+constexpr unsigned max_round_seconds = 120; // generous, for sanitizers and busy machines
 
 class Silent final : public janus::Log {
 public:
     void write(janus::LogLevel, std::string_view) noexcept override {}
 };
 
-// Everybody one director knows; some of them long gone.
+// The actors that one `direct` task knows. Some of them may have ended long ago.
 struct Acquaintances {
     Ref auditor;
     janus::SupervisorRef crew;
@@ -70,7 +70,7 @@ void take_in(Acquaintances& all, Ref hand)
     }
 }
 
-// A root crew may have given up; then there is a new one.
+// Starts a new root supervisor if the current one has given up.
 janus::Task<> have_crew(Acquaintances& all)
 {
     if (all.crew.is_alive()) {
@@ -93,7 +93,7 @@ janus::Task<> audit(Acquaintances& all, Ref whom)
     tally().audits.fetch_add(taken ? 1 : 0, std::memory_order_relaxed);
 }
 
-// An ask that is cancelled while it waits, mostly.
+// Starts an ask in a task and cancels the task, usually while it waits for the reply.
 janus::Task<> ask_and_cancel(Acquaintances& all)
 {
     Ref const whom = all.any();
@@ -186,7 +186,7 @@ janus::Task<> act_randomly(Acquaintances& all)
     }
 }
 
-// One of several that work at the same time.
+// Performs random actions on its own set of actors. Several of these tasks run concurrently.
 janus::Task<std::int64_t> direct(Ref auditor, std::uint64_t seed)
 {
     Acquaintances all{auditor, {}, {}, SeededRandom(seed)};
@@ -215,7 +215,7 @@ janus::Task<> wait_for_reports()
         auto sleeping = janus::sleep(janus::milliseconds(1));
         co_await sleeping;
     }
-    // Time for one too many.
+    // Wait a little longer, so that a duplicate notification would be noticed.
     auto sleeping = janus::sleep(janus::milliseconds(5));
     co_await sleeping;
 }

@@ -11,7 +11,7 @@ lines_per_file_max=500
 lines_per_function_max=60
 columns_max=100
 
-# Files of ours below the given folders with one of the given endings.
+# Prints the project's files below the given folders that have one of the given endings.
 own_files() { # FOLDER... -- ENDING...
     local folders=() names=()
     while [[ "$1" != -- ]]; do
@@ -192,7 +192,8 @@ check_layers_of() { # FOLDER LAYERS
         }'
 }
 
-# The runtime's sources and public headers; `everybody` is what only others may include.
+# Checks that each layer of the runtime includes only what its table entry allows. The headers in
+# the group `everybody` may include anything, but no layer may include them.
 check_runtime_layers() {
     own_files runtime-lib/src runtime-lib/include -- .cpp .hpp |
         xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" '
@@ -253,7 +254,7 @@ check_layers() {
         find_in_code '^ *#include *[<"]janus/' 'the transpiler needs nothing of the runtime'
 }
 
-# Libraries that are slow to compile stay in the few places made for them.
+# Checks that libraries which are slow to compile are included only by the few designated files.
 check_libraries() {
     own_files transpiler tests -- .cpp .hpp |
         grep -v -e '^transpiler/syntax/parser\.cpp$' -e '^transpiler/syntax/grammar/' \
@@ -270,7 +271,7 @@ check_libraries() {
         find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
 }
 
-# What makes a run unrepeatable is reached through a seam, so that the simulator can replace it.
+# Checks that everything nondeterministic is behind a seam, so that the simulator can replace it.
 check_seams() {
     local word='(^|[^A-Za-z0-9_.>])'
     logic_files() {
@@ -289,13 +290,13 @@ check_seams() {
         'randomness outside of src/seams'
     own_files runtime-lib transpiler tests -- .cpp .hpp |
         find_in_code 'atomic_(thread|signal)_fence' 'a stand-alone fence'
-    # janus::sleep is a feature under test; with the virtual clock it takes no time.
+    # Janus's own `sleep` is allowed, because it takes no real time on the virtual clock.
     own_files tests -- .cpp .hpp |
         find_in_code '(^|[^A-Za-z0-9_.>:])(usleep|nanosleep|sleep) *\(|this_thread::sleep' \
             'a sleep in a test'
 }
 
-# What only Linux, macOS or one processor has stays in the two folders named `platform`.
+# Code that is specific to Linux, macOS or one CPU must stay in the two folders named `platform`.
 check_platform() {
     portable_files() {
         own_files runtime-lib transpiler -- .cpp .hpp |

@@ -154,7 +154,7 @@ TEST_CASE("display width counts columns, not bytes", "[diagnostics]")
 
 TEST_CASE("the suggested name is a plausible correction", "[diagnostics]")
 {
-    CHECK(edit_distance("prinltn", "println") == 1); // neighbours exchanged
+    CHECK(edit_distance("prinltn", "println") == 1); // adjacent letters swapped
     CHECK(edit_distance("sqroot", "sqrt") == 2);
     CHECK(nearest_name("prinltn", {"print", "println"}) == "println");
     CHECK(nearest_name("printn", {"print", "println"}) == "println");
@@ -163,12 +163,12 @@ TEST_CASE("the suggested name is a plausible correction", "[diagnostics]")
     CHECK(nearest_name("toUpper", {"to_upper"}) == "to_upper");
     CHECK(nearest_name("sqroot", {"sqrt"}) == "sqrt");
     CHECK(nearest_name("size", {"slice", "len"}) == "len");
-    // In a short word more changes make another word.
+    // Short names get no suggestion, because one or two edits already make an unrelated word.
     CHECK(nearest_name("new", {"now"}).empty());
     CHECK(nearest_name("len", {"link"}).empty());
     CHECK(nearest_name("note", {"now"}).empty());
     CHECK(nearest_name("retry", {"return"}).empty());
     CHECK(nearest_name("x", {"y"}).empty());
     CHECK(nearest_name("conut", {"count"}, {"mount"}) == "count");
-    CHECK(nearest_name("mont", {"cont"}, {"mount", "font"}) == "cont"); // a local, as near
+    CHECK(nearest_name("mont", {"cont"}, {"mount", "font"}) == "cont"); // a local wins a tie
 }

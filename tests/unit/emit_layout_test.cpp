@@ -113,7 +113,7 @@ TEST_CASE("a line directive is written only where the line number would be wrong
     CHECK(writer.take() == "void f()\n{\n#line 1 \"dir/a.jan\"\n    f();\n    f();\n"
                            "#line 5 \"dir/a.jan\"\n    f();\n}\n#line 10 \"a.jan.cpp\"\nnext\n");
 
-    // All lines of what the second statement became belong to it.
+    // Every line that is generated for the second statement maps to that statement's source line.
     cpp::Stmt guarded = cpp::if_(n("x"), {cpp::expression(cpp::call("g", {}))});
     guarded.span = {0, 4, 5};
     Writer long_one(sources, {true, "a.jan", "a.jan.cpp"});

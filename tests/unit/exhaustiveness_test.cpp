@@ -411,7 +411,7 @@ struct RandomPatterns : Patterns {
         bool value = roll(2) == 0;
         return {truth_pattern(value), {!value, value}};
     }
-    /// Values: nothing inside, false inside, true inside.
+    /// Returns a sample of a wrapped bool, whose values are, in order: empty, false and true.
     Sample around(Pattern* nothing, Pattern* (*wrap)(RandomPatterns&, Pattern*))
     {
         switch (roll(3)) {
@@ -490,7 +490,7 @@ TEST_CASE_METHOD(RandomPatterns, "random matches agree with trying every value")
         complete += all ? 1 : 0;
         hidden += expected.empty() ? 0 : 1;
     }
-    // Both answers must have come up often, or the test says little.
+    // Both outcomes must have occurred often, or the test proves little.
     CHECK(complete > rounds / 10);
     CHECK(complete < rounds - rounds / 10);
     CHECK(hidden > rounds / 10);

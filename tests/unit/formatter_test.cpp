@@ -27,7 +27,7 @@ std::vector<std::string> comments(ParsedText const& parsed)
     return result;
 }
 
-// The sources in `syntax_cases` (each may hold several) and all programs of the project.
+// Returns the sources in `syntax_cases`, several per file, and all programs of the project.
 std::vector<std::string> all_sources()
 {
     std::vector<std::string> texts;
@@ -54,7 +54,7 @@ std::vector<std::string> all_sources()
     return texts;
 }
 
-// All on one level and as tight or as loose as the tokens allow.
+// Returns the text with the indentation removed from every line.
 std::string without_indentation(std::string const& text)
 {
     std::string result;

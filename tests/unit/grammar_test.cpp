@@ -15,7 +15,7 @@ namespace grammar = janus::grammar;
 using janus::syntax::NodeKind;
 using janus::syntax::TokenKind;
 
-// Our own combinators, told to PEGTL's analysis in terms of its own.
+// Describes our own combinators to PEGTL's grammar analysis, in terms of PEGTL's rules.
 namespace tao::pegtl {
 
 template <class Name, TokenKind... Kinds>
@@ -53,7 +53,7 @@ template <class Name>
 struct analyze_traits<Name, grammar::foreign_statement> : analyze_any_traits<> {};
 template <class Name>
 struct analyze_traits<Name, grammar::receive_body> : analyze_seq_traits<grammar::statements> {};
-// The members of an actor stop at the first round that reads nothing.
+// The loop over an actor's members stops at the first iteration that consumes nothing.
 template <class Name>
 struct analyze_traits<Name, grammar::actor_members>
     : analyze_opt_traits<grammar::actor_member, grammar::actor_members::member_or_error> {};

@@ -137,7 +137,7 @@ TEST_CASE("unusual layouts that suggest no other blocks are accepted", "[layout]
                  // No indentation at all, or only in some blocks.
                  "func f() do\nif a do\nx()\nelse\ny()\nend\nz()\nend",
                  "func f() do\n  for x in xs do\n  g(x)\n  end\nend",
-                 // An `end` under the body, or behind the last statement.
+                 // An `end` that is indented like the body, or that follows the last statement.
                  "func f() do\n    if a do\n        x()\n        end\n    y() end",
                  // Stray lines and single spaces.
                  "func f() do\n    if a do\n        x()\nlog()\n    end\nend",

@@ -16,7 +16,7 @@ struct Tokens {
         : file(0, "test.jan", "test", std::move(text)), lexed(syntax::lex(file, diagnostics))
     {}
 
-    /// The texts of all tokens, a line break as `⏎`, without the end of the file.
+    /// Returns the texts of all tokens except the end of the file. A line break appears as `⏎`.
     [[nodiscard]] std::vector<std::string> texts() const
     {
         std::vector<std::string> result;

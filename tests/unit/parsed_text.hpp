@@ -17,7 +17,7 @@ inline std::string read_file(std::filesystem::path const& path)
     return {std::istreambuf_iterator<char>(file), {}};
 }
 
-/// A piece of Janus source, parsed: what the tests of the parser look at.
+/// A piece of Janus source with its syntax tree and diagnostics, for the tests of the parser.
 struct ParsedText {
     explicit ParsedText(std::string text)
         : file(sources.add("test.jan", "test", std::move(text))),

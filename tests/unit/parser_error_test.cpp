@@ -141,7 +141,7 @@ end
     CHECK(parsed.problems() == Problems{"2:17 P0006", "6:15 P0001", "8:25 P0006", "12:17 P0004",
                                         "17:14 P0006", "18:15 P0007", "21:11 P0007", "22:13 P0002",
                                         "25:15 P0002"});
-    // What was fine is there.
+    // The declarations without errors are still in the tree.
     auto const dump = janus::syntax::dump(parsed.module);
     CHECK(dump.find("Leave") != std::string::npos);
     CHECK(dump.find("(child Last)") != std::string::npos);

@@ -189,7 +189,7 @@ private:
 
 } // namespace janus::semantics
 
-/// The names tests use. Not all of them: `Catch` is also the name of the test framework.
+/// The names that tests use. `Catch` is left out, because it is also the test framework's name.
 namespace janus::program_names {
 
 using semantics::Actor;

@@ -10,7 +10,7 @@ using janus::semantics::Visitor;
 
 namespace {
 
-/// Collects the integers it meets, and adds a thousand to each by putting another node in.
+/// Collects the integers that it visits, and replaces each with a node whose value is 1,000 higher.
 struct Renumber : Visitor {
     using Visitor::visit;
 

@@ -87,7 +87,7 @@ struct DataType {
 struct ImplMethod {
     enum class Form : std::uint8_t {
         pointer,        // to the function `target`
-        returning_unit, // the same, for a `void` function whose generic callers expect a value
+        returning_unit, // like `pointer`, for a `void` function whose generic callers need a value
         virtual_call,   // of the member `target` of a `&dyn`
     };
     Form form{};

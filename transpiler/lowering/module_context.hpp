@@ -47,7 +47,7 @@ struct ModuleContext {
     std::string spell_class(semantics::Actor const& actor) const;
     std::string qualified(semantics::Entity const& entity) const;
     std::string spell(semantics::TypeRef type) const;
-    /// Returns the type as code outside of every namespace spells it.
+    /// Returns the C++ spelling of the type for use in the global namespace.
     std::string spell_global(semantics::TypeRef type) const;
     /// Returns what `make` returns, while all names are spelled as `spell_global` does.
     template <class Make> auto globally(Make const& make) const

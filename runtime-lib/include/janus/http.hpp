@@ -262,7 +262,8 @@ struct HttpClientOptions {
     HashMap<String, String> headers = {};
     /// The time limit for the whole exchange, or for each step of an `HttpCall`.
     Duration timeout = seconds(30);
-    /// A folder of certificates, or `system` for the system's authorities. Only https uses it.
+    /// A folder of certificates, or `system` to trust the operating system's certificate
+    /// authorities. It applies only to https URLs.
     String tls = "system";
     /// How many redirects are followed. With 0, a redirect is returned as the response.
     std::int64_t redirects = 10;
@@ -317,7 +318,8 @@ struct HttpConnectOptions {
     HashMap<String, String> headers = {};
     /// Whether the client offers permessage-deflate (RFC 7692).
     bool compress = false;
-    /// A folder of certificates, or `system` for the system's authorities. Only wss uses it.
+    /// A folder of certificates, or `system` to trust the operating system's certificate
+    /// authorities. It applies only to wss URLs.
     String tls = "system";
     /// What `NetSocket::send` does when the send queue is full.
     NetSlow slow = NetSlow::close;

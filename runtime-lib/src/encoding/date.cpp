@@ -69,7 +69,7 @@ public:
         return true;
     }
 
-    // `position` is that of the name in `names`, counted from 1.
+    // Consumes one of `names`, and sets `position` to its index, counted from 1.
     bool take_name(std::initializer_list<std::string_view> names, int& position)
     {
         position = 1;

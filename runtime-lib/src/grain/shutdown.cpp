@@ -20,7 +20,8 @@ constexpr int max_rounds = 8;
 // The last round gets this time even when `--shutdown` is used up, so that one stuck grain does
 // not cost the others their last commit.
 constexpr Duration last_round_time = seconds(1);
-// Messages from other nodes arrive within this time, unless a node or the store has failed.
+// How long shutdown waits for messages from other nodes. They arrive within this time, unless a
+// node or the store has failed.
 constexpr int max_pauses = 1'000; // of one millisecond each
 // Resuming all hibernating grains at once would take five times their memory.
 constexpr std::int64_t max_resumed = 8'192;

@@ -15,7 +15,7 @@ public:
 
     explicit StoreCall(Call call) : call_(std::move(call)) {}
 
-    // Only simulations call this, and their store calls back at once.
+    // Only simulations call this. It needs no `self`, because their store calls back at once.
     void run() noexcept override { start(nullptr); }
     void start(std::shared_ptr<BlockingJob> const& self) override
     {

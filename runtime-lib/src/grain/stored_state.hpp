@@ -29,9 +29,9 @@ public:
     /// `initial`, and its next write is a snapshot.
     void restart(std::string initial);
 
-    // Replaces `begin` for a `huge` state, which would take too long to encode. The grain must be
-    // at rest. The first write is then a snapshot, as it is for every state that was stored with
-    // changes.
+    // Call this instead of `begin` for a state of `huge` size, which would take too long to encode.
+    // The grain must not be in the middle of a message. The first write is then a snapshot, as it
+    // is for every state that was stored with changes.
     void adopt(LiveState& state, std::string loaded);
     static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);

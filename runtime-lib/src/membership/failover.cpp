@@ -71,7 +71,7 @@ bool Membership::may_have_died(std::uint64_t timeline) const
            (lapsed_ > contact_ || !lease_.is_held());
 }
 
-// Rejoins, because the store may now name other owners and members than this node knows.
+// Rejoins, because the owners and members in the store may now differ from those this node knows.
 void Membership::rejoin_after_loss()
 {
     peers_.runtime().metrics.store_rollbacks.increment();

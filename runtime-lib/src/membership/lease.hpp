@@ -15,7 +15,8 @@ public:
     explicit Lease(Clock& clock) : clock_(clock) {}
 
     NodeId holder() const noexcept { return holder_.load(); }
-    // The expiry is read before the holder, because it may already belong to the next holder.
+    // Reads the expiry before the holder. In the other order, `pass_to` could run in between, and
+    // the old holder would be paired with the new holder's expiry.
     bool is_held_by(NodeId member) const noexcept
     {
         return clock_.boot_nanoseconds() / 1'000'000 < until_.load() && holder() == member;

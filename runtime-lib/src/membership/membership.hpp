@@ -99,7 +99,7 @@ private:
     bool is_leaving_ = false;
     bool knows_revived_ = false; // a member that this node saw die is listed as live
     bool is_exchanging_ = false;
-    bool has_failed_ = false; // the last exchange failed
+    bool has_failed_ = false; // the last exchange with the membership table failed
     std::int64_t next_heartbeat_ = Probes::never;
     std::int64_t contact_ = Probes::never; // when the last successful heartbeat was sent
     std::int64_t lapsed_ = Probes::never;  // when this node was last without a lease

@@ -45,7 +45,7 @@ inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope)
         free_envelope(before);
     }
     count_in_place(cell, *envelope);
-    cell.request = slot; // the envelope's share becomes the cell's
+    cell.request = slot; // the cell takes over the envelope's reference to the reply slot
     envelope->slot = is_open;
     cell.in_place = envelope;
     return envelope;

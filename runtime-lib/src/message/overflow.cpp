@@ -49,7 +49,8 @@ Overflow& overflow_of(Envelope* marker) noexcept
     return *static_cast<Overflow*>(marker->payload());
 }
 
-// The newest marker of each mailbox that has one. The lock also guards the markers' payloads.
+// The newest overflow marker (see overflow.hpp) of each mailbox that has one. The lock also guards
+// the markers' payloads.
 struct Markers {
     Lock lock;
     std::unordered_map<Cell const*, Envelope*> newest;

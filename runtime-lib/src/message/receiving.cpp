@@ -246,7 +246,7 @@ Envelope* take_envelope(Cell& cell) noexcept
         observer->takes(cell, *envelope);
     }
     if (envelope->slot != 0) [[unlikely]] {
-        // The envelope's share becomes the cell's.
+        // The cell takes over the envelope's reference to the reply slot.
         cell.request = std::exchange(envelope->slot, 0);
     }
     return envelope;

@@ -168,7 +168,7 @@ private:
 
     Lock cells_lock_;
     std::vector<Cell*> cells_;
-    // Each with the time at which it may be reused
+    // The cells from `release_cell_later`, each with the time at which it may be reused.
     std::deque<std::pair<Cell*, std::int64_t>> retired_;
     Runnable* free_cells_ = nullptr; // in addition to the workers' own free lists
 

@@ -40,7 +40,8 @@ public:
     void count_received(Frame const& frame) noexcept { received_ += frame.size(); }
     std::uint64_t received() const noexcept { return received_; }
     std::uint64_t bytes_to_ack() const noexcept { return stream_ ? received_ - ack_sent_ : 0; }
-    // Handles an acknowledgement of `count` bytes in total. Returns false if that is impossible.
+    // Handles an acknowledgement of `count` bytes in total. Returns false if `count` is less than
+    // an earlier acknowledgement or more than was queued.
     bool on_ack(std::uint64_t count);
     std::size_t unacked_bytes() const noexcept { return bytes_.size() - acked_bytes_; }
     // Returns the total number of bytes that have been queued on this link.

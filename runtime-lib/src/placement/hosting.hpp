@@ -14,7 +14,7 @@ namespace janus::detail {
 struct Migration {
     NodeId target = 0;
     std::string_view reason;             // for metrics
-    std::shared_ptr<void const> token{}; // its use count is the migrations in progress
+    std::shared_ptr<void const> token{}; // its use count tracks the migrations in progress
     std::int64_t begun = 0;              // start time in nanoseconds
     std::uint64_t epoch = 0;             // the row's epoch at the start
     bool was_active = false;
@@ -43,8 +43,8 @@ public:
     void revoke();
     void revoke_once();
     bool has_subscribers();
-    // Ensures that the messages now in the mailbox are handled or transferred before any migration,
-    // like messages from other nodes.
+    // Ensures that the messages now in the mailbox are handled or transferred before the grain
+    // migrates, as is always done for messages from other nodes.
     void keep_mailbox_ahead();
 
     // Starts a migration, unless another is in progress.

@@ -362,8 +362,8 @@ GrainRoute::Place Route::pass_on(bool is_wanted)
         context_.tell(subscription, {GrainControl::activate});
     }
     bool migrations = false;
-    // Commands wait here during a barrier, because the current subscription would be mistaken for a
-    // sign that they have completed.
+    // Hold commands back during a barrier, because the current subscription would be mistaken for a
+    // sign that the commands have completed.
     for (GrainControl const& command :
          barrier_ ? std::vector<GrainControl>() : std::exchange(commands_, {})) {
         migrations = migrations || command.kind == GrainControl::migrate;

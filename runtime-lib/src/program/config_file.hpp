@@ -18,8 +18,8 @@ enum class ConfigType {
 };
 
 struct ConfigEntry {
-    std::vector<std::string>
-        values; ///< The values as on a command line. Only a list can have other than one.
+    /// The values, written as on a command line. There is exactly one unless the entry is a list.
+    std::vector<std::string> values;
     unsigned line = 0;
 };
 

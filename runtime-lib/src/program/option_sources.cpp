@@ -116,7 +116,8 @@ std::optional<std::string> OptionSources::config_path() const
     if (auto const named = config_option_ ? config_option_ : variable("JANUS_CONFIG")) {
         return named;
     }
-    // A broken link is reported, because the program would otherwise start on the default store.
+    // A broken symbolic link counts as a file, so that reading it reports an error. Otherwise the
+    // program would silently start on the default store.
     std::error_code ignored;
     if (std::filesystem::exists(std::filesystem::symlink_status("janus.toml", ignored))) {
         return "janus.toml";

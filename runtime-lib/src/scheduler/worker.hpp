@@ -59,7 +59,7 @@ struct alignas(128) Worker {
     std::uint64_t dice = 0; // the state for fair choices in `select`
     TimerWheel timers;
     TimeSlice slice;
-    pthread_t thread{}; // the owner; guarded by `taking`
+    pthread_t thread{}; // the thread that runs this worker; guarded by `taking`
     alignas(128) std::atomic<std::uint32_t> head{0};
     alignas(128) std::atomic<std::uint32_t> tail{0};
     std::array<std::atomic<Runnable*>, ring_size> ring{};
@@ -80,7 +80,7 @@ struct alignas(128) Worker {
     void begin_slice() noexcept;
     // Called when the loop has used up its iterations. Returns whether it was granted more.
     bool extend_slice(Runnable& runnable) noexcept;
-    // Called when the loop yields.
+    // Called when a loop in the running actor yields.
     void preempt() noexcept
     {
         others_first.store(true, std::memory_order_relaxed);

@@ -157,7 +157,8 @@ std::string leak_after_stop(std::span<Peers* const> nodes)
     for (Peers* const node : nodes) {
         for (auto const& [id, peer] : node->all()) {
             Peer::Open open = peer->open();
-            open.calls = 0; // a module-level variable may hold their replies
+            // Open calls are not leaks, because a module-level variable may hold their `Reply`.
+            open.calls = 0;
             if (std::string const found = kept_for(id, open); !found.empty()) {
                 return on_node(*node, found);
             }

@@ -15,7 +15,7 @@ struct ChildRules {
     bool significant = false;
     bool is_pool = false;
     bool restarts_on_pledge = false;
-    std::int64_t shutdown = 5'000; // 0 kills at once, and -1 waits forever
+    std::int64_t shutdown = 5'000; // milliseconds; 0 kills at once, and -1 waits forever
     std::int64_t start_timeout = 10'000;
 };
 

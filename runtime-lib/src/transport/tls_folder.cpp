@@ -115,7 +115,8 @@ void TlsFolder::refuse_without_authority(std::string const& hint) const
     refuse(fmt::format("it has no {}. {}", fmt::join(authority_files, " or "), hint));
 }
 
-// Modification times would not do, because a copied or swapped file may keep its own.
+// Identifies each file by its device, inode, size and status change time. The modification time is
+// not enough, because a copied or swapped file may keep its old one.
 TlsFolder::Version TlsFolder::version() const
 {
     Version version;

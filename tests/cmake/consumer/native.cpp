@@ -18,7 +18,8 @@ private:
     std::string shown_;
 };
 
-// Who may send a message has its module's source in the program, though that is in a library.
+// Code that can send a message must cause the message's module to be linked into the program, even
+// if that module is in a library.
 bool can_travel()
 {
     return janus::detail::payload_operations<chat::signs::SignMsg>.wire->can_travel();

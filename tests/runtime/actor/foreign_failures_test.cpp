@@ -54,7 +54,7 @@ janus::Behaviour Failing::run(janus::Mailbox<FailMsg>& inbox)
     }
 }
 
-// What the caller was told, and what the actor's hook heard.
+// Yields the name of the error that the caller gets, and the text that the actor's hook recorded.
 janus::Task<std::string> fail_with(FailMsg::With with)
 {
     janus::String heard;

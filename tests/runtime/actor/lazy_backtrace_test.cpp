@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Finds a backtrace written only when it is told to go on.
+// A log that blocks on a line with a backtrace until `go_on` is called.
 class SlowLog final : public janus::Log {
 public:
     void write(janus::LogLevel, std::string_view line) noexcept override

@@ -10,11 +10,11 @@
 namespace looping {
 
 struct LoopMsg {
-    struct Limited { // two rounds each turn
+    struct Limited { // loops with a limit of two iterations per turn
         std::int64_t rounds;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
-    struct Plain { // as many as the actor's class has
+    struct Plain { // loops with the limit of the actor's class
         std::int64_t rounds;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };

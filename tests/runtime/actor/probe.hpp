@@ -9,35 +9,35 @@
 namespace probe {
 
 struct ProbeMsg {
-    struct Put { // notes the value
+    struct Put { // appends the value to the actor's notes
         std::int64_t value;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("value", value);
         }
     };
-    struct Take { // answers with the number of notes
+    struct Take { // replies with the number of notes
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Forget { // never answers
+    struct Forget { // never replies
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Die { // panics before it answers
+    struct Die { // panics before it replies
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Wait { // answers after so many milliseconds
+    struct Wait { // replies after `time` milliseconds
         std::int64_t time;
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -46,7 +46,7 @@ struct ProbeMsg {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Pass { // asks `next` to wait so long, and answers 1 if that failed
+    struct Pass { // asks `next` to wait for `time`, and replies 1 if that request fails
         janus::ActorRef<ProbeMsg> next;
         std::int64_t time;
         janus::Reply<std::int64_t> reply;
@@ -56,14 +56,14 @@ struct ProbeMsg {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Twice { // answers 1, then 2
+    struct Twice { // replies 1, then 2
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Flood { // sends so many Puts, in a loop
+    struct Flood { // sends `count` Put messages to `to`, in a loop
         janus::ActorRef<ProbeMsg> to;
         std::int64_t count;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -71,11 +71,11 @@ struct ProbeMsg {
             archive& boost::serialization::make_nvp("count", count);
         }
     };
-    struct Watch { // monitors
+    struct Watch { // monitors `actor`
         janus::ActorRef<ProbeMsg> actor;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
-    struct Bind { // links
+    struct Bind { // links to `actor`
         janus::ActorRef<ProbeMsg> actor;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };

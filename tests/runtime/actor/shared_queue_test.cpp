@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t woken_count = 512;
 
-// How many asks an actor gets answered before all that another thread has woken had their turn.
+// Yields how many asks complete before every actor that another thread has woken has had its turn.
 janus::Task<std::size_t> asks_meanwhile(std::vector<std::string>* notes)
 {
     std::vector<janus::ActorRef<LoopMsg>> woken;

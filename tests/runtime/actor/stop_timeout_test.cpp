@@ -11,13 +11,13 @@ using virtual_world::World;
 namespace stop_timeout_test {
 
 struct PullMsg {
-    struct Pull { // asks for something that never comes
+    struct Pull { // asks for a reply that never comes
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
     struct Rest { // sleeps for a day
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
-    struct Take { // is not answered, but not forgotten either
+    struct Take { // the actor keeps the `Reply` but never uses it
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -98,7 +98,7 @@ template <class What> janus::Task<> keep_waiting(int actors, StopTimeoutNotes* n
     co_await moment;
 }
 
-// How long the program takes to end.
+// Returns how many virtual milliseconds the system takes to stop.
 template <class What> std::int64_t time_to_end(int actors, StopTimeoutNotes& notes)
 {
     World world;

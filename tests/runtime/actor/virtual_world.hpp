@@ -13,7 +13,7 @@
 
 namespace virtual_world {
 
-// Always the middle, so that a jittered delay is the plain one.
+// Always returns the middle of the range, so that jitter does not change a delay.
 class MiddleRandom final : public janus::Random {
 public:
     std::uint64_t next() noexcept override { return std::uint64_t{1} << 63; }
@@ -46,7 +46,7 @@ private:
 class World {
 public:
     explicit World(std::uint64_t seed = 0) : World(janus::Seams{}, seed) {}
-    // With the output and the files of `seams`.
+    // Takes the output and the files from `seams`, and ignores its other members.
     explicit World(janus::Seams seams, std::uint64_t seed = 0)
         : executor_(clock_, seed),
           system(options(), janus::Seams{&clock_, &random_, &log, &executor_, nullptr, nullptr,
@@ -55,7 +55,7 @@ public:
 
     // Runs `program`, a function that returns a task, as main would run.
     template <class F> auto run(F program) { return system.run(std::move(program)); }
-    // Virtual milliseconds since the start.
+    // Returns the virtual milliseconds since the start.
     std::int64_t now() { return clock_.boot_nanoseconds() / 1'000'000; }
 
 private:

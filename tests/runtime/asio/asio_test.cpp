@@ -29,7 +29,7 @@ struct WithProbe {
         chosen.store = "memory";
         return chosen;
     }
-    // A probe that is waiting would delay the end of the system.
+    // Kills the probe, because a waiting probe would delay the end of the system.
     ~WithProbe() { actor.kill(); }
 
     // Runs the context until the request has completed.
@@ -151,7 +151,8 @@ TEST_CASE_METHOD(WithProbe, "awaiting Asio ends when the actor or the context en
         }
     }
     context->restart();
-    // Once the only worker has handled this, it has also left the call that started the operation.
+    // Once the only worker has handled this message, it has also returned from the call that
+    // started the operation.
     actor.ask_blocking(ProbeMsg::Take{}, no_timeout).unwrap();
     SECTION("the actor is killed")
     {

@@ -17,7 +17,7 @@ struct Harbour : janus::Supervisor {
     }
 };
 
-// Slow, and with a small mailbox.
+// A slow grain with a small mailbox.
 struct Bottleneck {
     explicit Bottleneck(std::int64_t) {}
     janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
@@ -51,7 +51,9 @@ namespace {
 using Site = janus::Faults::Site;
 using Planted = std::optional<Site>;
 
-// Not by what the scenario itself sees, nor by another check.
+// Requires that some seed reports the planted `bug` with the text `complaint`, and passes without
+// the bug. The text proves that the intended check found the bug, and not the scenario or another
+// check.
 void must_find(Site bug, std::string const& complaint,
                std::function<std::string(std::uint64_t, Planted)> const& scenario)
 {
@@ -66,7 +68,7 @@ void must_find(Site bug, std::string const& complaint,
 
 } // namespace
 
-// Under sanitizers it would take a minute, and show no more.
+// Sanitizer builds skip this test, because it would take a minute and find nothing more.
 #if !JANUS_SANITIZED
 TEST_CASE("planted bugs of grains are found without the help of the program", "[cluster]")
 {

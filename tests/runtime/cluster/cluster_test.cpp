@@ -14,7 +14,7 @@ TEST_CASE("under all faults callers see one grain, and their messages in order",
     }
 }
 
-// Under sanitizers it would take a minute, and show no more.
+// Sanitizer builds skip this test, because it would take a minute and find nothing more.
 #if !JANUS_SANITIZED
 TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 {

@@ -16,7 +16,7 @@ TEST_CASE("writes that a standby lacks are written back, even for migrated grain
         REQUIRE(sim.ask(1, 2) == "2");
         REQUIRE(sim.move(1, "node-3") == "");
         REQUIRE(sim.ask(1, 3) == "3");
-        REQUIRE(sim.ask(2, 1) == "1"); // the standby has no row for it
+        REQUIRE(sim.ask(2, 1) == "1"); // the standby has no row for grain 2
         sim.pass(janus::milliseconds(lag));
         fail_over();
         sim.pass(janus::seconds(15));
@@ -47,7 +47,7 @@ TEST_CASE("failover to an up-to-date standby interrupts no read and evicts no no
 {
     Grains sim(3, 3);
     REQUIRE(sim.ask(1, 1) == "1");
-    sim.pass(janus::seconds(2)); // a newcomer has no lease
+    sim.pass(janus::seconds(2)); // a node that has just joined has no lease yet
     sim.world.store().copy_to_standby()();
     for (int i = 0; i < 30; ++i) {
         REQUIRE(sim.ask(1, 0) == "1");
@@ -72,7 +72,8 @@ TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
     CHECK(sim.finish() == "");
 }
 
-// A request that was meant for the former server deletes that of a node which had left there.
+// A row can go missing after a failover: a request that was meant for the former server deletes the
+// heartbeat row of a node that had left the cluster only on that server.
 TEST_CASE("a member whose heartbeat row is missing counts as silent", "[cluster]")
 {
     Grains sim(6, 3);
@@ -82,7 +83,7 @@ TEST_CASE("a member whose heartbeat row is missing counts as silent", "[cluster]
     CHECK(sim.world.run_until_stable());
 }
 
-// In these a death comes back by a probe, after the standby has forgotten it.
+// With these seeds, a probe brings back the news of a death that the standby has lost.
 TEST_CASE("a node rejoins if a member that it presumed dead is still alive", "[cluster]")
 {
     CHECK(run_workload(46'537) == "");

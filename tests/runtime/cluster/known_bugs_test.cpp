@@ -118,7 +118,7 @@ TEST_CASE("failed connection attempts leak nothing", "[cluster]")
     sim.world.network().reset();
     sim.pass(janus::seconds(20));
     std::size_t const lines = sim.log.lines().size();
-    sim.pass(janus::seconds(JANUS_SANITIZED ? 60 : 11'000)); // about ten a second
+    sim.pass(janus::seconds(JANUS_SANITIZED ? 60 : 11'000)); // about ten attempts per second
     CHECK(sim.log.lines().size() == lines);
     CHECK(sim.world.peers(0).all().size() == 2);
     CHECK(sim.world.executor().timeline().size() < 50);

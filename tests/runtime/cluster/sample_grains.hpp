@@ -18,7 +18,7 @@ struct Grains : Cluster {
 
     std::int64_t serial = 0;
 
-    // From the first node; 0 only reads.
+    // Asks the grain `key` from the node `from`. The number 0 reads the count without changing it.
     std::string ask(std::int64_t key, std::int64_t number, std::size_t from = 0)
     {
         return world.node(from).run([=] { return ask_port(janus::grain<Tally>(key), number); });
@@ -29,7 +29,7 @@ struct Grains : Cluster {
             [=] { return janus::cluster::migrate(janus::grain<Tally>(key), node); });
         return moved.is_ok() ? "" : moved.error().name().to_std();
     }
-    // Without waiting. Each takes the grain so many milliseconds.
+    // Sends `count` messages without waiting. The grain takes `each` milliseconds per message.
     void flood(std::int64_t key, std::size_t from, std::int64_t count, std::int64_t each)
     {
         Tally::pause = each;

@@ -6,7 +6,7 @@ namespace world_test {
 
 namespace {
 
-std::function<void()> before_message; // while a workload runs
+std::function<void()> before_message; // set only while a workload runs
 std::function<void()> reminded;
 
 } // namespace
@@ -112,7 +112,7 @@ public:
 
 private:
     static constexpr std::size_t grains = 6;
-    static constexpr std::int64_t listener = 100; // the others send to it
+    static constexpr std::int64_t listener = 100; // the key of the grain that others send to
 
     World::Settings settings(std::optional<janus::Faults::Site> planted)
     {
@@ -127,7 +127,7 @@ private:
         moves_ = made.faults.migrate;
         may_lose_ = made.faults.crash || made.faults.partition;
         made.faults.failover = random_.next() >> 63 != 0;
-        // A node that ends together with the store's server cannot write anything back.
+        // A node that dies together with the store's server cannot write its commits back.
         may_forget_ = made.faults.failover && (may_lose_ || made.faults.drain);
         if (may_forget_ && random_.next() >> 63 != 0) {
             may_forget_ = made.faults.failover = false;
@@ -142,20 +142,22 @@ private:
 
     std::int64_t now() { return sim_.clock.boot_nanoseconds() / 1'000'000; }
 
-    // In a grain that nobody else wakes.
+    // Sets a reminder in a grain that nothing else activates.
     janus::Behaviour set_reminder()
     {
         reminder_set_ = now();
         awaits_reminder_ = true;
         auto asking = janus::grain<Tally>(grains).ask(PortMsg::Count{Tally::set_reminder, {}});
         janus::Result<std::int64_t> const answer = co_await asking;
-        awaits_reminder_ = awaits_reminder_ && answer.is_ok(); // it may have come before the answer
+        // The reminder may have fired before the reply arrived.
+        awaits_reminder_ = awaits_reminder_ && answer.is_ok();
     }
 
-    // Half of the grains are rarely written: one that waits for a commit hides late answers.
+    // Calls random grains from `node`. Half of the grains are rarely written, because waiting for a
+    // commit would hide a stale reply.
     janus::Behaviour call(std::size_t node)
     {
-        janus::detail::current_cell().idleness = 0; // a node that drains waits for it
+        janus::detail::current_cell().idleness = 0; // makes a draining node wait for this caller
         auto number = static_cast<std::int64_t>(node << 32);
         while (sim_.clock.boot_nanoseconds() < 33'000'000'000 && !is_over_ &&
                !sim_.world.member(node).placement().is_draining) {
@@ -181,7 +183,8 @@ private:
         }
     }
 
-    // No answer may be older than one that anybody had when the call began.
+    // Asks a grain, and checks that the reply is at least as recent as every reply that any caller
+    // had received when the call began.
     janus::Task<std::string> ask(std::size_t key, std::int64_t number)
     {
         std::int64_t const least = seen_[key] + (number != 0 ? 1 : 0);
@@ -206,10 +209,10 @@ private:
     janus::detail::SeededRandom random_;
     bool moves_ = false;
     bool relays_ = false;
-    bool may_lose_ = false;   // messages
-    bool may_forget_ = false; // acknowledged writes
+    bool may_lose_ = false;   // messages may be lost
+    bool may_forget_ = false; // acknowledged writes may be lost
     bool is_over_ = false;
-    bool is_calm_ = false; // nothing but moves holds a call up
+    bool is_calm_ = false; // only migrations can delay a call
     bool awaits_reminder_ = false;
     std::int64_t reminder_set_ = 0;
     std::array<std::int64_t, grains> sent_{};

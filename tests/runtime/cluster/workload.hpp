@@ -12,16 +12,17 @@
 
 namespace world_test {
 
-// Counts the messages whose number is not 0. That is a caller, and below it a serial number.
+// A grain that counts the messages whose number is not 0. The upper 32 bits of the number identify
+// the caller, and the lower 32 bits are a serial number.
 class Tally {
 public:
     explicit Tally(std::int64_t its_key) : key(its_key) {}
     janus::Behaviour run(janus::Mailbox<PortMsg>& inbox);
     void on_reminder();
 
-    static constexpr std::int64_t set_reminder = -1; // as the number
+    static constexpr std::int64_t set_reminder = -1; // this number makes the grain set a reminder
     static inline std::int64_t pause = 0;            // milliseconds for each message
-    // In its turn, for each message that it has counted.
+    // Called in the grain's turn for each message that it has counted.
     static inline std::function<void(std::int64_t key, std::int64_t count)> counted;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -32,12 +33,12 @@ public:
 
 private:
     std::int64_t const key;
-    std::int64_t count = 0; // negative for good once a message has come out of order
+    std::int64_t count = 0; // stays negative once a message has arrived out of order
     janus::HashMap<std::int64_t, std::int64_t> last;
 };
 
-// The first thing that went wrong, or nothing. On 3 to 7 nodes; each of the kinds strikes in half
-// of the seeds.
+// Runs a random workload on 3 to 7 nodes. Returns the first problem, or an empty string. Each kind
+// of fault is enabled for half of the seeds.
 std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted = {},
                          std::vector<std::string>* log = nullptr);
 

@@ -39,7 +39,7 @@ struct OldLine {
     }
 };
 
-// Everything that can hold a struct.
+// Has a field for each kind of container that can hold a struct.
 template <class Line> struct Cart {
     List<Line> lines;
     HashMap<String, Line> by_name;
@@ -104,7 +104,7 @@ struct OldList {
     }
 };
 
-// What the newer program reads after the older one has changed the list.
+// Returns what the newer program reads after the older program has changed the list.
 template <class Change> List<NewLine> after(Change change)
 {
     NewList const before{{{"cup", 1, "red"}, {"pot", 2, "blue"}, {"jug", 3, "green"}}};
@@ -198,7 +198,7 @@ TEST_CASE("set elements that differ only in an unknown field are equal", "[codec
     HashMap<String, Set<NewLine>> const sets{{"x", {{"cup", 1, "red"}, {"cup", 1, "blue"}}}};
     auto const bytes = janus::encode(sets);
     auto const read = janus::decode<HashMap<String, Set<OldLine>>>(*bytes);
-    REQUIRE(read.is_none()); // a lone value has no place for them
+    REQUIRE(read.is_none()); // `decode` has nowhere to keep the unknown fields
     janus::StateReader reader(*bytes);
     HashMap<String, Set<OldLine>> old;
     reader.read_field(1, old);

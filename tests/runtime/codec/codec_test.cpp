@@ -20,7 +20,7 @@ using sample::Shape;
 
 namespace {
 
-// Everything a grain may hold.
+// Has a field of every type that a grain may store.
 struct State {
     std::int8_t small = 0;
     std::uint64_t large = 0;
@@ -141,7 +141,7 @@ template <class T> std::string record_of(T const& value, janus::UnknownFields* k
     return writer.take();
 }
 
-// A union that contains itself, and whose first case does so.
+// A recursive enum whose first case is the recursive one.
 struct Tree {
     struct Node {
         janus::Box<Tree> left;
@@ -253,7 +253,7 @@ TEST_CASE("a recursive union is never decoded with a missing child", "[codec]")
     Tree const leaf{Tree::Leaf{5}};
     Tree const tree{Tree::Node{leaf, Tree{Tree::Node{leaf, leaf}}}};
     CHECK(janus::decode<Tree>(bytes_of(tree)) == janus::some(tree));
-    // A node without its right side: the case's tag and nothing behind it.
+    // Encode a `Node` without its children: the tag of the case, with nothing after it.
     std::string body;
     janus::detail::append_varint(body, janus::detail::field_tag("Node"));
     std::string bytes;

@@ -15,7 +15,7 @@ TEST_CASE("a grain that is active elsewhere is told apart from a crash", "[grain
         detail::describe_failure(std::make_exception_ptr(detail::ActivationRefused(elsewhere)));
     CHECK(refused.refused);
     CHECK(refused.error.name() == "ActiveElsewhere");
-    // No place in the runtime's own sources.
+    // The text does not name a location in the runtime's own sources.
     CHECK(refused.text == "it is active in process 42");
 
     auto const crashed =

@@ -13,7 +13,7 @@ namespace commit_queue_test {
 using sample::AccountMsg;
 using Answers = std::vector<std::string>;
 
-// Each commit takes ten virtual milliseconds.
+// A store in which each commit takes ten virtual milliseconds.
 struct SlowDisk final : janus::Stores {
     struct Store final : janus::detail::ForwardingStore {
         SlowDisk& disk;
@@ -30,7 +30,8 @@ struct SlowDisk final : janus::Stores {
         return std::make_unique<Store>(*this);
     }
 
-    // Asks all at once: to deposit so much; 0 is to look, -1 to crash, and 100 is only sent.
+    // Sends one request per amount, all at once. An amount is a deposit, except that 0 reads the
+    // balance and -1 crashes the grain. The amount 100 is sent without waiting for a reply.
     Answers ask(std::vector<std::int64_t> amounts)
     {
         Answers answers;
@@ -63,7 +64,7 @@ struct SlowDisk final : janus::Stores {
     }
 
     int commits = 0;
-    int refused = 0; // which of them
+    int refused = 0; // the number of the commit that fails, counted from 1
     janus::detail::ManualClock clock;
     janus::detail::SimExecutor executor{clock};
     janus::ActorSystem system{sample::options_with("memory"),
@@ -98,7 +99,7 @@ TEST_CASE("a crash rolls back its own turn, but not turns that are being committ
     CHECK(disk.ask({1, 1, -1, 1}) == Answers{"1", "2", "3"});
 }
 
-// Keeps all commits until the test lets them through.
+// A store that holds all commits back until the test releases them.
 struct HeldDisk final : janus::Stores {
     static constexpr std::size_t grains = 100;
 

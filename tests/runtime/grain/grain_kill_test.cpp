@@ -37,7 +37,7 @@ std::int64_t read_balance(int from)
     return ::read(from, &balance, sizeof balance) == sizeof balance ? balance : -1;
 }
 
-// What the child had acknowledged when it was killed, the last word read from its pipe.
+// Kills a child process that makes deposits, and returns the last balance that it acknowledged.
 std::int64_t last_acknowledged_before_kill(std::string const& store, int answers)
 {
     int pipe[2] = {-1, -1};
@@ -77,7 +77,7 @@ TEST_CASE("a killed process loses nothing it acknowledged", "[grain][sqlite][kil
         auto const balance = system.grain<Account>(janus::String("ann"))
                                  .ask_blocking(AccountMsg::Balance{}, janus::seconds(60));
         REQUIRE(balance.is_ok());
-        // One more may have been stored and not yet acknowledged.
+        // One more deposit may have been stored but not yet acknowledged.
         CHECK(*balance >= acknowledged);
         CHECK(*balance <= acknowledged + 1);
     }

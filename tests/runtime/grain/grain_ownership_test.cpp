@@ -10,7 +10,7 @@
 
 namespace renamed {
 
-// `sample::Account` as the next version of the program calls it.
+// `sample::Account` under the name that it has in the next version of the program.
 class Client : public sample::Account {
 public:
     using Account::Account;

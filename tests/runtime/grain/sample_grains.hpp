@@ -64,7 +64,7 @@ struct Nested {
     }
 };
 
-// How often the hooks of all accounts ran; tests reset it.
+// Counts how often the hooks of all accounts have run. Tests reset the counts.
 struct Hooks {
     std::atomic<int> activated{0};
     std::atomic<int> deactivated{0};
@@ -105,7 +105,7 @@ private:
     Nested nested;
 };
 
-// Sleeps after 30 ms; nothing of it is stored.
+// A grain that is deactivated after 30 ms of idleness, and whose state is not stored.
 class Visitor {
 public:
     Visitor(std::int64_t, janus::String) {}

@@ -18,7 +18,7 @@ TEST_CASE("no message is lost between two activations", "[grain]")
     constexpr int rounds = 400;
     constexpr int grains = 3;
     ActorSystem system(sample::options_with("memory"));
-    // Made before any activation, and used until the end.
+    // These references are created before any activation, and must stay valid until the end.
     std::vector<janus::ActorRef<AccountMsg>> accounts;
     for (int i = 0; i < grains; ++i) {
         accounts.push_back(system.grain<Account>(janus::to_text(i)));

@@ -41,7 +41,7 @@ struct Values {
     }
 };
 
-// A grain without an actor around it.
+// Loads and commits a state as a grain does, but without an actor.
 template <class State> class Kept final : public LiveState {
 public:
     State values;
@@ -61,7 +61,7 @@ public:
         stored_.begin(*this, loaded.bytes);
     }
     void reload() { read(stored_.rewind()); }
-    // How many bytes were written.
+    // Commits the state if it has changed, and returns the number of bytes written.
     std::size_t commit(Moment moment = Moment::at_rest)
     {
         janus::StoreWrite write;
@@ -103,7 +103,7 @@ private:
     janus::UnknownFields unknown_;
 };
 
-// Every way to change a collection, and to put another one in its place.
+// Makes one random change. The choices cover every way to modify or replace a collection.
 void change(Values& v, Values& copy, SeededRandom& random)
 {
     auto const n = static_cast<std::int64_t>(random.next() >> 59);
@@ -205,7 +205,7 @@ TEST_CASE("what is written through a reference after a commit is stored", "[grai
     grain.values.map.set(1, {});
     grain.commit();
     Inner& held = grain.values.map[1];
-    for (int i = 0; i < 200; ++i) { // past the next snapshot
+    for (int i = 0; i < 200; ++i) { // enough commits to cause another snapshot
         held.list.push(i);
         grain.commit(Moment::mid_turn);
         REQUIRE(grain.is_stored());
@@ -253,7 +253,8 @@ TEST_CASE("an older program reads the changes of a newer one and loses none", "[
     CHECK(newer.values.set.len() == 3);
 }
 
-// Stored changes append to a collection, so these two are stored in another order than they have.
+// Stored changes append their elements, so the stored order of these two collections differs from
+// their order in memory.
 template <class Value> struct Ordered {
     janus::SortedMap<std::int64_t, Value> map;
     janus::PriorityQueue<std::int64_t> queue;
@@ -361,7 +362,7 @@ TEST_CASE("any damaged byte and any lost change is noticed", "[grain][changes]")
             bits == 0 ? damaged.bytes.resize(at)
                       : void(damaged.bytes[at] ^= static_cast<char>(bits));
             REQUIRE_FALSE(StoredState().load(damaged));
-            fold_changes(damaged.bytes); // safe also without the checksum
+            fold_changes(damaged.bytes); // must be safe even without the checksum
         }
     }
 }

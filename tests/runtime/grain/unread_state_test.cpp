@@ -22,7 +22,7 @@ template <class Key> void store_one(std::string const& path, std::string const& 
     REQUIRE(store_calls::commit(*store, write).status == janus::StoreStatus::done);
 }
 
-// What a program says when it opens the store.
+// Returns the warnings that a program logs when it opens the store.
 std::string warnings(std::string const& path, std::string const& program = "shop")
 {
     virtual_world::KeptLog log;
@@ -89,7 +89,7 @@ TEST_CASE("programs that use a store in turns do not warn of each other's types"
     janus::open_sqlite_store(path)->types(audit);
     CHECK(warnings(path).empty());
     CHECK(warnings(path).empty());
-    // A type that this program itself had is missed all the same.
+    // A type that this program itself used to have is still reported.
     store_one(path, "shop.Cart", janus::String("x"));
     janus::open_sqlite_store(path)->types({"shop", {"shop.Cart"}});
     CHECK(has(warnings(path), "shop.Cart"));

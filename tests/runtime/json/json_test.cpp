@@ -57,7 +57,7 @@ TEST_CASE("every double comes back from JSON as it was", "[json]")
         }
         std::string const text = janus::json_stringify(number).to_std();
         REQUIRE(bits_of(number_in(text)) == bits);
-        // In the middle of others, and once it is printed again.
+        // The number also survives as an element of a list, and when that list is printed again.
         JsonValue const list = *JsonValue::parse("[" + text + ", 1]");
         REQUIRE(bits_of(list.at(0)->as_number().unwrap()) == bits);
         REQUIRE(list.to_text().to_std() == "[" + text + ",1]");

@@ -117,7 +117,7 @@ TEST_CASE("waiting for an empty reply panics", "[actor]")
     REQUIRE_THROWS_AS((void)janus::Reply<std::int64_t>{}.wait(), janus::Panic);
 }
 
-// In real time: only a worker puts timers off.
+// This test runs in real time, because only a real worker postpones timers.
 TEST_CASE("a distant deadline expires although its timer was postponed", "[actor]")
 {
     janus::Options options;

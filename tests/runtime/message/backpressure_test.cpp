@@ -15,18 +15,18 @@ namespace backpressure_test {
 using Ref = janus::ActorRef<std::int64_t>;
 
 struct Part {
-    std::int64_t sends = 0;  // before it receives
-    std::int64_t passes = 0; // for each message
-    std::int64_t takes = 0;  // milliseconds, before each of either
+    std::int64_t sends = 0;  // messages to send before the actor starts receiving
+    std::int64_t passes = 0; // messages to send for each message received
+    std::int64_t takes = 0;  // milliseconds of work before each batch of sends
     Ref to{};
-    Part* next = nullptr; // of `to`
+    Part* next = nullptr; // the part that `to` plays
 
     std::int64_t sent = 0;
     std::int64_t waiting = 0;
     std::int64_t max_waiting = 0;
 };
 
-// Plays its part from its first message on.
+// An actor that behaves as its `Part` describes, once it has received a first message.
 struct Stage {
     explicit Stage(Part* its_part = nullptr) : part(its_part) {}
 
@@ -73,7 +73,7 @@ namespace backpressure_test {
 
 using world_test::Cluster;
 
-// Each sends to the next one, the last to the first.
+// Starts one actor per part. Each actor sends to the next, and the last sends to the first.
 void start_in_a_circle(Cluster& sim, std::span<Part> parts)
 {
     std::vector<Ref> actors;
@@ -89,7 +89,7 @@ void start_in_a_circle(Cluster& sim, std::span<Part> parts)
 
 TEST_CASE("a blocked sender continues if its receiver is flooding it", "[mailbox]")
 {
-    // The second is in its loop all the time, so it makes no room.
+    // The second actor stays in its sending loop, so it takes nothing from its mailbox.
     std::array parts{Part{.sends = 6}, Part{.sends = 100, .takes = 1}};
     Cluster sim(1, 1);
     start_in_a_circle(sim, parts);

@@ -10,14 +10,14 @@ using Notes = std::vector<std::string>;
 namespace limits_test {
 
 struct TextMsg {
-    struct Keep { // notes how long the text is
+    struct Keep { // records the length of the text
         janus::String text;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("text", text);
         }
     };
-    struct Pause { // handles nothing else for so many milliseconds
+    struct Pause { // blocks the actor for `time` milliseconds
         std::int64_t time;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -31,7 +31,7 @@ struct TextMsg {
             archive& boost::serialization::make_nvp("reply", reply);
         }
     };
-    struct Flood { // sends so many to itself
+    struct Flood { // makes the actor send `many` messages to itself
         std::int64_t many;
         janus::Reply<std::int64_t> reply;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -46,7 +46,7 @@ struct TextMsg {
 
 using janus::MailboxPolicy;
 
-// One class for each policy; all hold three messages or 4,000 bytes.
+// An actor with the given policy, whose mailbox holds three messages or 4,000 bytes.
 template <MailboxPolicy policy> class Keeper {
 public:
     explicit Keeper(Notes* notes_ = nullptr) : notes(notes_) {}
@@ -122,7 +122,7 @@ using limits_test::TextMsg;
 
 constexpr std::int64_t busy = 100; // milliseconds
 
-// An actor that is busy with its first message and has an empty mailbox.
+// Yields an actor that is busy with its first message and has an empty mailbox.
 template <MailboxPolicy policy> janus::Task<janus::ActorRef<TextMsg>> busy_keeper(Notes* notes)
 {
     janus::ActorRef<TextMsg> keeper = janus::spawn<Keeper<policy>>(notes);
@@ -152,7 +152,7 @@ template <MailboxPolicy policy> Notes notes_of_ten(World& world)
     return notes;
 }
 
-// How many are taken on trial, and what an ask says then.
+// Yields how many messages `try_send` delivers, and records the result of a following ask.
 template <MailboxPolicy policy>
 janus::Task<std::int64_t> taken_on_trial(std::int64_t size, std::int64_t many, Notes* notes)
 {
@@ -187,7 +187,8 @@ TEST_CASE("a send in a loop to a full mailbox suspends its sender", "[mailbox]")
 {
     World world;
     Notes const notes = notes_of_ten<MailboxPolicy::suspend>(world);
-    // Three lie there and a fourth overfills; the sender then waits until they are handled.
+    // Three messages fill the mailbox and a fourth exceeds the limit. The sender then waits until
+    // they have been handled.
     REQUIRE(std::find(notes.begin(), notes.end(), "sent") - notes.begin() >= 4);
     REQUIRE(notes.size() == 11);
     REQUIRE(world.now() >= busy);
@@ -229,7 +230,8 @@ TEST_CASE("try_send and ask report a full mailbox", "[mailbox]")
     REQUIRE(taken(Suspend{}, 1) == 3);
     REQUIRE(taken(Reject{}, 1) == 3);
     REQUIRE(taken(Unbounded{}, 1) == 10);
-    // Two texts of 1,500 bytes fit into 4,000, and an ask; one of any size into an empty mailbox.
+    // Two texts of 1,500 bytes and an ask fit into 4,000 bytes. An empty mailbox accepts one
+    // message of any size.
     REQUIRE(taken(Suspend{}, 1'500) == 2);
     REQUIRE(taken(Suspend{}, 10'000) == 1);
     REQUIRE(notes == Notes{"MailboxFull", "MailboxFull", "10", "2", "MailboxFull"});

@@ -9,7 +9,7 @@ using Notes = std::vector<std::string>;
 
 namespace mailbox_test {
 
-// Two protocols in one mailbox, and a time-out.
+// These messages test two protocols in one mailbox, and a timeout.
 struct LeftMsg {
     struct Go {
         std::int64_t by;

@@ -31,11 +31,12 @@ struct NewsMsg {
 constexpr std::size_t senders = 4;
 
 struct Seen {
-    std::vector<std::int64_t> last = std::vector<std::int64_t>(senders, -1); // by sender
+    // The last number that was received from each sender.
+    std::vector<std::int64_t> last = std::vector<std::int64_t>(senders, -1);
     std::int64_t out_of_order = 0;
 };
 
-// One class for each capacity.
+// An actor with a mailbox of the given capacity, which checks the order of each sender's messages.
 template <std::uint32_t capacity> class Reader {
 public:
     explicit Reader(Seen* seen_) : seen(seen_) {}
@@ -91,7 +92,7 @@ template <std::uint32_t capacity> overflow_test::Seen read_flood(std::int64_t it
     for (std::thread& thread : threads) {
         thread.join();
     }
-    system.stop(); // when all that is left has been read
+    system.stop(); // returns when the remaining messages have been handled
     return seen;
 }
 
@@ -102,7 +103,7 @@ TEST_CASE("a flooded mailbox keeps each sender's remaining messages in order", "
     constexpr std::int64_t items = 20'000;
     auto const small = read_flood<senders>(items);
     CHECK(small.out_of_order == 0);
-    // The very last message is among the newest.
+    // The last message of all is never dropped, because the mailbox keeps the newest messages.
     CHECK(std::count(small.last.begin(), small.last.end(), items - 1) >= 1);
     auto const large = read_flood<1'000>(items);
     CHECK(large.out_of_order == 0);

@@ -76,7 +76,7 @@ janus::Task<> flood(janus::ActorRef<ProbeMsg> actor, std::int64_t messages)
     static_cast<void>(answer);
 }
 
-// How often memory was asked for in the second of two equal runs.
+// Runs `work` twice, and returns the number of allocations in the second run.
 template <class Work> std::int64_t allocations_of(janus::ActorSystem& system, Work work)
 {
     std::int64_t counted = 0;
@@ -99,7 +99,8 @@ TEST_CASE("messages and asks take no memory from the system in steady state", "[
 {
     janus::ActorSystem system{options_for(1)};
     janus::ActorRef<ProbeMsg> const actor = system.spawn<Probe>();
-    // On a busy machine the second run may have more in flight at once than the first had.
+    // Allow a few allocations, because on a busy machine the second run may have more messages in
+    // flight than the first.
     CHECK(allocations_of(system, [actor] { return ask_often(actor, 20'000); }) < 100);
     CHECK(allocations_of(system, [actor] { return flood(actor, 200'000); }) < 100);
 }

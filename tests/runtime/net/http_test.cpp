@@ -30,7 +30,7 @@ janus::Task<HttpResponse> greet(HttpRequest request)
     co_return janus::http_response(200, request.method + " " + request.path, "text/plain");
 }
 
-// One request on the server, then the server stops.
+// Sends one request to the server, and then stops the server.
 janus::Task<Result<HttpResponse, HttpError>> ask(janus::HttpServer server, janus::String path)
 {
     janus::String const url = "http://127.0.0.1:" + std::to_string(server.port()) + path.to_std();
@@ -54,7 +54,7 @@ janus::Task<bool> serve(janus::HttpServer server)
     co_return done.is_ok();
 }
 
-// Serves on one system and asks from another.
+// Serves on one actor system, sends a request from another, and returns the response as text.
 std::string answer_to(std::string const& path, bool& served)
 {
     janus::ActorSystem serving(in_memory());

@@ -33,7 +33,7 @@ janus::Task<janus::HttpResponse> tell_size(janus::HttpRequest request)
     co_return janus::http_response(200, text, "text/plain");
 }
 
-// A server on a thread of its own; it takes heads of 500 and bodies of 100,000 bytes.
+// A server on its own thread. It limits a head to 500 bytes and a body to 100,000 bytes.
 class Server {
 public:
     explicit Server(std::int64_t timeout = 30'000)
@@ -74,7 +74,7 @@ class RawClient {
 public:
     explicit RawClient(Server const& server) { socket_.connect(place_of(server)); }
     void send(std::string const& text) { boost::asio::write(socket_, boost::asio::buffer(text)); }
-    // Until an empty line.
+    // Reads up to and including the first empty line.
     std::string head()
     {
         std::string text;
@@ -82,7 +82,7 @@ public:
             boost::asio::read_until(socket_, boost::asio::dynamic_buffer(text), "\r\n\r\n");
         return text.substr(0, size);
     }
-    // Until the server hangs up.
+    // Reads until the server closes the connection.
     std::string rest()
     {
         std::string text;
@@ -102,7 +102,8 @@ private:
     Tcp::socket socket_{context_};
 };
 
-// A server that says `answer` to whoever sends a head, and hangs up.
+// Sends a request to a server that responds with the raw bytes `answer` and closes the connection.
+// Returns the client's result as text.
 std::string answer_by(std::string const& answer, janus::String const& method)
 {
     boost::asio::io_context context;
@@ -214,7 +215,7 @@ TEST_CASE("unfinished bodies take no more memory than a few whole ones", "[http]
             }
         });
     }
-    context.run_one(); // one of them
+    context.run_one(); // waits until one of the clients has a response
     CHECK(answer == "HTTP/1.1 503");
     CHECK(RawClient(server).reaction("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n") ==
           "HTTP/1.1 200");

@@ -29,7 +29,7 @@ janus::Task<> raise_and_sleep()
     co_await sleeping;
 }
 
-// Computes on until it is let go.
+// A main function that raises SIGTERM and then spins until `end` is called.
 class Busy {
 public:
     void operator()() const

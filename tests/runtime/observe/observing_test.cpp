@@ -51,7 +51,7 @@ janus::List<janus::ChildSpec> Shop::children() const
             janus::child<Probe>("once").restart(janus::Restart::temporary)};
 }
 
-// Nobody looks at them again: the world stands still after this.
+// Sets up busy actors and leaves them in that state, because the world does not run afterwards.
 janus::Task<std::string> busy_shop(janus::ActorRef<ProbeMsg>* till)
 {
     auto starting = janus::start<Shop>();

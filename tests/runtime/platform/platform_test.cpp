@@ -28,7 +28,8 @@ struct LockFile {
 
     int open() const { return ::open(path.c_str(), O_RDWR); }
 
-    // Asks the system, so that no table of this process can give the answer.
+    // Tests the lock from a child process, so that the result comes from the operating system and
+    // not from a table in this process.
     bool another_process_sees_lock(off_t offset) const
     {
         pid_t const child = ::fork();

@@ -158,7 +158,7 @@ TEST_CASE("the value of a flag is not read as a number", "[options]")
                ContainsSubstring("observe = true"));
 }
 
-// The passwords consist of Q and Z, which no message has otherwise.
+// The passwords consist of Q and Z, because no message contains these letters otherwise.
 TEST_CASE("mistakes in the configuration do not show a password", "[options]")
 {
     auto const shows_no_password = Catch::Matchers::Predicate<std::string>(

@@ -44,7 +44,8 @@ Finished run(
     int err[2] = {-1, -1};
     REQUIRE(::pipe(out) == 0);
     REQUIRE(::pipe(err) == 0);
-    // What the test framework has not written yet must not be written by the child too.
+    // Flush before the fork, so that the child does not repeat the test framework's buffered
+    // output.
     std::cout.flush();
     std::fflush(nullptr);
     pid_t const child = ::fork();

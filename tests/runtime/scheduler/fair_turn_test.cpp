@@ -37,7 +37,8 @@ TEST_CASE("a loop with its own limit yields after that many iterations", "[fairn
 
 TEST_CASE("the limit of the actor's class applies if a loop has none", "[fairness]")
 {
-    // Making the turn counts as well, and the round that ends a turn is the first of the next.
+    // Starting the loop counts as an iteration too, and the iteration that ends a turn is the first
+    // of the next turn.
     REQUIRE(run_two(LoopMsg{LoopMsg::Plain{7}}) == Notes{"a0", "a1", "b0", "b1", "a2", "a3", "a4",
                                                          "a5", "b2", "b3", "b4", "b5", "a6", "b6"});
 }

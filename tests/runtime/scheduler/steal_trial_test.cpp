@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::int64_t millisecond = 1'000'000;
 
-// One worker did a thousand turns in the millisecond before it was stolen from.
+// A trial whose baseline is `turns` turns in the millisecond before the steal.
 struct Begun : StealTrial {
     explicit Begun(std::int64_t turns = 1'000)
     {
@@ -35,7 +35,7 @@ TEST_CASE("stealing that gains little backs off for growing intervals", "[schedu
     REQUIRE(trial.is_eager(millisecond));
     REQUIRE(trial.judge(Sample{2 * millisecond, 1'500, 0}) == Verdict::open);
     std::int64_t now = millisecond + StealTrial::duration;
-    REQUIRE(trial.judge(Sample{now, 3'300, 0}) == Verdict::lost); // 1,150 a millisecond
+    REQUIRE(trial.judge(Sample{now, 3'300, 0}) == Verdict::lost); // 1,150 turns per ms
     REQUIRE(!trial.runs());
     REQUIRE(!trial.is_eager(now));
     std::int64_t rest = StealTrial::min_backoff;
@@ -54,7 +54,7 @@ TEST_CASE("profitable stealing makes the worker steal eagerly for a while", "[sc
 {
     Begun trial;
     std::int64_t const now = millisecond + StealTrial::duration;
-    // Messages count as turns do.
+    // Messages count as work, just as turns do.
     REQUIRE(trial.judge(Sample{now, 2'000, 2'000}) == Verdict::paid);
     REQUIRE(!trial.runs());
     REQUIRE(!trial.rests(now));
@@ -80,7 +80,7 @@ TEST_CASE("a single long turn is not enough to judge stealing", "[scheduler]")
 
 TEST_CASE("a few short turns in a queue are not worth stealing", "[scheduler]")
 {
-    Begun const trial; // turns of a microsecond
+    Begun const trial; // each turn takes a microsecond
     REQUIRE(!trial.is_worth(19));
     REQUIRE(trial.is_worth(20));
 }
@@ -99,7 +99,7 @@ TEST_CASE("work that was stolen without a gain is left to the other workers", "[
     for (Cell& cell : cells) {
         worker->push_back(cell);
     }
-    // A thousand turns in the millisecond before it steals, none after it.
+    // Pretend that 1,000 turns ran in the millisecond before the steal, and none after it.
     worker->trial.begin(Sample{-millisecond, -1'000, 0}, Sample{0, 0, 0});
     clock.advance_to(StealTrial::duration);
     std::size_t taken = 0;
@@ -123,8 +123,9 @@ TEST_CASE("a loop that yields counts as one long turn", "[scheduler]")
     auto const looper = system.spawn<looping::Looper>("a", &notes);
     REQUIRE(looper.ask_blocking(looping::LoopMsg::Plain{4'000}).is_ok());
     REQUIRE(notes.size() == 4'000);
-    REQUIRE(system.runtime().work_done().turns < 100); // it gave way a thousand times
-    // Seen between two of its turns.
+    REQUIRE(system.runtime().work_done().turns < 100); // the loop yielded a thousand times
+    // The count of turns drops by one if only the second sample falls between two turns of the
+    // loop.
     REQUIRE(StealTrial::is_heavy(Sample{0, 1, 0}, Sample{millisecond, 0, 0}));
 }
 

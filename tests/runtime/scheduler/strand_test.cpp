@@ -15,7 +15,7 @@ using janus::detail::StrandRef;
 
 namespace {
 
-// Notes who may run, in place of running it.
+// Records which cells become ready, instead of running them.
 class NotingExecutor final : public janus::detail::Executor {
 public:
     void ready(Runnable& runnable) noexcept override { made_ready.push_back(&runnable); }
@@ -56,7 +56,7 @@ TEST_CASE("a cell that is woken during its own turn waits for the turn to end", 
     Cells cells;
     REQUIRE(cells.strand.enter(cells.first));
     REQUIRE(!cells.strand.enter(cells.second));
-    // Another thread has it now, while this one is still on its way out.
+    // Another thread picks up the first cell, while this thread has not left the strand yet.
     REQUIRE(!cells.strand.enter(cells.first));
     cells.strand.leave();
     REQUIRE(cells.executor.made_ready == std::vector<Runnable*>{&cells.second});

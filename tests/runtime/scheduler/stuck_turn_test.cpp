@@ -42,7 +42,7 @@ private:
 };
 
 struct BlockMsg {
-    struct Block { // tells `other`, then blocks its thread
+    struct Block { // sends a message to `other`, then blocks the worker's thread
         Event* arrived;
         Event* open;
         janus::ActorRef<BlockMsg> other;
@@ -139,7 +139,7 @@ struct Fixture {
         actor.tell(BlockMsg::Block{&arrived, &open, other, told});
         arrived.wait();
     }
-    // Lets time pass in steps until it has happened.
+    // Advances the clock in steps of `milliseconds` until `happened()` is true.
     template <class F> void pass(std::int64_t milliseconds, F const& happened)
     {
         while (!happened()) {
@@ -179,7 +179,7 @@ TEST_CASE_METHOD(stuck::Fixture, "a spare worker replaces a stuck worker", "[fai
     block(spawn());
     block(spawn());
     spawn().tell(stuck::BlockMsg::Tell{&told});
-    // The spare worker may be quicker than the report of its start.
+    // Wait for both, because the spare worker may run before its start is logged.
     pass(10'000, [&] { return told.wait_a_moment() && log.has("its worker has been replaced"); });
     open.set();
 }

@@ -12,7 +12,7 @@ using janus::detail::WheelEntry;
 
 namespace {
 
-// A timer that counts instead of waking anybody.
+// A timer that only counts how often it fires.
 struct Counting : WheelEntry {
     Counting()
     {
@@ -38,7 +38,7 @@ TEST_CASE("the timer wheel fires the same timers as a sorted list", "[timers]")
         if (random.next() % 4 == 0) {
             Counting& other = *timers[random.next() % timers.size()];
             wheel.remove(other);
-            other.count += 100; // fires no more
+            other.count += 100; // marks the timer as removed
         }
         if (random.next() % 3 == 0) {
             now += static_cast<std::int64_t>(random.next() % (std::uint64_t{1} << shift));

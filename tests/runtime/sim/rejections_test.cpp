@@ -14,7 +14,7 @@ namespace {
 
 using namespace janus::detail;
 
-// Is told to the first node as its member 9, and says whatever a test likes.
+// A fake peer that the first node knows as member 9, and that sends whatever bytes a test chooses.
 class Impostor {
 public:
     Cluster sim{1};
@@ -26,7 +26,7 @@ public:
     {
         return {.cluster = "sim", .node = 9, .to = 1, .types = message_type_digest()};
     }
-    // On a connection of its own.
+    // Opens a new connection to the first node and sends the bytes.
     void say(std::string const& bytes)
     {
         reader_ = FrameReader();
@@ -38,7 +38,7 @@ public:
         });
         sim.pass(janus::seconds(1));
     }
-    // To the next one who dials.
+    // Sends the bytes on the next connection that a node opens to this peer.
     void reply(std::string const& bytes)
     {
         net_->listen("nowhere", [this, bytes](std::unique_ptr<Stream> made) {
@@ -50,7 +50,7 @@ public:
         });
         sim.pass(janus::seconds(6));
     }
-    // The name of the error that an ask with this frame gets.
+    // Sends a request with this head, and returns the name of the resulting error.
     std::string ask(MessageHead const& head)
     {
         two_nodes::Caller<std::int64_t> caller;
@@ -185,7 +185,7 @@ TEST_CASE("no corrupt byte harms a node, before or after the handshake", "[world
         for (std::size_t at = 0; at < whole.size(); ++at) {
             std::string damaged = whole;
             damaged[at] = static_cast<char>(damaged[at] ^ (1 << at % 8));
-            Impostor other; // after a damaged `attempt` the same one would not be listened to
+            Impostor other; // a new peer, because a damaged `attempt` would lock the old one out
             other.say(damaged);
             rejected += other.count(Rejected::frame);
             CHECK(other.sim.world.is_stable());

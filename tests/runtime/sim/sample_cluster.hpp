@@ -12,7 +12,8 @@ namespace world_test {
 
 using wire_sample::PortMsg;
 
-// Answers twice the number, and 0 never. Monitors the one it meets, and links with the others.
+// An actor that replies to `Count` with twice the number, and never replies to the number 0. On
+// `Meet` it monitors the first actor and links to the others.
 class Port {
 public:
     explicit Port(std::vector<std::string>* notes_ = nullptr) : notes(notes_) {}
@@ -103,14 +104,15 @@ struct Cluster {
             co_await sleeping;
         });
     }
-    // Gives the invariant that did not hold, or what has leaked.
+    // Stops the world, and returns a violated invariant or a leak, or else an empty string.
     std::string finish()
     {
         world.stop();
         world.settle();
         return world.violation();
     }
-    // An actor of another node, as if a message had brought the reference to it.
+    // Spawns an actor on the node `home`, and returns the reference that the first node would have
+    // received in a message.
     janus::ActorRef<PortMsg> on_node(std::size_t home, std::vector<std::string>* notes = nullptr)
     {
         auto const actor = world.node(home).spawn<Port>(notes);

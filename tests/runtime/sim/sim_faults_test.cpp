@@ -66,7 +66,7 @@ struct Deposits {
     std::int64_t balance = -1;
 };
 
-// From two tasks at once.
+// Makes deposits from two concurrent tasks.
 janus::Task<Deposits> deposit_twice()
 {
     constexpr std::int64_t times = 10;
@@ -162,8 +162,8 @@ TEST_CASE("a seed gives the same run on every build", "[sim]")
         bank.run(&deposit_twice);
         add(bank);
     }
-    // Whoever changes what a run does finds the new numbers in the failure of this test, and must
-    // find the same ones with g++, clang and each sanitizer.
+    // If you change what a run does, copy the new numbers from this test's failure. They must be
+    // the same with g++, clang and each sanitizer.
     CHECK(turns == 3'247);
     CHECK(digest == 0x6B93'AC1C'6BB8'326CU);
 }

@@ -20,7 +20,7 @@ namespace {
 
 using Notes = std::vector<std::string>;
 
-// Two actors send one message each to a third, which notes them in the order they come.
+// Two actors send one and two messages to a third, which records the order of their arrival.
 janus::Task<> two_senders(Notes* notes)
 {
     janus::ActorRef<ProbeMsg> target = janus::spawn<Probe>(notes);
@@ -46,7 +46,7 @@ janus::Task<> wait_for_the_end()
     co_await running;
 }
 
-// No program runs in a simulation, so this one does not start.
+// This supervisor fails to start, because a simulation cannot run child processes.
 class Unstarted final : public janus::Supervisor {
 public:
     janus::List<janus::ChildSpec> children() const override
@@ -125,7 +125,7 @@ TEST_CASE("different seeds give different orders", "[sim]")
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         orders.insert(run_with(seed).notes);
     }
-    // The first sender notes 0, the second 0 and 1: 0 0 1, or 0 1 0.
+    // The first actor sends 0, and the second sends 0 and 1, so the order is 0 0 1 or 0 1 0.
     REQUIRE(orders.size() == 2);
 }
 

@@ -24,7 +24,7 @@ TEST_CASE("a caller that waits for a crashed node learns that the node is lost",
         auto const far = sim.on_node(1);
         sim.world.after(janus::seconds(2), [&] { sim.world.crash(1); });
         REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 0); }) == "NodeLost");
-        // From now on at once.
+        // From now on, requests fail at once.
         REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 1); }) == "NodeLost");
         CHECK(sim.clock.boot_nanoseconds() < 7'000'000'000);
         CHECK(sim.finish() == "");
@@ -131,7 +131,8 @@ TEST_CASE("an actor that has ended stays dead when a node joins", "[world]")
     CHECK_FALSE(gone.is_alive());
 }
 
-// Asks, monitors and links over borders, whatever happens to the nodes meanwhile.
+// Asks, monitors and links across nodes while faults are injected. Returns the first violated
+// invariant in 100 seeds.
 static std::string first_violation(std::optional<janus::Faults::Site> planted)
 {
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {

@@ -64,7 +64,7 @@ TEST_CASE("a damaged page fails the requests for its rows only", "[store][sqlite
     REQUIRE(!damaged.empty());
     REQUIRE(damaged.size() < 100);
 
-    // All at once, so that each batch has some of them.
+    // Commit all rows at once, so that each batch includes some damaged rows.
     std::vector<std::future<janus::CommitResult>> results;
     for (int i = 0; i < rows; ++i) {
         auto promise = std::make_shared<std::promise<janus::CommitResult>>();
@@ -89,7 +89,7 @@ TEST_CASE("a write that runs out of space does not fail the rest of its batch", 
     for (int i = 0; i < 20; ++i) {
         REQUIRE(load(*store, row(i)).status == StoreStatus::done);
     }
-    // While the store waits for another process, a batch gathers behind what it has begun.
+    // Another connection holds the write lock, so that the commits queue up and form one batch.
     sqlite3* other = nullptr;
     REQUIRE(sqlite3_open(path.c_str(), &other) == SQLITE_OK);
     REQUIRE(sqlite3_exec(other, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) == SQLITE_OK);

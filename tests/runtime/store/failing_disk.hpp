@@ -25,7 +25,7 @@ public:
     FailingDisk(FailingDisk const&) = delete;
     FailingDisk& operator=(FailingDisk const&) = delete;
 
-    // Each transaction begins with a lock, also one that finds all its pages in memory.
+    // Makes locking fail. That fails every transaction, even one whose pages are all in memory.
     static inline std::atomic<bool> is_away{false};
     static inline std::atomic<bool> fails_next_sync{false};
 
@@ -52,7 +52,7 @@ private:
     static int open(sqlite3_vfs*, char const* name, sqlite3_file* file, int flags, int* granted)
     {
         static std::mutex mutex;
-        static std::map<sqlite3_io_methods const*, Methods> changed; // journals have their own
+        static std::map<sqlite3_io_methods const*, Methods> changed; // journals have other methods
         int const result = real()->xOpen(real(), name, file, flags, granted);
         if (file->pMethods != nullptr) {
             Methods methods{*file->pMethods, file->pMethods};

@@ -2,7 +2,7 @@
 
 #include <sys/resource.h>
 
-// As `ulimit -f`, for this process and while the object lives.
+// Limits the size of this process's files, like `ulimit -f`, until the object is destroyed.
 class FileSizeLimit {
 public:
     explicit FileSizeLimit(rlim_t bytes)

@@ -45,7 +45,7 @@ TEMPLATE_TEST_CASE("a row that was never stored is released, and a stored row is
     auto const first = provider.open();
     auto const second = provider.open();
     load(*first, never_stored);
-    second->release(never_stored); // not its own
+    second->release(never_stored); // has no effect, because `first` owns the row
     CHECK(load(*second, never_stored).status == StoreStatus::elsewhere);
     first->release(never_stored);
     CHECK(load(*first, {"t", "after it"}).status == StoreStatus::done);

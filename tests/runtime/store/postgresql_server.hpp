@@ -13,7 +13,7 @@
 
 class PostgresqlServer {
 public:
-    // With what `original` has now.
+    // Starts a server. If `original` is given, the server starts with a copy of its current data.
     explicit PostgresqlServer(PostgresqlServer const* original = nullptr)
     {
         if (original != nullptr) {
@@ -26,7 +26,7 @@ public:
     std::string host() const { return folder_.file(""); }
     std::string url() const { return "postgresql:///postgres?user=janus&host=" + host(); }
     std::unique_ptr<janus::Store> open() const { return janus::open_store(url(), "test"); }
-    // See tests/harness/postgresql.sh.
+    // Runs an action of tests/harness/postgresql.sh, which must succeed.
     void tell(std::string const& action, std::string const& argument = {}) const
     {
         REQUIRE(run(action, argument) == 0);
@@ -35,7 +35,7 @@ public:
     // See providers.hpp.
     void begin_outage() const { tell("kill"); }
     void end_outage() const { tell("start"); }
-    // The server dies between the commit and its answer.
+    // Calls `send`, and kills the server after the commit but before its response.
     void lose_answer(janus::Store& store, std::function<void()> const& send) const
     {
         let_writes_wait();
@@ -49,7 +49,8 @@ public:
         let_writes_end();
     }
 
-    // Writes of a state, and nothing else, wait for a standby that never comes. Both restart it.
+    // Makes writes of a grain's state, and no other writes, wait for a standby that does not exist.
+    // This function and `let_writes_end` both restart the server.
     void let_writes_wait() const
     {
         tell("sql", "ALTER SYSTEM SET synchronous_standby_names = 'absent'");

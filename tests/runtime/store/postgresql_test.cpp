@@ -15,7 +15,7 @@ using namespace store_calls;
 
 janus::StoreKey const account{"t", "k"};
 
-// The first call after a loss may be the one that notices it.
+// Loads the row twice, because the first call may fail when it finds the connection lost.
 janus::StoreRow row_after_loss(janus::Store& store)
 {
     load(store, account);
@@ -50,7 +50,7 @@ TEST_CASE("a commit that waits for a standby is unknown, and its row is not show
     load(*store, account);
     server.tell("sql", "ALTER ROLE janus RESET synchronous_commit"); // for the next session
     CHECK(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::unknown);
-    // The server shows it now, but a failover would lose it.
+    // The read must fail, because the server shows a write that a failover would lose.
     CHECK(result_of<janus::LoadResult>(*store, &janus::Store::read, account).status ==
           StoreStatus::unavailable);
 }
@@ -70,7 +70,7 @@ TEST_CASE("a heartbeat that hangs forever leaks no connection", "[store][timeout
     std::promise<TableResult> read;
     table->exchange({}, [&](TableResult found) { read.set_value(found); });
     CHECK(wait_for(read.get_future()).failure == "");
-    // Divides by 0 if one is left.
+    // The query fails with a division by zero if a hanging session is left.
     server.tell("sql",
                 "SELECT 1 / (1 - count(*)) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
 }

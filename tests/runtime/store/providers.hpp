@@ -10,7 +10,7 @@
 #include "store/faulty_store.hpp"
 #include "temporary_folder.hpp"
 
-// The stores in memory lose answers as they do in a simulation.
+// Makes an in-memory store lose the response to a commit, by the simulator's fault injection.
 class LosesAnswers : public janus::Faults {
 public:
     void lose_answer(janus::Store&, std::function<void()> const& send)

@@ -16,7 +16,7 @@ using namespace store_calls;
 
 janus::StoreKey const account{"t", "k"};
 
-// The first call after a loss may be the one that notices it.
+// Reads the row twice, because the first call may fail when it finds the connection lost.
 janus::StoreRow row_of(Store& store)
 {
     result_of<LoadResult>(store, &Store::read, account);
@@ -38,7 +38,7 @@ TEMPLATE_TEST_CASE("the write_id of a row resolves a commit with an unknown outc
     });
     REQUIRE(wait_for(answer->get_future()).status == StoreStatus::unknown);
 
-    // All of it or nothing; and sent again, it counts once.
+    // The write was applied completely or not at all. If it is sent again, it is applied only once.
     janus::StoreRow const row = row_of(*store);
     bool const is_written = row.write_id == write.write_id;
     CHECK(row.etag == (is_written ? 1 : 0));
@@ -59,7 +59,7 @@ template <class Result, class... Arguments> Outcome outcome_of(Store& store, Arg
     return {result.status, result.failure.text};
 }
 
-// One that succeeds on this row.
+// Makes the store call `name`, with arguments that are valid for `row`.
 Outcome call(Store& store, std::string const& name, janus::StoreRow const& row)
 {
     if (name == "commit") {

@@ -108,7 +108,7 @@ TEST_CASE("a process that opens a new store waits for another that is creating i
     sqlite3* other = nullptr;
     REQUIRE(sqlite3_open(path.c_str(), &other) == SQLITE_OK);
     REQUIRE(sqlite3_exec(other, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) == SQLITE_OK);
-    sqlite3_busy_timeout(other, 60'000); // each attempt of the other one reads for a moment
+    sqlite3_busy_timeout(other, 60'000); // each attempt to open the store holds a read lock briefly
     auto start = std::async(std::launch::async, [&] { return refusal(path); });
     CHECK(start.wait_for(std::chrono::milliseconds(100)) == std::future_status::timeout);
     REQUIRE(sqlite3_exec(other, "COMMIT", nullptr, nullptr, nullptr) == SQLITE_OK);
@@ -173,7 +173,7 @@ TEST_CASE("writes find their rows even if the row ids have changed or do not exi
     }
     auto const store = janus::open_sqlite_store(path);
     for (std::uint64_t etag = 0; etag < 4; ++etag) {
-        if (etag == 3 && !is_older) { // as VACUUM may: each gets the number of the other
+        if (etag == 3 && !is_older) { // swap the two row ids, as VACUUM may
             run_sql(path, "UPDATE grains SET rowid = -rowid; UPDATE grains SET rowid = 3 + rowid");
         }
         for (std::string const key : {"a", "b"}) {

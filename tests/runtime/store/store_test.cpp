@@ -164,7 +164,7 @@ TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[stor
             REQUIRE(commit(*store, write).status == StoreStatus::conflict);
             value += more;
         }
-        // What is refused removes nothing either.
+        // A rejected write does not remove the appended changes either.
         REQUIRE(commit(*store, write_of(key, 1, epoch, "")).status == StoreStatus::conflict);
         janus::StoreRow const row = load(*store, key).row;
         CHECK((row.bytes == value));
@@ -295,7 +295,8 @@ TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", Sqli
         more.appends = true;
         commit(*store, more);
     }
-    // On the store's thread, so that all are queued before it goes on.
+    // Commit from a callback on the store's thread, so that all writes are queued before the store
+    // continues.
     store->read(key(0), [&](LoadResult const&) {
         for (std::size_t i = 0; i < results.size(); ++i) {
             StoreWrite write = write_of(key(i), i % 3 == 0 ? 7 : 2, 1, "new");

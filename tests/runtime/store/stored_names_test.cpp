@@ -11,7 +11,7 @@
 
 namespace stored_names {
 
-// A type as an older program declared it, and as it is called now.
+// `OldItem` is a type as an older program declared it, and `Item` is the same type after a rename.
 struct OldItem {
     janus::String title;
     std::int64_t price = 0;
@@ -32,7 +32,7 @@ struct Item {
         archive& janus::stored_field("name", name, "title");
     }
 };
-// Two names for one tag.
+// These two types give different names to the field with the tag 7.
 struct Tagged {
     std::int64_t amount = 0;
 
@@ -78,11 +78,11 @@ TEST_CASE("a renamed field is found under its old name", "[codec]")
     REQUIRE(item.is_some());
     CHECK(item->name == "tea");
     CHECK(item->price == 2);
-    // And the older program reads what the newer one wrote.
+    // The older program can also read what the newer program wrote.
     auto const back = janus::decode<OldItem>(*janus::encode(*item));
     REQUIRE(back.is_some());
     CHECK(back->title == "tea");
-    // People see the name it has now.
+    // Text for people shows the field's new name.
     CHECK(janus::to_text(*item).view().find("name") != std::string_view::npos);
 }
 

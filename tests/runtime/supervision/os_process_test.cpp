@@ -32,7 +32,8 @@ private:
     janus::Duration const shutdown;
 };
 
-// Keeps what a process wrote and answers when it has ended or written a whole line.
+// The protocol of `Listener`, which collects the output of a process. It replies to `Text` when the
+// process has ended or has written a whole line.
 struct ListenMsg {
     struct Text {
         janus::Reply<janus::String> reply;
@@ -112,7 +113,7 @@ struct Host {
     {
         return system.start<Shells>(std::move(script), policy, shutdown);
     }
-    // What the process has written when it has ended, or finished a line.
+    // Sends `input` to the process, and returns its output once it has ended or finished a line.
     std::string listen(janus::SupervisorRef const& shells, std::string_view input,
                        bool closes = false)
     {

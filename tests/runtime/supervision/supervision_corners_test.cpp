@@ -13,7 +13,8 @@ using Events = std::vector<std::string>;
 
 namespace {
 
-// Starts the plan, crashes A so many times and each time waits until all is calm.
+// Starts the plan and crashes child A `crashes` times, waiting after each crash until the system is
+// idle. Yields whether the supervisor is still alive.
 janus::Task<bool> crash_and_look(Plan const* plan, int crashes)
 {
     auto starting = janus::start<Planned>(plan);
@@ -44,7 +45,7 @@ janus::Task<> crash_beside_pools(Plan const* plan, Trace* trace)
     co_await ending;
 }
 
-// Whether the new member lives, and how many children there are.
+// Yields whether the new pool member is alive, and the number of children.
 janus::Task<std::string> start_failing_member(Plan const* plan, Trace* trace)
 {
     auto starting = janus::start<Planned>(plan);
@@ -141,7 +142,7 @@ TEST_CASE("an old failure counts again when the window grows to include it", "[s
     using janus::detail::IntensityWindow;
     IntensityWindow window({.max_restarts = 2, .period = janus::seconds(10)});
     REQUIRE_FALSE(window.failed(0));
-    // By itself the window reaches back to 1 s only; the delays then waited stretch it to 0.
+    // The window alone reaches back only to 1 s. The backoff delay extends it back to 0.
     REQUIRE_FALSE(window.failed(11'000));
     window.delayed(11'000, 5'000);
     REQUIRE(window.failed(14'500));

@@ -11,12 +11,13 @@ namespace {
 
 using Ref = janus::ActorRef<WorkerMsg>;
 
-// Three children, one message to one of them, and what is to happen until all is calm.
+// A test case in which B, one of three children, ends. `expected` lists the events that follow
+// until the system is idle.
 struct Row {
     char const* title;
     janus::Strategy strategy;
-    janus::Restart policy; // of B
-    bool crash;            // or a normal exit
+    janus::Restart policy; // the restart policy of B
+    bool crash;            // whether B crashes or exits normally
     Events expected;
 };
 
@@ -78,7 +79,7 @@ janus::Task<> play_row(Plan const* plan, Trace* trace, bool crash)
     co_await idle;
 }
 
-// Crashes the child each time it is up, and yields when it came back.
+// Crashes the child repeatedly, and yields the delay of each restart in milliseconds.
 janus::Task<std::vector<std::int64_t>> restart_delays(Plan const* plan, World* world, int crashes)
 {
     auto starting = janus::start<Planned>(plan);

@@ -9,11 +9,11 @@
 
 namespace traced {
 
-// What happened, in order: "start A", "stop A", "crash A", with the virtual time if asked for.
+// Records the events of the workers in order, such as "start A" and "crash A".
 struct Trace {
     std::vector<std::string> events;
-    int failing_starts = 0; // of a worker named "F"
-    int leaving_starts = 0; // of a worker named "L", which ends when it has started
+    int failing_starts = 0; // how many more starts of the worker "F" fail
+    int leaving_starts = 0; // how many more times the worker "L" ends right after its start
 };
 
 struct WorkerMsg {
@@ -55,7 +55,7 @@ public:
             leaves = true;
         }
         if (name == "S") {
-            // Long enough for the one before to end.
+            // Start slowly, so that the previous child has time to end.
             auto sleeping = janus::sleep(janus::milliseconds(5));
             co_await sleeping;
         }
@@ -124,7 +124,7 @@ inline janus::Behaviour Worker::run(janus::Mailbox<WorkerMsg>& inbox)
     }
 }
 
-// A supervisor made of values, so that each test can say what it needs.
+// The settings and children of a `Planned` supervisor, so that a test needs no class of its own.
 struct Plan {
     janus::Strategy strategy = janus::Strategy::one_for_one;
     janus::Intensity intensity;

@@ -54,7 +54,8 @@ TEST_CASE("i128 and over-aligned extern types are aligned in coroutines", "[task
 {
     virtual_world::World world;
     CHECK(world.run([] { return alignment::locals_are_aligned<1>(20); }));
-    CHECK(world.run([] { return alignment::locals_are_aligned<2'001>(20); })); // not from the pool
+    // These frames are too large for the pool.
+    CHECK(world.run([] { return alignment::locals_are_aligned<2'001>(20); }));
 }
 
 TEST_CASE("a pooled object, such as an actor, may have over-aligned members", "[task]")

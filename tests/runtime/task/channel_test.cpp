@@ -37,7 +37,7 @@ janus::Task<> consume(Numbers channel, std::vector<std::int64_t>* into)
     }
 }
 
-// Two producers and two consumers; yields all that arrived, sorted.
+// Runs two producers and two consumers, and yields all received values, sorted.
 janus::Task<std::vector<std::int64_t>> two_and_two(std::int64_t capacity, std::int64_t count)
 {
     Numbers const channel = Numbers::buffered(capacity);
@@ -137,7 +137,8 @@ janus::Task<std::vector<int>> choose_often(int rounds)
     co_return counts;
 }
 
-// A task that waits on a channel nobody uses is cancelled, and leaves nothing behind in it.
+// Cancels a task that waits on an unused channel. Yields whether the task has ended and has left no
+// waiter in the channel.
 janus::Task<bool> cancel_a_receiver()
 {
     Numbers const channel;

@@ -35,7 +35,7 @@ janus::Task<> noted(std::int64_t milliseconds, Notes* notes, std::string text)
     notes->push_back(text);
 }
 
-// A block with two tasks; yields how it ended and when.
+// Runs `spawn` as the body of a nursery, and yields how and when the nursery ended.
 template <class Spawn> janus::Task<std::string> block(Spawn spawn)
 {
     janus::Nursery const nursery = janus::open_nursery();

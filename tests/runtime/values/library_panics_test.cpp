@@ -86,7 +86,7 @@ TEST_CASE("numbers and characters panic outside their domain", "[values][numbers
           }).starts_with("P002"));
 }
 
-// A key whose comparison answers at random.
+// A key whose comparison returns random results.
 struct Erratic {
     std::int64_t id = 0;
 

@@ -70,7 +70,7 @@ struct CalcError {
 
 enum class Level : std::int32_t { Low = 0, Mid = 5, High = 6 };
 
-// A list of numbers as a type that contains itself.
+// A linked list of numbers, as an example of a recursive type.
 struct Chain {
     std::int64_t value = 0;
     janus::Option<janus::Box<Chain>> next;

@@ -11,8 +11,9 @@ namespace variant_test {
 using janus::Option;
 using janus::Variant;
 
-// Programs of clang call a library of g++: both must pass these in the same registers. g++ 12.2
-// did not at first, see findings/gcc_and_clang_pass_a_constrained_type_differently.sh.
+// A program built with clang may call a runtime built with g++, so both compilers must pass these
+// types in the same registers. See findings/gcc_and_clang_pass_a_constrained_type_differently.sh
+// for a case in which g++ 12.2 did not.
 static_assert(std::is_trivially_copyable_v<Variant<int, double>>);
 static_assert(std::is_trivially_copyable_v<Option<long>>);
 static_assert(!std::is_trivially_copyable_v<Variant<int, janus::String>>);

@@ -89,7 +89,7 @@ TEST_CASE("another version of a message keeps what both know")
     auto old = janus::detail::open_envelope<PortMsg>(received);
     auto& count = janus::as<PortMsg::Count>(old);
     CHECK(count.by == 4);
-    CHECK(unknown.error() == String("NoReply")); // nobody there knows of it
+    CHECK(unknown.error() == String("NoReply")); // the older program does not know this field
     std::string const older = nodes.b.send(janus::detail::make_envelope<PortMsg>(std::move(count)));
     auto next = janus::detail::open_envelope<NextMsg>(nodes.a.receive(older, next_type));
     CHECK(janus::as<NextMsg::Count>(next).unit == String("new"));
@@ -154,7 +154,7 @@ TEST_CASE("the list of types tells versions apart")
 TEST_CASE("bytes changed at any place do no harm, and every caller is answered once")
 {
     Pair nodes;
-    nodes.a.other = nullptr; // answers are only counted
+    nodes.a.other = nullptr; // replies are counted but not delivered
     nodes.b.other = nullptr;
     Caller<String> caller;
     Caller<janus::Reply<String>> nested;
@@ -182,7 +182,7 @@ TEST_CASE("a reply cannot be taken for one of another type")
     Caller<janus::Reply<String>> nested;
     PortMsg::Answer sent{{caller.reply()}, janus::none, nested.reply()};
     std::string bytes = nodes.a.send(janus::detail::make_envelope<PortMsg>(std::move(sent)));
-    // The second call becomes the first one.
+    // Make `nested` refer to the first call instead of the second.
     std::string field;
     janus::detail::append_varint(field, std::uint64_t{janus::detail::field_tag("nested")} << 3);
     std::size_t const at = bytes.find(field) + field.size();

@@ -143,7 +143,7 @@ TEST_CASE("the callers of a lost node get an error")
     auto late = unpacked<PortMsg::Count>(nodes.b.receive(bytes, port_type));
     nodes.a.lose_other();
     CHECK(caller.error() == String("NodeLost"));
-    late.reply.send(1); // nobody wants it
+    late.reply.send(1); // dropped, because the call has already failed
 }
 
 TEST_CASE("an error reply crosses to another node as an error")
@@ -206,7 +206,8 @@ TEST_CASE("the acknowledgement of a message crosses")
 {
     Pair nodes;
     Caller<void> caller;
-    janus::Reply<void> acknowledgement = caller.reply(); // the envelope's share
+    // This `Reply` keeps the call open until the envelope has been sent.
+    janus::Reply<void> acknowledgement = caller.reply();
     Envelope* envelope = packed(PortMsg::Meet{});
     envelope->slot = reinterpret_cast<std::uintptr_t>(&caller.slot()) | 1;
     janus::detail::add_sender(caller.slot());

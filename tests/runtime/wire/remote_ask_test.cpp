@@ -37,7 +37,7 @@ template <> struct janus::actor_traits<Counter> {
 
 namespace {
 
-// What a link does with a message from the other node.
+// Encodes a message on one node, and decodes and delivers it on the other, as a peer would.
 void deliver(Pair& nodes, janus::ActorRef<PortMsg> const& to, janus::detail::Envelope* envelope)
 {
     janus::detail::Envelope* const received =

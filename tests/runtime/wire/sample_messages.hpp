@@ -8,7 +8,7 @@
 
 namespace wire_sample {
 
-// One value of each kind.
+// Has a field of every kind of type that a message can carry.
 struct Cargo {
     std::int8_t small = 0;
     std::uint64_t large = 0;
@@ -90,7 +90,7 @@ struct PortMsg {
     struct Answer {
         janus::List<janus::Reply<janus::String>> all;
         janus::Option<janus::Reply<janus::String>> maybe;
-        // An answer that asks something itself.
+        // The reply to this field is itself a `Reply`.
         janus::Reply<janus::Reply<janus::String>> nested;
         friend bool operator==(Answer const&, Answer const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)

@@ -28,8 +28,8 @@ public:
         }
     }
 
-    // -- what a link does
-    // The bytes that would be sent; the envelope is spent.
+    // -- the operations of a link between nodes
+    // Returns the bytes that would be sent, and frees the envelope.
     std::string send(Envelope* envelope)
     {
         EncodedMessage message = encode_message(*envelope, *this);
@@ -51,7 +51,7 @@ public:
         reason = message.reason;
         return message.envelope;
     }
-    // All that wait for the other node learn that it is gone.
+    // Fails all calls that wait for the other node with NodeLost.
     void lose_other()
     {
         for (auto& [number, call] : std::exchange(calls, {})) {
@@ -103,7 +103,7 @@ public:
     std::map<std::uint32_t, Address> exported;
     std::map<std::uint32_t, ActorName> imported;
     std::map<std::uint64_t, RemoteCall> calls;
-    std::map<std::uint64_t, int> answered; // how often
+    std::map<std::uint64_t, int> answered; // the number of replies to each call
 
 private:
     void keep(std::vector<RemoteCall> sent)
@@ -134,7 +134,7 @@ template <class T> class Caller {
 public:
     Caller() { begin_sending(*owner_.slot, 2); }
 
-    // Once: the first sending copy.
+    // Returns the first `Reply` for this caller. Call it only once, and copy the result if needed.
     janus::Reply<T> reply() { return janus::Reply<T>::adopt(owner_.slot); }
     ReplySlot& slot() { return *owner_.slot; }
     bool has_reply() const { return owner_.slot->has_reply(); }

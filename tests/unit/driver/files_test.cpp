@@ -90,7 +90,7 @@ TEST_CASE("the cache finds what it was given, and keeps the first of two")
     auto const found = cache.find("program-1");
     REQUIRE(found);
     CHECK(read_whole(*found / "file") == "1");
-    // Damage makes it vanish.
+    // A damaged entry is treated as missing.
     std::ofstream{*found / "file"} << "3";
     CHECK_FALSE(cache.find("program-1"));
 }
@@ -108,7 +108,7 @@ TEST_CASE("the cache evicts the least recently used entries, and only beyond its
         cache.store_text(name(index), std::string(300, 'x'));
         age(entry, std::chrono::hours{10 - index});
     }
-    // Using an entry makes it young.
+    // Finding an entry marks it as recently used.
     REQUIRE(cache.find(name(0)));
     cache.trim();
     CHECK(cache.find(name(0)));

@@ -59,7 +59,8 @@ private:
                                     std::size_t limit);
 
     TypeRef scrutinee_;
-    // The outermost column is split even if all its patterns are `_`.
+    // The type of the outermost column, until that column is split. It is kept so that the column
+    // is split even if all its patterns are `_`.
     TypeRef first_type_ = nullptr;
     int steps_ = 0;
 };

@@ -2,8 +2,9 @@
 
 namespace janus::semantics {
 
-/// `Duration.seconds` is what `2.seconds` calls. Programs cannot name the `duration` functions,
-/// which implement operators; see check/expressions/time_arithmetic.cpp.
+// Declares the constructors of durations: `2.seconds` calls `Duration.seconds`. Programs cannot
+// name the `duration` functions, which implement operators; see
+// check/expressions/time_arithmetic.cpp.
 std::string_view prelude_durations()
 {
     return R"JANUS(

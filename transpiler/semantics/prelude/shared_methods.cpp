@@ -7,8 +7,9 @@
 
 namespace janus::semantics {
 
-// `Item` is the element, `Adapted` is a list or, for an iterator, an iterator, and `Filtered` is
-// what `filter` returns. `SameMap` is the kind of map that has the method.
+// Declares the shared methods with placeholder types. `Item` is the element type. `Adapted` is an
+// iterator if the receiver is one, and otherwise a list. `Filtered` is what `filter` returns, and
+// `SameMap` is the kind of map that has the method.
 std::string_view prelude_shared_methods()
 {
     return R"JANUS(

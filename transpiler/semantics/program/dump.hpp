@@ -9,7 +9,7 @@
 
 namespace janus::semantics {
 
-/// Returns the text of the modules that are to be emitted, in order.
+/// Returns the dump of all modules whose `to_emit` is set, in order.
 std::string dump(Program const& program);
 
 } // namespace janus::semantics

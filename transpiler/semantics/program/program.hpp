@@ -59,7 +59,7 @@ struct Field {
 
 struct TypeParameter {
     std::string_view name;
-    TypeRef type = nullptr; // kind parameter
+    TypeRef type = nullptr; // the type that stands for this parameter; its kind is `parameter`
 };
 
 struct Struct : Entity {

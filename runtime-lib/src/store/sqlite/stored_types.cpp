@@ -46,9 +46,10 @@ void forget_ended(SqliteConnection& connection, StoreFile const& file, std::stri
     }
 }
 
-// Each process records its program, the program's types, and the number of the program's first
-// process. Another program that has started since then shares the store on purpose. A program that
-// has not may be this program under a former name, so its types do not count.
+// Returns the grain types of the other programs that share this store. Each process records its
+// program, the program's types, and the number of the program's first process. Another program
+// counts only if it has started since this program's first process, because otherwise it may be
+// this program under a former name.
 std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile const& file,
                                       StoreUser const& user)
 {

@@ -4,7 +4,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-// Registering once there are threads took 10 to 20 ms, for which the worker was locked out.
+// The runtime registers early, because registering after threads have started took 10 to 20 ms,
+// during which the worker was locked out.
 TEST_CASE("the process is already registered for the membarrier of worker takeover", "[scheduler]")
 {
     long const offered = ::syscall(SYS_membarrier, MEMBARRIER_CMD_QUERY, 0, 0);

@@ -89,7 +89,8 @@ void Checker::check(janus::TraceEvent const& event)
     }
 }
 
-// Incarnations start and end in turns; a supervisor is told of each end once, with its reason.
+// Checks that the starts and ends of a child alternate, and that its supervisor is notified of each
+// end exactly once, with the right reason.
 void Checker::check_life(janus::TraceEvent const& event)
 {
     if (event.kind == Kind::child_starting) {

@@ -19,16 +19,16 @@ using janus::detail::ReferenceModel;
 
 class Checker final : public janus::Tracer {
 public:
-    // With `keeps_lines` the events are kept in words, to be shown.
+    // With `keeps_lines`, each event is also recorded as a line of text; see `lines`.
     Checker(SupervisorRules const& root, bool keeps_lines);
 
     void event(janus::TraceEvent const& event) noexcept override;
-    // The run itself went wrong.
+    // Records a failure of the run itself, such as an exception.
     void fail(std::string problem);
-    // When the run is over.
+    // Makes the final checks. Call it when the run is over.
     void finish() noexcept;
 
-    // Empty if all is well.
+    // Returns the first difference from the model, or an empty string.
     std::string const& difference() const { return difference_; }
     std::vector<std::string> const& lines() const { return lines_; }
     std::uint64_t digest() const { return digest_; }
@@ -36,8 +36,8 @@ public:
 
 private:
     struct Known {
-        SupervisorRules const* rules = nullptr; // of a supervisor
-        std::unique_ptr<ReferenceModel> model;  // of its present incarnation
+        SupervisorRules const* rules = nullptr; // the rules of this supervisor
+        std::unique_ptr<ReferenceModel> model;  // the model of its current incarnation
     };
     struct Life {
         int starts = 0;

@@ -45,7 +45,7 @@ std::shared_ptr<SupervisorRules const> supervisor(Choices& choices, std::string 
     made->jitter = choices.one_in(2) ? 0.2 : 0.0;
     made->reset_after = choices.of({0, 0, 300});
     if (depth == deepest && !choices.one_in(3)) {
-        // A root that gives up at once would leave nothing to see.
+        // Make the root tolerant, because a run whose root gives up at once tests nothing.
         made->auto_shutdown = janus::AutoShutdown::never;
         made->max_restarts = 50;
     }

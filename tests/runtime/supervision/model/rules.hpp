@@ -14,11 +14,11 @@ namespace supervision_model {
 struct SupervisorRules;
 
 struct ChildRules : janus::detail::ChildRules {
-    std::shared_ptr<SupervisorRules const> inner; // a supervisor, else a worker
+    std::shared_ptr<SupervisorRules const> inner; // null if the child is a worker
 
-    // How a worker behaves; the model knows nothing of this.
+    // These members control how a worker behaves. The model does not see them.
     int failing_starts_of_ten = 0;
-    int stumbles_of_ten = 0; // crashes as soon as it runs, so while its siblings start
+    int stumbles_of_ten = 0; // how many of ten runs crash at once, while siblings are starting
     std::int64_t start_takes = 0;
     std::int64_t stop_takes = 0;
     bool stop_throws = false;

@@ -57,7 +57,7 @@ void trouble_supervisor(Stage& stage, Stage::Known const& known)
     } else if (choices.one_in(2)) {
         janus::Stopping const stopping = supervisor.stop_child(id);
     } else if (&known == stage.supervisors.data() && !choices.one_in(20)) {
-        return; // the root lives longer than others
+        return; // stop the root less often than other supervisors
     } else if (choices.one_in(4)) {
         janus::Stopping const stopping = supervisor.stop();
     } else if (choices.one_in(4)) {
@@ -70,7 +70,7 @@ void act_randomly(Stage& stage)
     Choices& choices = stage.choices;
     for (std::size_t i = 1 + choices.below(3); i > 0; --i) {
         if (!stage.workers.empty() && !choices.one_in(4)) {
-            // The newest are alive most likely.
+            // Choose among the newest workers, because they are the most likely to be alive.
             std::size_t const back = choices.below(std::min<std::size_t>(8, stage.workers.size()));
             trouble_worker(choices, stage.workers[stage.workers.size() - 1 - back]);
         } else if (!stage.supervisors.empty()) {
@@ -115,7 +115,7 @@ ScenarioResult run_scenario(std::uint64_t seed, bool keeps_lines)
         system->stop();
     } catch (std::exception const& problem) {
         checker.fail(problem.what());
-        static_cast<void>(system.release()); // beyond an orderly end
+        static_cast<void>(system.release()); // leaked, because it can no longer stop cleanly
     }
     system.reset();
     checker.finish();

@@ -17,7 +17,7 @@ struct TroubleMsg {
     struct Leave {
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
-    struct Work { // and then crash, perhaps
+    struct Work { // takes `milliseconds`, and then crashes if `crashes` is set
         std::int64_t milliseconds;
         bool crashes;
         template <class Archive> void serialize(Archive& archive, unsigned)
@@ -31,7 +31,7 @@ struct TroubleMsg {
     janus::Variant<Crash, Leave, Work> value;
 };
 
-// What the actors of a run share; all of it on one thread.
+// The state that the actors of a run share. They all run on one thread.
 struct Stage {
     explicit Stage(std::uint64_t seed) : choices(seed), root(random_tree(choices)) {}
 
@@ -41,7 +41,7 @@ struct Stage {
     };
     Choices choices;
     std::shared_ptr<SupervisorRules const> root;
-    std::vector<janus::ActorRef<TroubleMsg>> workers; // all that ever were
+    std::vector<janus::ActorRef<TroubleMsg>> workers; // includes the workers that have ended
     std::vector<Known> supervisors;
 };
 

@@ -100,7 +100,8 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
             return parts_.function_calls.call_overloads(*library.functions, arguments, expected, {},
                                                         name.text);
         }
-        // The program's functions shadow intrinsics such as `println`, but built-in ones do not.
+        // A function of the program shadows an intrinsic such as `println`. A built-in function of
+        // the same name does not.
         if (first->module || first->kind != FunctionKind::builtin) {
             return parts_.function_calls.call_overloads(*symbol.functions, arguments, expected, {},
                                                         name.text);

@@ -118,8 +118,8 @@ public:
     // Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& element);
 
-    // Returns a fingerprint for each element; see UnknownFields. `As` is the type of collection
-    // that the elements belong to.
+    // Returns a fingerprint for each element; see UnknownFields. `As` is the field's declared type,
+    // if `collection` is only a list of its elements. If `As` is a map, only the keys are hashed.
     template <class T, class As = T>
     static std::vector<ElementFingerprint> fingerprints_of(T const& collection);
 

@@ -24,7 +24,8 @@ public:
     virtual Behaviour on_stop(ExitReason const&) { return {}; }
     virtual Behaviour on_down(Pid, ExitReason const&) { return {}; }
     virtual void on_crash(Error const&) {}
-    // These start and end an additional run of the behaviour for the first queued message.
+    // These start and end a second run of the behaviour, which handles the first queued message
+    // while another message is still being handled.
     virtual Behaviour run_interleaved() { return {}; }
     virtual void end_interleaved() noexcept {}
     // Returns true for a body, such as a supervisor, that handles signals and runs no coroutine.
