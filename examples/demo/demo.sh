@@ -3,8 +3,9 @@
 # main.jan, types commands into them, and shows what they print. The log of a process is shown only
 # if that process fails.
 set -euo pipefail
-bank=$(realpath "$1")
 work=$(mktemp -d)
+bank=$work/bank
+ln -s "$(realpath "$1")" "$bank"
 trap 'jobs -p | xargs -r kill -9; wait 2>/dev/null; rm -rf "$work"' EXIT
 cd "$work"
 declare -A input output process
@@ -59,10 +60,12 @@ kill_process() { # NAME
     kill_quietly "$1"
 }
 
-# The list of events that led to a failure is left out, because it fills the screen.
+# The list of events that led to a failure is left out, because it fills the screen. The path of the
+# source file is shortened to its name.
 simulate() { # SCENARIO
     echo "    \$ bank --sim --seeds 100 $1"
-    "$bank" --sim --seeds 100 "$1" 2>&1 | sed -E '/last events|^ +[0-9.]+ s /d; s/^/      /' || true
+    "$bank" --sim --seeds 100 "$1" 2>&1 |
+        sed -E '/last events|^ +[0-9.]+ s /d; s|at /.*/|at |; s/^/      /' || true
 }
 
 echo "Janus runs services that must not lose data or go down. This demonstration is a small bank."
