@@ -7,7 +7,7 @@ tidy="$1"
 tree="$2"
 rm -rf "$tree"
 mkdir -p "$tree"/{transpiler/{source,syntax,emit,odd},runtime-lib/{include/janus,src/{actor,seams}}}
-mkdir -p "$tree"/{tests/unit,templates/cpp,build,docs,runtime-lib/src/unknown}
+mkdir -p "$tree"/{tests/unit,templates/cpp,build,docs/internals,runtime-lib/src/unknown}
 mkdir -p "$tree"/transpiler/{platform,semantics/{program,check/calls}}
 
 put() { # FILE TEXT
