@@ -43,6 +43,13 @@ struct Heartbeat {
     std::string report = {};
 };
 
+// Describes what a failover of the store could lose.
+enum class Replication : std::uint8_t {
+    none,         // the server has no standby and no physical replication slot
+    asynchronous, // a promoted standby may lack acknowledged writes
+    synchronous   // this transaction's commit has waited for a standby
+};
+
 // Holds the contents of the table after a transaction.
 struct TableResult {
     // The cause and a hint if the request failed, or empty. A failed request may have been written.
@@ -53,6 +60,7 @@ struct TableResult {
     std::vector<Heartbeat> heartbeats = {};
     std::string warning = {};   // how this engine may lose acknowledged writes
     std::uint64_t timeline = 0; // changes when a standby takes over; 0 if there can be none
+    Replication replication = Replication::none;
 };
 
 class MemberTable {
