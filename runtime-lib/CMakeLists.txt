@@ -47,6 +47,9 @@ target_compile_options(janus_runtime PRIVATE -ftls-model=initial-exec
   $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 # Fusing a multiplication with an addition would make results depend on the processor.
 target_compile_options(janus_runtime PUBLIC $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
+option(JANUS_PLANTED_BUGS "Compile the deliberate bugs with which the simulator is tested" OFF)
+target_compile_definitions(janus_runtime PUBLIC
+  $<BUILD_INTERFACE:JANUS_PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>>)
 target_sources(janus_runtime PUBLIC
   FILE_SET HEADERS BASE_DIRS "${CMAKE_CURRENT_SOURCE_DIR}/include" FILES ${headers})
 target_include_directories(janus_runtime PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")

@@ -59,24 +59,6 @@ public:
         commit_is_late,    ///< A write or read of the store is delayed.
         outcome_unknown,   ///< The store does not report whether a write succeeded.
         commit_refused,    ///< The store rejects a commit.
-        // The remaining sites are deliberate bugs. Tests enable them to prove that the simulator
-        // detects such bugs.
-        bug_replies_twice,
-        bug_forgets_monitor,
-        bug_serves_alone,
-        bug_replies_without_lease,
-        bug_takes_from_living,
-        bug_leaves_early,
-        bug_writes_nothing_back,
-        bug_sends_before_commit,
-        bug_delivers_twice,
-        bug_hides_full_mailbox,
-        bug_restarts_wrongly,
-        bug_stalls_migration,
-        bug_reminds_early,
-        bug_forgets_reminder,
-        bug_ignores_pending_subscriber,
-        bug_overtakes_itself
     };
 
     virtual ~Faults() = default;

@@ -94,8 +94,7 @@ bool GrainActivation::has_unstored_turns() const noexcept
 
 void GrainActivation::release_effects()
 {
-    bool const waits =
-        commits_ && !cell_.runtime->should_inject(Faults::Site::bug_sends_before_commit);
+    bool const waits = commits_ && !cell_.runtime->should_inject(PlantedBug::sends_before_commit);
     waits ? commits_->add(incarnation_->effects) : incarnation_->effects.release();
 }
 

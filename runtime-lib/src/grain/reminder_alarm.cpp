@@ -58,7 +58,7 @@ std::optional<Reminder> ReminderAlarm::next_to_fire(Reminders const& reminders)
         }
         round_time_ = wall_milliseconds(cell_);
     }
-    if (time > round_time_ && !cell_.runtime->should_inject(Faults::Site::bug_reminds_early)) {
+    if (time > round_time_ && !cell_.runtime->should_inject(PlantedBug::reminds_early)) {
         return std::nullopt;
     }
     return reminder;

@@ -74,7 +74,7 @@ private:
         std::erase_if(types, [this](GrainType const* type) {
             return host_.routes != nullptr && !host_.routes->scans_reminders_of(*type);
         });
-        if (types.empty() || host_.runtime().should_inject(Faults::Site::bug_forgets_reminder)) {
+        if (types.empty() || host_.runtime().should_inject(PlantedBug::forgets_reminder)) {
             co_return;
         }
         std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();

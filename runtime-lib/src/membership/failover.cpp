@@ -22,7 +22,7 @@ void Membership::follow_timeline(std::uint64_t timeline)
     }
     timeline_ = timeline;
     if (recovered_ != timeline) {
-        if (peers_.runtime().should_inject(Faults::Site::bug_writes_nothing_back)) {
+        if (peers_.runtime().should_inject(PlantedBug::writes_nothing_back)) {
             store_.forget();
         }
         if (!std::exchange(is_recovering_, true)) {

@@ -105,7 +105,7 @@ void Membership::reconsider()
         lease_.revoke();
         return exchange();
     }
-    bool const ignores_grants = peers_.runtime().should_inject(Faults::Site::bug_serves_alone);
+    bool const ignores_grants = peers_.runtime().should_inject(PlantedBug::serves_alone);
     lease_.last_until(std::min(contact_ + settings_.grace_period,
                                ignores_grants ? INT64_MAX : probes_->lease_granted_until()));
 }

@@ -22,6 +22,7 @@
 #include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
+#include "seams/planted_bugs.hpp"
 
 namespace janus::detail {
 
@@ -84,6 +85,10 @@ public:
     bool should_inject(Faults::Site site) noexcept
     {
         return faults_ != nullptr && faults_->should_inject(site);
+    }
+    bool should_inject(PlantedBug bug) noexcept
+    {
+        return has_planted_bugs && planted_bugs_ != nullptr && planted_bugs_->should_inject(bug);
     }
     ActorLife& life() noexcept { return life_; }
     Output& output() noexcept { return output_; }
@@ -154,6 +159,7 @@ private:
     Random* random_;
     Tracer* const tracer_;
     Faults* const faults_;
+    PlantedBugs* const planted_bugs_ = dynamic_cast<PlantedBugs*>(faults_);
     SimulationObserver* const sim_observer_;
     Output& output_;
     FileSystem& files_;

@@ -77,7 +77,7 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     if (!is_bulk && to == sent_.to && message.type == sent_.type && callers == sent_.head.callers &&
         delay == sent_.head.delay) {
         reliable_link_.send_message({}, message.bytes);
-        if (request == nullptr && cell().runtime->should_inject(Faults::Site::bug_delivers_twice)) {
+        if (request == nullptr && cell().runtime->should_inject(PlantedBug::delivers_twice)) {
             reliable_link_.send_message({}, message.bytes);
         }
     } else {
@@ -110,7 +110,7 @@ void Peer::reply(std::uint64_t call, EncodedReply reply)
         ReplyFrame const frame{call, Bytes(reply.bytes)};
         reply.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
                                              : reliable_link_.send(frame);
-        if (cell().runtime->should_inject(Faults::Site::bug_replies_twice)) {
+        if (cell().runtime->should_inject(PlantedBug::replies_twice)) {
             reliable_link_.send(frame);
         }
     }
@@ -193,7 +193,7 @@ void Peer::lost()
         call.fail(AskError{AskError::NodeLost{}});
     }
     for (auto const& [number, watch] : std::exchange(watching_, {})) {
-        if (!cell().runtime->should_inject(Faults::Site::bug_forgets_monitor)) {
+        if (!cell().runtime->should_inject(PlantedBug::forgets_monitor)) {
             post_signal_about(watch.watcher, Signal::Kind::down, watch.target, number, node_lost());
         }
     }
@@ -277,7 +277,7 @@ void Peer::deliver(Envelope* envelope)
                delay > 0) {
         resume_timer(received_.to, {{envelope, {}}, now_milliseconds(cell()) + delay});
     } else if (post(received_.to, envelope) == Delivery::overfull &&
-               !cell().runtime->should_inject(Faults::Site::bug_hides_full_mailbox)) {
+               !cell().runtime->should_inject(PlantedBug::hides_full_mailbox)) {
         report_full(received_.to, received_.head.to);
     }
 }

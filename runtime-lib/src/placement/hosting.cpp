@@ -182,7 +182,7 @@ bool Hosting::must_leave()
         return is_leaving();
     }
     if (stage_ == Stage::revoking) {
-        if (has_subscribers() && !context_.runtime.should_inject(Faults::Site::bug_leaves_early)) {
+        if (has_subscribers() && !context_.runtime.should_inject(PlantedBug::leaves_early)) {
             return false;
         }
         // Any later message comes from this node, and can be forwarded after the migration.

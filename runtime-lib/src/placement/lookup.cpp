@@ -43,7 +43,7 @@ Lookup::Outcome Lookup::advance()
     auto const membership = placement.membership();
     StoreRow const& row = result().row;
     if (membership->is_live(row.owner) && membership->is_active(context_.self) &&
-        !context_.runtime.should_inject(Faults::Site::bug_takes_from_living)) {
+        !context_.runtime.should_inject(PlantedBug::takes_from_living)) {
         // The owner holds this row as the former name of a renamed grain.
         if (row.owner != context_.self &&
             membership->find(row.owner)->revision_of(context_.grain.type().name) == 0) {

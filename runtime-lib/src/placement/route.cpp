@@ -85,7 +85,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
                 continue;
             }
             if (!raise_barrier() || !hosting_->transfer_mailbox() ||
-                context_.runtime.should_inject(Faults::Site::bug_stalls_migration)) {
+                context_.runtime.should_inject(PlantedBug::stalls_migration)) {
                 return Place::unknown;
             }
             hand_over();

@@ -12,8 +12,7 @@ GrainRoute::Permit Route::permit()
     }
     watch_barrier(); // a failed migration may have left a barrier
     serve();
-    if (context_.has_lease() ||
-        context_.runtime.should_inject(Faults::Site::bug_replies_without_lease)) {
+    if (context_.has_lease() || context_.runtime.should_inject(PlantedBug::replies_without_lease)) {
         return Permit::held;
     }
     context_.wake_within(RouteContext::soon);
@@ -52,7 +51,7 @@ void Route::serve()
         // Other nodes keep their messages until this one has left, and then find a new host.
         hosting_->revoke_once();
     } else if (!hosting_->move() &&
-               !context_.runtime.should_inject(Faults::Site::bug_ignores_pending_subscriber)) {
+               !context_.runtime.should_inject(PlantedBug::ignores_pending_subscriber)) {
         // A grant implies that all earlier commands are done. The previous host is exempt, because
         // it may need a subscription to end the hold.
         for (SubscriptionId const subscription : std::exchange(pending_subscribers_, {})) {
@@ -142,7 +141,7 @@ bool Route::raise_barrier()
         return false;
     }
     if (std::vector<Address> const receivers = receivers_.take();
-        !receivers.empty() && !context_.runtime.should_inject(Faults::Site::bug_overtakes_itself)) {
+        !receivers.empty() && !context_.runtime.should_inject(PlantedBug::overtakes_itself)) {
         barrier_ = std::make_unique<Barrier>(context_, *hosting_->move(), receivers);
         watch_barrier();
     }

@@ -113,13 +113,20 @@ bool SimFaults::should_inject(Site site) noexcept
         return kinds_.store && chance(8);
     case Site::commit_refused:
         return kinds_.refuse && chance(8);
-    case Site::bug_hides_full_mailbox: // always injected, or a retry would hide the bug
-    case Site::bug_stalls_migration:
-    case Site::bug_forgets_reminder:
-    case Site::bug_ignores_pending_subscriber:
-        return kinds_.planted == site;
+    }
+    return false;
+}
+
+bool SimFaults::should_inject(PlantedBug bug) noexcept
+{
+    switch (bug) {
+    case PlantedBug::hides_full_mailbox: // always injected, or a retry would hide the bug
+    case PlantedBug::stalls_migration:
+    case PlantedBug::forgets_reminder:
+    case PlantedBug::ignores_pending_subscriber:
+        return kinds_.planted == bug;
     default:
-        return kinds_.planted == site && chance(4);
+        return kinds_.planted == bug && chance(4);
     }
 }
 

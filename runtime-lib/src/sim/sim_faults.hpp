@@ -13,6 +13,7 @@
 
 #include <janus/seams.hpp>
 
+#include "seams/planted_bugs.hpp"
 #include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 
@@ -35,7 +36,7 @@ struct FaultKinds {
     bool failover = false;   // the store fails over to a standby that lacks the last writes
     bool hangup = false;     // connections of `std.net` are reset
     // A deliberate bug that is injected under every seed, to test that the simulator finds it.
-    std::optional<Faults::Site> planted;
+    std::optional<PlantedBug> planted;
     bool always = false;
 
     // Parses `all`, `none` or a comma-separated list of kinds. `all` excludes `refuse`, `crash`,
@@ -49,12 +50,13 @@ struct FaultKinds {
     FaultKinds chosen_by(std::uint64_t seed) const;
 };
 
-class SimFaults final : public Faults {
+class SimFaults final : public Faults, public PlantedBugs {
 public:
     SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, std::size_t node = 0);
 
     FaultKinds const& kinds() const noexcept { return kinds_; }
     bool should_inject(Site site) noexcept override;
+    bool should_inject(PlantedBug bug) noexcept override;
     void later(std::function<void()> call) override;
 
 private:

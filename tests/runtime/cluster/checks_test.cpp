@@ -48,15 +48,19 @@ namespace world_test {
 
 namespace {
 
-using Site = janus::Faults::Site;
-using Planted = std::optional<Site>;
+using janus::detail::PlantedBug;
+using Planted = std::optional<PlantedBug>;
 
 // Requires that some seed reports the planted `bug` with the text `complaint`, and passes without
 // the bug. The text proves that the intended check found the bug, and not the scenario or another
 // check.
-void must_find(Site bug, std::string const& complaint,
+void must_find(PlantedBug bug, std::string const& complaint,
                std::function<std::string(std::uint64_t, Planted)> const& scenario)
 {
+    if (!janus::detail::has_planted_bugs) {
+        WARN("skipped: this build has no planted bugs");
+        return;
+    }
     CAPTURE(complaint);
     std::uint64_t seed = 1;
     while (scenario(seed, bug).find(complaint) == std::string::npos) {
@@ -73,17 +77,17 @@ void must_find(Site bug, std::string const& complaint,
 TEST_CASE("planted bugs of grains are found without the help of the program", "[cluster]")
 {
     auto const workload = [](std::uint64_t seed, Planted bug) { return run_workload(seed, bug); };
-    must_find(Site::bug_sends_before_commit, "before its state was stored", workload);
-    must_find(Site::bug_delivers_twice, "has arrived twice", workload);
-    must_find(Site::bug_leaves_early, "was overtaken", workload);
-    must_find(Site::bug_stalls_migration, "its messages wait too long", workload);
-    must_find(Site::bug_reminds_early, "has come early", workload);
+    must_find(PlantedBug::sends_before_commit, "before its state was stored", workload);
+    must_find(PlantedBug::delivers_twice, "has arrived twice", workload);
+    must_find(PlantedBug::leaves_early, "was overtaken", workload);
+    must_find(PlantedBug::stalls_migration, "its messages wait too long", workload);
+    must_find(PlantedBug::reminds_early, "has come early", workload);
 }
 #endif
 
 TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]")
 {
-    must_find(Site::bug_forgets_reminder, "is not reminded", [](std::uint64_t seed, Planted bug) {
+    must_find(PlantedBug::forgets_reminder, "is not reminded", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 3, "none", bug);
         REQUIRE(sim.move(1, "node-2") == "");
         sim.ask(1, Tally::set_reminder);
@@ -95,7 +99,7 @@ TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]"
 
 TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
 {
-    must_find(Site::bug_hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
+    must_find(PlantedBug::hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 2, "none", bug);
         auto const grain = sim.world.node(0).grain<Bottleneck>(1);
         for (int i = 0; i < 100; ++i) {
@@ -108,7 +112,7 @@ TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
 
 TEST_CASE("the checks detect an unreachable grain even if no node has called it", "[cluster]")
 {
-    must_find(Site::bug_ignores_pending_subscriber, "does not answer",
+    must_find(PlantedBug::ignores_pending_subscriber, "does not answer",
               [](std::uint64_t seed, Planted bug) {
                   Grains sim(seed, 2, "none", bug);
                   sim.ask(1, 1);
@@ -129,12 +133,13 @@ TEST_CASE("a grain that is busy for long breaks no invariant", "[cluster]")
 TEST_CASE("the checks detect a supervisor that violates its strategy, even on one node",
           "[cluster]")
 {
-    must_find(Site::bug_restarts_wrongly, "breaks its rules", [](std::uint64_t seed, Planted bug) {
-        Cluster sim(seed, 1, "none", bug);
-        sim.world.node(0).start<Harbour>().child<PortMsg>("east").kill();
-        sim.pass(janus::seconds(1));
-        return sim.finish();
-    });
+    must_find(PlantedBug::restarts_wrongly, "breaks its rules",
+              [](std::uint64_t seed, Planted bug) {
+                  Cluster sim(seed, 1, "none", bug);
+                  sim.world.node(0).start<Harbour>().child<PortMsg>("east").kill();
+                  sim.pass(janus::seconds(1));
+                  return sim.finish();
+              });
 }
 
 } // namespace world_test

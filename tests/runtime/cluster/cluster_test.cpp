@@ -15,13 +15,13 @@ TEST_CASE("under all faults callers see one grain, and their messages in order",
 }
 
 // Sanitizer builds skip this test, because it would take a minute and find nothing more.
-#if !JANUS_SANITIZED
+#if JANUS_PLANTED_BUGS && !JANUS_SANITIZED
 TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 {
-    using Site = janus::Faults::Site;
-    for (Site const bug :
-         {Site::bug_serves_alone, Site::bug_replies_without_lease, Site::bug_takes_from_living,
-          Site::bug_leaves_early, Site::bug_writes_nothing_back}) {
+    using janus::detail::PlantedBug;
+    for (PlantedBug const bug : {PlantedBug::serves_alone, PlantedBug::replies_without_lease,
+                                 PlantedBug::takes_from_living, PlantedBug::leaves_early,
+                                 PlantedBug::writes_nothing_back}) {
         std::uint64_t seed = 1;
         while (run_workload(seed, bug).empty()) {
             REQUIRE(++seed <= 200);

@@ -36,7 +36,7 @@ TEST_CASE("a draining node forwards the replies for a transferred mailbox", "[cl
 
 TEST_CASE("what grains send stays in order while they and their receiver are drained", "[cluster]")
 {
-    auto const heard = [](std::uint64_t seed, std::optional<janus::Faults::Site> bug) {
+    auto const heard = [](std::uint64_t seed, std::optional<janus::detail::PlantedBug> bug) {
         Grains sim(seed, 3, "none", bug);
         Tally::counted = [](std::int64_t key, std::int64_t count) {
             if (key != 0) {
@@ -61,9 +61,9 @@ TEST_CASE("what grains send stays in order while they and their receiver are dra
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         CAPTURE(seed);
         CHECK(heard(seed, {}) == "400");
-        is_seen = is_seen || heard(seed, janus::Faults::Site::bug_overtakes_itself) != "400";
+        is_seen = is_seen || heard(seed, janus::detail::PlantedBug::overtakes_itself) != "400";
     }
-    CHECK(is_seen);
+    CHECK(is_seen == janus::detail::has_planted_bugs);
 }
 
 TEST_CASE("a migrated grain waits for a slow link of its former node", "[cluster]")

@@ -50,7 +50,7 @@ namespace {
 
 class Workload {
 public:
-    Workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted)
+    Workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted)
         : random_(janus::detail::mixed(seed)), sim_(seed, settings(planted))
     {
         before_message = [this] {
@@ -114,7 +114,7 @@ private:
     static constexpr std::size_t grains = 6;
     static constexpr std::int64_t listener = 100; // the key of the grain that others send to
 
-    World::Settings settings(std::optional<janus::Faults::Site> planted)
+    World::Settings settings(std::optional<janus::detail::PlantedBug> planted)
     {
         std::string kinds = "none";
         for (char const* const kind : {"yield", "wake", "late", "deactivate", "store", "net",
@@ -223,7 +223,7 @@ private:
 
 } // namespace
 
-std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted,
+std::string run_workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                          std::vector<std::string>* log)
 {
     Workload workload(seed, planted);

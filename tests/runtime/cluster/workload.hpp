@@ -39,7 +39,7 @@ private:
 
 // Runs a random workload on 3 to 7 nodes. Returns the first problem, or an empty string. Each kind
 // of fault is enabled for half of the seeds.
-std::string run_workload(std::uint64_t seed, std::optional<janus::Faults::Site> planted = {},
+std::string run_workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted = {},
                          std::vector<std::string>* log = nullptr);
 
 } // namespace world_test

@@ -80,7 +80,7 @@ struct Cluster {
     World world;
 
     explicit Cluster(std::uint64_t seed, std::size_t nodes = 2, std::string_view faults = "none",
-                     std::optional<janus::Faults::Site> planted = {})
+                     std::optional<janus::detail::PlantedBug> planted = {})
         : Cluster(seed, settings(nodes, faults, planted))
     {}
     Cluster(std::uint64_t seed, World::Settings const& made)
@@ -88,7 +88,7 @@ struct Cluster {
     {}
 
     static World::Settings settings(std::size_t nodes, std::string_view faults,
-                                    std::optional<janus::Faults::Site> planted = {})
+                                    std::optional<janus::detail::PlantedBug> planted = {})
     {
         World::Settings made;
         made.nodes = nodes;

@@ -133,7 +133,7 @@ TEST_CASE("an actor that has ended stays dead when a node joins", "[world]")
 
 // Asks, monitors and links across nodes while faults are injected. Returns the first violated
 // invariant in 100 seeds.
-static std::string first_violation(std::optional<janus::Faults::Site> planted)
+static std::string first_violation(std::optional<janus::detail::PlantedBug> planted)
 {
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
         std::vector<std::string> notes;
@@ -159,12 +159,14 @@ TEST_CASE("whatever happens to the nodes, the invariants hold and nothing leaks"
     CHECK(first_violation({}) == "");
 }
 
+#if JANUS_PLANTED_BUGS
 TEST_CASE("planted bugs are found within 100 seeds", "[world]")
 {
-    using Site = janus::Faults::Site;
-    CHECK(first_violation(Site::bug_replies_twice) == "node 1: an ask was answered twice");
-    CHECK(first_violation(Site::bug_forgets_monitor) ==
+    using janus::detail::PlantedBug;
+    CHECK(first_violation(PlantedBug::replies_twice) == "node 1: an ask was answered twice");
+    CHECK(first_violation(PlantedBug::forgets_monitor) ==
           "node 1: a monitor of an actor on another node can never fire");
 }
+#endif
 
 } // namespace world_test

@@ -1,0 +1,50 @@
+#pragma once
+// Planted bugs are deliberate mistakes in the runtime. Tests enable one at a time, to prove that
+// the simulator detects it. They are compiled only with the CMake option JANUS_PLANTED_BUGS, which
+// the presets for testing set, so an installed library does not contain them.
+
+#include <cstdint>
+
+namespace janus::detail {
+
+inline constexpr bool has_planted_bugs = JANUS_PLANTED_BUGS;
+
+enum class PlantedBug : std::uint8_t {
+    // -- peer
+    replies_twice,
+    forgets_monitor,
+    delivers_twice,
+    hides_full_mailbox,
+
+    // -- membership
+    serves_alone,
+    writes_nothing_back,
+
+    // -- placement
+    replies_without_lease,
+    takes_from_living,
+    leaves_early,
+    stalls_migration,
+    ignores_pending_subscriber,
+    overtakes_itself,
+
+    // -- grain
+    sends_before_commit,
+    reminds_early,
+    forgets_reminder,
+
+    // -- supervision
+    restarts_wrongly,
+};
+
+// The simulator's implementation of `Faults` also implements this interface.
+class PlantedBugs {
+public:
+    // Returns whether the bug should take effect now.
+    virtual bool should_inject(PlantedBug bug) noexcept = 0;
+
+protected:
+    ~PlantedBugs() = default;
+};
+
+} // namespace janus::detail
