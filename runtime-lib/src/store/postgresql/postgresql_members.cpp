@@ -12,6 +12,14 @@ namespace janus::detail {
 
 namespace {
 
+Replication replication_in(Pipeline::Rows const& found)
+{
+    if (found.number(0) != 0) {
+        return Replication::synchronous;
+    }
+    return found.number(1) != 0 ? Replication::asynchronous : Replication::none;
+}
+
 class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::string const& url) : url_(url), server_(url)
@@ -28,14 +36,7 @@ public:
                 AS SELECT 0::bigint AS version, ''::bytea AS document)");
         }
         server_->queue("UPDATE janus_members SET version = 0 WHERE false"); // checks permission
-        server_->queue(R"(
-            SELECT count(*) FROM pg_stat_replication
-            WHERE current_setting('synchronous_standby_names') = '')");
-        if (server_->run().back().number(0) != 0) {
-            warning_ =
-                "the PostgreSQL server has standbys, but no synchronous one: a failover would "
-                "lose the last writes of a node that dies with it. Set synchronous_standby_names";
-        }
+        server_->run();
     }
 
     TableResult run(TableRequest const& request)
@@ -50,8 +51,13 @@ public:
         TableResult result{.was_replaced = rows[1].count() == 1,
                            .version = rows[3].number(0),
                            .document = std::string(rows[3].bytes(1)),
-                           .warning = warning_,
-                           .timeline = timeline_};
+                           .timeline = timeline_,
+                           .replication = replication_in(rows[5])};
+        if (result.replication == Replication::asynchronous) {
+            result.warning =
+                "the PostgreSQL server has standbys, but no synchronous one: a failover would "
+                "lose the last writes of a node that dies with it. Set synchronous_standby_names";
+        }
         Pipeline::Rows const& all = rows[4];
         for (int i = 0; i < all.count(); ++i) {
             result.heartbeats.push_back({all.number(0, i), all.number(1, i),
@@ -91,13 +97,17 @@ private:
         server.queue(R"(
             SELECT node, counter, (extract(epoch FROM now() - at) * 1000)::bigint, report
             FROM janus_heartbeats)");
+        server.queue(R"(
+            SELECT current_setting('synchronous_standby_names') <> ''
+                       AND current_setting('synchronous_commit') NOT IN ('local', 'off'),
+                   EXISTS (SELECT FROM pg_stat_replication)
+                       OR EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical'))");
     }
 
     std::string const url_;
     std::optional<Pipeline> server_;
     std::uint64_t timeline_ = timeline_of(*server_);
     std::uint64_t const number_ = new_owner(*server_); // identifies this table's sessions
-    std::string warning_;
 };
 
 } // namespace
