@@ -8,6 +8,7 @@
 #include "grain/grain_route.hpp"
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
+#include "membership/overdue_members.hpp"
 #include "message/shared_request.hpp"
 #include "peer/peers.hpp"
 
@@ -53,6 +54,7 @@ public:
     GrainHost& host;
     Peers& peers;
     Lease const& lease;
+    OverdueMembers overdue;
     std::atomic<bool> is_draining{false};
     /// Set at the end of a drain. From then on no other node may send to a grain on this one.
     std::atomic<bool> is_leaving{false};
