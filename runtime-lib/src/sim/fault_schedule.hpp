@@ -1,12 +1,36 @@
 #pragma once
-// Schedules the faults that a seed injects into the nodes of a world. All faults begin within 30 s,
-// so that the run eventually settles.
+// A fault schedule is a plain list of the faults that a run injects. Each fault has its own seed,
+// so any fault can be omitted without changing the choices that the others make.
 
-#include "sim/world.hpp"
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <janus/values/time_values.hpp>
+
+#include "sim/fault_table.hpp"
+#include "sim/sim_faults.hpp"
 
 namespace janus::detail {
 
-// Times count from now. The first node, which runs the program, never crashes or drains.
-void schedule_faults(World& world, FaultKinds const& kinds, std::uint64_t seed);
+struct ScheduledFault {
+    Duration time; ///< counted from the moment at which the cluster has formed
+    FaultKind const* kind = nullptr;
+    std::uint64_t seed = 0; ///< determines the fault's victims and its length
+};
+
+using FaultSchedule = std::vector<ScheduledFault>;
+
+/// Records what a scheduled fault did.
+struct InjectedFault {
+    Duration time; ///< on the world's clock
+    FaultKind const* kind = nullptr;
+    std::string description;
+};
+
+/// Plans the faults of the scheduled kinds in `armed`, in the order of their times. The faults of
+/// one kind do not depend on which other kinds are armed. All faults begin within 30 s, so that the
+/// run eventually settles.
+FaultSchedule plan_faults(FaultKinds const& armed, std::uint64_t seed);
 
 } // namespace janus::detail

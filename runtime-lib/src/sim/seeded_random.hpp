@@ -26,6 +26,8 @@ public:
         state_ ^= state_ >> 27;
         return state_ * 0x2545F4914F6CDD1DU;
     }
+    // Returns a number from 0 to `limit - 1`. The limit must not be 0.
+    std::uint64_t below(std::uint64_t limit) noexcept { return next() % limit; }
 
 private:
     std::uint64_t state_;

@@ -113,8 +113,8 @@ void SimExecutor::record(Cell const& cell, std::size_t node)
 TurnLimits SimExecutor::next_limits()
 {
     TurnLimits limits;
-    limits.messages = !faults_.yield && chance(8) ? 16 : 1;
-    if (faults_.yield && chance(2)) {
+    limits.messages = !faults_.has("yield") && chance(8) ? 16 : 1;
+    if (faults_.has("yield") && chance(2)) {
         limits.iterations = static_cast<std::uint16_t>(1 + random_.next() % 64);
     }
     return limits;
@@ -139,7 +139,7 @@ bool SimExecutor::run_one()
     if (after_turn_) {
         after_turn_();
     }
-    if (faults_.wake && last_.cell != nullptr && chance(4) && is_alive(last_)) {
+    if (faults_.has("wake") && last_.cell != nullptr && chance(4) && is_alive(last_)) {
         wake(*last_.cell);
     }
     last_ = running;
@@ -170,7 +170,7 @@ bool SimExecutor::let_time_pass(std::int64_t limit)
     if (!told_to_end_) {
         until = std::min(until, limits_.milliseconds * 1'000'000);
     }
-    if (faults_.late && chance(4)) {
+    if (faults_.has("late") && chance(4)) {
         auto const late = static_cast<std::int64_t>(random_.next() % 10);
         until = std::min(until + late * 1'000'000, limit);
     }

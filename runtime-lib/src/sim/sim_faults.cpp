@@ -1,33 +1,13 @@
 #include "sim/sim_faults.hpp"
 
-#include <array>
-
 #include <fmt/format.h>
+
+#include "sim/fault_table.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-struct Word {
-    std::string_view text;
-    bool FaultKinds::* kind;
-    bool is_in_all = true;
-};
-
-constexpr std::array<Word, 14> words{{{"yield", &FaultKinds::yield},
-                                      {"wake", &FaultKinds::wake},
-                                      {"late", &FaultKinds::late},
-                                      {"deactivate", &FaultKinds::deactivate},
-                                      {"store", &FaultKinds::store},
-                                      {"refuse", &FaultKinds::refuse, false},
-                                      {"net", &FaultKinds::net},
-                                      {"crash", &FaultKinds::crash, false},
-                                      {"freeze", &FaultKinds::freeze},
-                                      {"migrate", &FaultKinds::migrate},
-                                      {"drain", &FaultKinds::drain, false},
-                                      {"partition", &FaultKinds::partition, false},
-                                      {"failover", &FaultKinds::failover, false},
-                                      {"hangup", &FaultKinds::hangup, false}}};
 
 // Mixes the seed, because small consecutive seeds would produce very similar first numbers.
 std::uint64_t scattered(std::uint64_t seed)
@@ -52,12 +32,26 @@ std::vector<std::string_view> words_of(std::string_view list)
 
 } // namespace
 
+std::uint64_t FaultKinds::bit_of(std::string_view name) noexcept
+{
+    FaultKind const* const kind = find_fault_kind(name);
+    JANUS_ASSERT(kind != nullptr && fault_table().size() <= 64);
+    return std::uint64_t{1} << (kind - fault_table().data());
+}
+
+void FaultKinds::set(std::string_view name, bool is_included) noexcept
+{
+    bits_ = is_included ? bits_ | bit_of(name) : bits_ & ~bit_of(name);
+}
+
 FaultKinds FaultKinds::named(std::string_view list)
 {
     FaultKinds named;
     for (std::string_view const word : words_of(list)) {
-        for (auto const& [known, kind, is_in_all] : words) {
-            named.*kind = named.*kind || word == known || (word == "all" && is_in_all);
+        for (FaultKind const& kind : fault_table()) {
+            if (word == kind.name || (word == "all" && kind.severity == FaultKind::mild)) {
+                named.set(kind.name, true);
+            }
         }
     }
     return named;
@@ -66,15 +60,11 @@ FaultKinds FaultKinds::named(std::string_view list)
 std::string FaultKinds::problem_with(std::string_view list)
 {
     std::string choice;
-    for (auto const& [known, kind, is_in_all] : words) {
-        choice += (choice.empty() ? "" : ",") + std::string(known);
+    for (FaultKind const& kind : fault_table()) {
+        choice += (choice.empty() ? "" : ",") + std::string(kind.name);
     }
     for (std::string_view const word : words_of(list)) {
-        bool known = word == "all" || word == "none";
-        for (auto const& [text, kind, is_in_all] : words) {
-            known = known || word == text;
-        }
-        if (!known) {
+        if (word != "all" && word != "none" && find_fault_kind(word) == nullptr) {
             return fmt::format("'{}' is not a kind of fault; write all, none, or some of {}", word,
                                choice);
         }
@@ -86,9 +76,9 @@ FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
 {
     SeededRandom random(scattered(seed));
     FaultKinds chosen = *this;
-    for (auto const& [known, kind, is_in_all] : words) {
-        bool const armed = random.next() >> 62 == 0;
-        chosen.*kind = this->*kind && (armed || always);
+    for (FaultKind const& kind : fault_table()) {
+        bool const is_armed = random.next() >> 62 == 0;
+        chosen.set(kind.name, has(kind.name) && (is_armed || always));
     }
     return chosen;
 }
@@ -102,17 +92,17 @@ bool SimFaults::should_inject(Site site) noexcept
 {
     switch (site) {
     case Site::grain_deactivates:
-        return kinds_.deactivate && chance(2);
+        return kinds_.has("deactivate") && chance(2);
     case Site::memory_pressure:
-        return kinds_.deactivate || kinds_.wake;
+        return kinds_.has("deactivate") || kinds_.has("wake");
     case Site::mailbox_is_long:
         return chance(2);
     case Site::commit_is_late:
-        return kinds_.store && chance(2);
+        return kinds_.has("store") && chance(2);
     case Site::outcome_unknown:
-        return kinds_.store && chance(8);
+        return kinds_.has("store") && chance(8);
     case Site::commit_refused:
-        return kinds_.refuse && chance(8);
+        return kinds_.has("refuse") && chance(8);
     }
     return false;
 }

@@ -19,35 +19,29 @@
 
 namespace janus::detail {
 
-// The kinds of fault. Each flag has the name that `--faults` uses.
-struct FaultKinds {
-    bool yield = false;      // turns end early
-    bool wake = false;       // actors are woken spuriously
-    bool late = false;       // timers fire up to 10 ms late
-    bool deactivate = false; // grains are deactivated as soon as they are idle
-    bool store = false;      // writes are slow, or their outcome is unknown
-    bool refuse = false;     // writes are refused
-    bool net = false;        // links between nodes are cut briefly, and connections are reset
-    bool crash = false;      // nodes other than the first crash
-    bool freeze = false;     // nodes are suspended briefly
-    bool migrate = false;    // grains migrate to other nodes
-    bool drain = false;      // nodes drain and are replaced
-    bool partition = false;  // long cuts between nodes or from the store, which cause evictions
-    bool failover = false;   // the store fails over to a standby that lacks the last writes
-    bool hangup = false;     // connections of `std.net` are reset
+// A set of the kinds in `fault_table()`.
+class FaultKinds {
+public:
     // A deliberate bug that is injected under every seed, to test that the simulator finds it.
     std::optional<PlantedBug> planted;
     bool always = false;
 
-    // Parses `all`, `none` or a comma-separated list of kinds. `all` excludes `refuse`, `crash`,
-    // `drain`, `partition`, `hangup` and `failover`, because a program must be written to tolerate
-    // them.
+    // Parses `all`, `none` or a comma-separated list of kinds. `all` selects the mild kinds.
     static FaultKinds named(std::string_view list);
     // Returns why the list is invalid, or an empty string.
     static std::string problem_with(std::string_view list);
     // Returns the kinds that are enabled for this seed. Each requested kind is enabled for a
     // quarter of the seeds, or for all seeds if `always` is set.
     FaultKinds chosen_by(std::uint64_t seed) const;
+
+    // Both require the name of a kind in the table.
+    bool has(std::string_view name) const noexcept { return (bits_ & bit_of(name)) != 0; }
+    void set(std::string_view name, bool is_included) noexcept;
+
+private:
+    static std::uint64_t bit_of(std::string_view name) noexcept;
+
+    std::uint64_t bits_ = 0; // one for each row of the table
 };
 
 class SimFaults final : public Faults, public PlantedBugs {

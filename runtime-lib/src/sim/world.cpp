@@ -3,7 +3,6 @@
 #include "node/cluster_member.hpp"
 #include "node/node.hpp"
 #include "sim/checks/reachability_check.hpp"
-#include "sim/fault_schedule.hpp"
 #include "sim/invariants.hpp"
 
 namespace janus::detail {
@@ -57,8 +56,8 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
       timeline_(executor_.timeline()), network_(timeline_, mixed(seed + 0x7E7)),
       sockets_(timeline_, mixed(seed + 0x50C)), store_(timeline_, mixed(seed + 0x570))
 {
-    sockets_.stalls = settings_.faults.chosen_by(seed).net;
-    sockets_.hangs_up = settings_.faults.chosen_by(seed).hangup;
+    sockets_.stalls = settings_.faults.chosen_by(seed).has("net");
+    sockets_.hangs_up = settings_.faults.chosen_by(seed).has("hangup");
     store_.violated = [this](std::string what) { record_violation(std::move(what)); };
     store_.exchanged = [this] {
         check_members();
@@ -77,8 +76,27 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     }
     if (settings_.nodes > 1) {
         record_violation(run_until_stable() ? "" : "the nodes have not found each other");
-        schedule_faults(*this, settings_.faults.chosen_by(seed_), mixed(seed + 0xC1));
+        FaultSchedule const planned = plan_faults(settings_.faults.chosen_by(seed), seed);
+        for (ScheduledFault const& fault : settings_.schedule.value_or(planned)) {
+            after(fault.time, [this, fault] { inject(fault); });
+        }
     }
+}
+
+void World::inject(ScheduledFault const& fault)
+{
+    SeededRandom random(fault.seed);
+    std::string description = fault.kind->inject(*this, random);
+    if (!description.empty()) {
+        log_.write(LogLevel::info, "fault: " + description);
+        injected_.push_back(
+            {milliseconds(timeline_.now() / 1'000'000), fault.kind, std::move(description)});
+    }
+}
+
+std::string World::name_of(std::size_t number)
+{
+    return "node-" + std::to_string(number + 1);
 }
 
 World::~World()
@@ -101,7 +119,7 @@ std::size_t World::start_another(List<String> offers)
         made.net = network_.open(number);
         options.cluster.offers = std::move(offers);
         options.cluster.name = "sim";
-        options.cluster.node = options.cluster.listen = "node-" + std::to_string(number + 1);
+        options.cluster.node = options.cluster.listen = name_of(number);
     }
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@
 
 #include "message/observer.hpp"
 #include "sim/checks/checks.hpp"
+#include "sim/fault_schedule.hpp"
 #include "sim/model_store.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
@@ -33,6 +35,8 @@ public:
         SimLimits limits{600'000, 50'000'000};
         Options options{};                  // used by every node
         std::uint64_t failing_exchange = 0; // see ModelStore
+        // Replaces the schedule that the seed would plan for `faults`.
+        std::optional<FaultSchedule> schedule{};
     };
 
     // All nodes write to `log` and `output`, which must outlive the world.
@@ -42,6 +46,8 @@ public:
     World(World const&) = delete;
     World& operator=(World const&) = delete;
 
+    // Returns the name by which programs and reports know a node: node 0 is `node-1`.
+    static std::string name_of(std::size_t number);
     // The node must not have crashed.
     ActorSystem& node(std::size_t number);
     std::size_t size() const noexcept { return nodes_.size(); }
@@ -76,6 +82,9 @@ public:
     SimNetwork& sockets() noexcept { return sockets_; }
     ModelStore& store() noexcept { return store_; }
 
+    // Returns what the scheduled faults have done so far.
+    std::vector<InjectedFault> const& injected_faults() const noexcept { return injected_; }
+
     // Heals all faults and shuts the nodes down in order, beginning with the first.
     void stop();
     // Lets the last bytes arrive and checks for leaks. Call it after `stop`.
@@ -88,6 +97,7 @@ public:
 private:
     struct Machine;
 
+    void inject(ScheduledFault const& fault);
     void leave_when_drained(std::size_t number);
     void check_members();
     void check_progress();
@@ -115,6 +125,7 @@ private:
     std::int64_t last_progress_check_ = 0; // time of the last progress check, in milliseconds
     std::int64_t recovers_until_ = 0;      // end of the recovery from a failover
     bool has_stopped_ = false;
+    std::vector<InjectedFault> injected_;
     std::vector<std::unique_ptr<Machine>> nodes_;
 };
 

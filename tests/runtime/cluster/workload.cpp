@@ -124,19 +124,20 @@ private:
         World::Settings made = Cluster::settings(3 + random_.next() % 5, kinds, planted);
         made.faults.always = true;
         made.options.cluster.store_grace_period = janus::seconds(15);
-        moves_ = made.faults.migrate;
-        may_lose_ = made.faults.crash || made.faults.partition;
-        made.faults.failover = random_.next() >> 63 != 0;
+        moves_ = made.faults.has("migrate");
+        may_lose_ = made.faults.has("crash") || made.faults.has("partition");
+        made.faults.set("failover", random_.next() >> 63 != 0);
         // A node that dies together with the store's server cannot write its commits back.
-        may_forget_ = made.faults.failover && (may_lose_ || made.faults.drain);
+        may_forget_ = made.faults.has("failover") && (may_lose_ || made.faults.has("drain"));
         if (may_forget_ && random_.next() >> 63 != 0) {
-            may_forget_ = made.faults.failover = false;
+            may_forget_ = false;
+            made.faults.set("failover", false);
         }
-        made.faults.refuse = random_.next() >> 62 == 0;
-        may_lose_ = may_lose_ || made.faults.failover || made.faults.refuse;
-        relays_ = moves_ && !made.faults.failover;
-        is_calm_ = !may_lose_ && !made.faults.store && !made.faults.net && !made.faults.freeze &&
-                   !made.faults.drain;
+        made.faults.set("refuse", random_.next() >> 62 == 0);
+        may_lose_ = may_lose_ || made.faults.has("failover") || made.faults.has("refuse");
+        relays_ = moves_ && !made.faults.has("failover");
+        is_calm_ = !may_lose_ && !made.faults.has("store") && !made.faults.has("net") &&
+                   !made.faults.has("freeze") && !made.faults.has("drain");
         return made;
     }
 
