@@ -10,6 +10,12 @@
 
 namespace janus::detail {
 
+/// A position in what has been queued for another node, in bytes for each of the two lanes.
+struct SendPosition {
+    std::uint64_t reliable = 0;
+    std::uint64_t bulk = 0;
+};
+
 class BulkLane {
 public:
     static constexpr std::size_t piece = std::size_t{64} << 10;
@@ -28,6 +34,15 @@ public:
     // Sends the next piece.
     void feed(ReliableLink& link);
 
+    /// Returns the position after everything that has been queued here or on `link`.
+    SendPosition end(ReliableLink const& link) const noexcept
+    {
+        return {link.end(), total_fed_ + size_};
+    }
+    /// Returns whether the other node has acknowledged everything before `position`. While pieces
+    /// are in transit, it may return false for a little longer than necessary.
+    bool is_acked(SendPosition position, ReliableLink const& link) const noexcept;
+
 private:
     using Key = std::pair<std::uint32_t, std::uint32_t>;
     static Key key_of(Address to) { return {to.generation, to.is_grain() ? 0 : to.number}; }
@@ -36,6 +51,8 @@ private:
     std::map<Key, std::size_t> receivers_; // number of queued frames for each receiver
     std::size_t fed_ = 0;                  // bytes of the first frame that have been sent
     std::size_t size_ = 0;
+    std::uint64_t total_fed_ = 0;
+    std::uint64_t last_piece_end_ = 0; // the link's position after the last piece
 };
 
 } // namespace janus::detail

@@ -117,7 +117,7 @@ Turn Peer::work()
 
 Peer::Open Peer::open() const noexcept
 {
-    return {unacked_bytes(),  calls_.size(),   references_.open_callers,
+    return {unacked_bytes(),  calls_.size(),   incoming_.size(),
             watching_.size(), watched_.size(), links_.size()};
 }
 
@@ -326,9 +326,7 @@ void Peer::on_counted_frame(Frame const& frame)
     } else if (Option<SignalFrame> const signal = frame.as<SignalFrame>()) {
         on_signal(*signal);
     } else if (Option<CancelFrame> const cancel = frame.as<CancelFrame>()) {
-        if (auto const request = requests_.extract(cancel->call)) {
-            abandon(*request.mapped());
-        }
+        incoming_.cancel(cancel->call);
     } else if (frame.kind <= FrameKind::piece) { // other kinds come from a newer version
         reject(Rejected::frame, "a damaged frame");
     }

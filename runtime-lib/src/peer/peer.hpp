@@ -16,6 +16,7 @@
 #include "message/shared_request.hpp"
 #include "peer/bulk_lane.hpp"
 #include "peer/frames.hpp"
+#include "peer/incoming_calls.hpp"
 #include "peer/pacing.hpp"
 #include "peer/peers.hpp"
 #include "peer/reliable_link.hpp"
@@ -49,6 +50,7 @@ public:
     void dialled(std::unique_ptr<Stream> stream);
     void read(std::uint64_t stream, std::string_view piece);
     void reply(std::uint64_t call, EncodedReply reply);
+    IncomingCalls& incoming_calls() noexcept { return incoming_; }
     void mark_abandoned_calls() { has_abandoned_ = true; }
 
     // Counts what is in progress between the two nodes. Simulations read it between turns.
@@ -173,10 +175,10 @@ private:
     Lock full_lock_;
     std::vector<Address> full_there_;
 
-    std::map<std::uint64_t, RemoteCall> calls_;       // outgoing calls without a reply
-    std::map<std::uint64_t, SharedRequest> requests_; // incoming requests without a reply
-    std::map<std::uint64_t, Watch> watching_;         // remote targets, by local monitor number
-    std::map<std::uint64_t, Watch> watched_;          // local targets, by local monitor number
+    std::map<std::uint64_t, RemoteCall> calls_; // outgoing calls without a reply
+    IncomingCalls incoming_{peers_.pending_replies_};
+    std::map<std::uint64_t, Watch> watching_; // remote targets, by local monitor number
+    std::map<std::uint64_t, Watch> watched_;  // local targets, by local monitor number
     std::vector<Link> links_;
 };
 

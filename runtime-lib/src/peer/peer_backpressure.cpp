@@ -56,6 +56,9 @@ void Peer::drop_acked_tokens()
 void Peer::publish_unacked_bytes()
 {
     drop_acked_tokens();
+    incoming_.release_acked(bulk_.end(reliable_link_), [this](SendPosition position) {
+        return bulk_.is_acked(position, reliable_link_);
+    });
     std::size_t const now = unacked_bytes();
     std::size_t const before = unacked_bytes_.exchange(now);
     if (before == 0 && now != 0) {

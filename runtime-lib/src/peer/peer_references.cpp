@@ -49,6 +49,11 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
     return target != nullptr ? Address{target, name.generation, name.number} : Address{};
 }
 
+void PeerReferences::call_opened(std::uint64_t call, ReplySlot& slot)
+{
+    static_cast<Peer*>(peer_cell_.body)->incoming_calls().open(call, slot);
+}
+
 void PeerReferences::send_reply(std::uint64_t call, EncodedReply reply) noexcept
 {
     auto const kept = std::make_shared<EncodedReply>(std::move(reply));

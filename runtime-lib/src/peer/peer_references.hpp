@@ -20,6 +20,7 @@ public:
     ActorName export_actor(Address actor) override;
     std::uint64_t new_call() override { return next_call_.fetch_add(1, std::memory_order_relaxed); }
     Address import_actor(ActorName const& name, Protocols const& protocols) override;
+    void call_opened(std::uint64_t call, ReplySlot& slot) override;
     void send_reply(std::uint64_t call, EncodedReply reply) noexcept override;
     std::int64_t elapsed_milliseconds() noexcept override;
 

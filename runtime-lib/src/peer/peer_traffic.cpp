@@ -106,7 +106,7 @@ void Peer::reply(std::uint64_t call, EncodedReply reply)
     if (state_ == State::member) {
         is_awaited_ = true;
         keep_calls(std::move(reply.calls));
-        requests_.erase(call);
+        incoming_.close(call);
         ReplyFrame const frame{call, Bytes(reply.bytes)};
         reply.bytes.size() > BulkLane::piece ? bulk_.add(BulkLane::caller, to_frame(frame))
                                              : reliable_link_.send(frame);
@@ -186,7 +186,7 @@ void Peer::lost()
     bulk_ = BulkLane();
     tokens_.clear();
     reader_ = pieces_ = FrameReader();
-    requests_.clear();
+    incoming_.clear();
     full_here_.clear();
     has_full_there_.store(false);
     for (auto& [number, call] : std::exchange(calls_, {})) {
@@ -250,9 +250,6 @@ void Peer::on_message(std::string_view frame)
     }
     DecodedMessage const message = decode_message(content, *type, references_);
     if (message.envelope != nullptr) {
-        if (ReplySlot* const request = request_slot(message.envelope->slot)) {
-            requests_.emplace(message.call, share(*request));
-        }
         if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) [[unlikely]] {
             sim_observer->arrives({node_, self_, to, *message.envelope, content, head.delay});
         }

@@ -52,6 +52,10 @@ public:
     void transfer_message(Address grain, OwnedEnvelope message);
     // Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.
     void keep_until_acked(Cell& target, std::shared_ptr<void const> token);
+    /// Returns the number of replies that must still pass through this node on their way to another
+    /// node. A reply counts from the arrival of its request, or of a message that contains its
+    /// `Reply`, until that node has acknowledged it or the caller has stopped waiting.
+    std::size_t pending_replies() const noexcept { return pending_replies_.load(); }
 
     NodeId self() const noexcept { return self_.load(); }
     std::string const& cluster() const noexcept { return cluster_; }
@@ -74,6 +78,7 @@ public:
     }
 
 private:
+    friend class Peer;
     struct Handshake;
 
     void accept(std::unique_ptr<Stream> stream);
@@ -95,6 +100,7 @@ private:
     std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
     std::map<std::uint64_t, std::unique_ptr<Stream>> probers_; // accepted probe connections
     std::atomic<std::uint64_t> next_number_{1};
+    std::atomic<std::size_t> pending_replies_{0};
     Lock lock_;
     struct PeerEntry {
         Cell* cell = nullptr;

@@ -20,7 +20,6 @@ bool can_migrate_transparently(GrainActivation const& grain)
 void Balancer::each_second()
 {
     placement_.peers.net().after(1'000, [this] { each_second(); });
-    placement_.is_relaying(); // called to prune the completed requests
     if (!placement_.lease.is_held() || placement_.is_draining || placement_.host.is_stopping()) {
         return;
     }
@@ -40,7 +39,7 @@ void Balancer::drain(std::function<void(bool is_empty)> report)
         return counts[type->name] != 0 && placement_.has_another(*type);
     });
     report(!has_more && !has_migrations && placement_.migrations.use_count() == 1 &&
-           !placement_.is_relaying());
+           placement_.peers.pending_replies() == 0);
     auto const free_slots =
         static_cast<std::size_t>(std::max(max_migrations - placement_.migrations.use_count(), 0L));
     for (Address const grain : placement_.hosted(cursor_, has_more ? free_slots : 0)) {

@@ -221,9 +221,6 @@ bool Hosting::transfer_mailbox()
         while (cell.queue != nullptr && has_message(cell)) {
             OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
             count_out(cell, *message);
-            if (ReplySlot* const request = request_slot(message->slot)) {
-                context_.placement.relay(*request);
-            }
             context_.placement.peers.transfer_message(target, std::move(message));
         }
         context_.tell(offer_, {GrainControl::transferred});

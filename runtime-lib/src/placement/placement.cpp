@@ -99,20 +99,6 @@ bool Placement::has_another(GrainType const& type)
     return !candidates(type, type.revision, true).empty();
 }
 
-void Placement::relay(ReplySlot& request)
-{
-    LockGuard const guard(lock_);
-    relayed_.push_back(share(request));
-}
-
-bool Placement::is_relaying()
-{
-    LockGuard const guard(lock_);
-    std::erase_if(relayed_,
-                  [](SharedRequest const& one) { return one->has_reply() || one->is_abandoned(); });
-    return !relayed_.empty();
-}
-
 void Placement::add_hosted(Address grain, GrainType const& type)
 {
     LockGuard const guard(lock_);

@@ -9,7 +9,6 @@
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
 #include "membership/overdue_members.hpp"
-#include "message/shared_request.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
@@ -45,10 +44,6 @@ public:
     // Returns the number of hosted grains for each type name.
     std::map<std::string_view, std::int64_t> counts();
 
-    // Records a request that was transferred with its grain, and whose reply will pass this node.
-    void relay(ReplySlot& request);
-    bool is_relaying();
-
     std::shared_ptr<void const> const migrations =
         std::make_shared<char>(); // a drain waits until all copies are released
     GrainHost& host;
@@ -69,7 +64,6 @@ private:
     std::map<NodeId, std::int64_t> loads_;    // reported loads plus the placements since
     std::map<std::uint32_t, Address> hosted_; // by generation
     std::map<std::string_view, std::int64_t> counts_;
-    std::vector<SharedRequest> relayed_;
 };
 
 } // namespace janus::detail

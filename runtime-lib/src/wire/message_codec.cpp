@@ -123,12 +123,9 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
         reader.drop_calls(unhandled);
         return {nullptr, reader.reason()};
     }
-    auto const request =
-        std::ranges::find(reader.calls(), request_slot(envelope->slot), &ValueReader::Call::slot);
-    std::uint64_t const call = request != reader.calls().end() ? request->number : 0;
     // Fail the calls whose `Reply` is in a field that this program does not know.
     reader.drop_calls(AskError{AskError::NoReply{}});
-    return {envelope, {}, call};
+    return {envelope, {}};
 }
 
 void refuse_message(std::string_view bytes, AskError const& error, ReferenceTable& table)

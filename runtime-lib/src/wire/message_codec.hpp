@@ -37,7 +37,6 @@ EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table);
 struct DecodedMessage {
     Envelope* envelope = nullptr; // ready to be posted; null if the message was refused
     std::string reason;           // why the message was refused
-    std::uint64_t call = 0;       // the call's number if the message is a request
 };
 
 // If the message is refused, its calls are failed with `Unhandled`.

@@ -4,7 +4,6 @@
 // codec calls the table on the thread that encodes or decodes, but `send_reply` may be called on
 // any thread. A table outlives every `Reply` that was decoded with it.
 
-#include <atomic>
 #include <cstdint>
 
 #include <janus/bytes.hpp>
@@ -16,6 +15,7 @@
 namespace janus::detail {
 
 struct EncodedReply;
+struct ReplySlot;
 
 // Identifies an actor or a grain on the wire.
 struct ActorName {
@@ -54,6 +54,8 @@ public:
     // Because the name is untrusted, the result is null if there is no such actor or if it does not
     // accept all of `protocols`.
     virtual Address import_actor(ActorName const& name, Protocols const& protocols) = 0;
+    // Reports that `slot` has been opened for a call that the other node has numbered.
+    virtual void call_opened(std::uint64_t /* call */, ReplySlot& /* slot */) {}
     // Sends the reply to a call that the other node has numbered. It is called exactly once for
     // each call in a decoded or refused message, even if the last `Reply` is dropped unused, and it
     // may be called during decoding.
@@ -61,9 +63,6 @@ public:
 
     // Returns the time on the clock that request deadlines use; see `Scheduler`.
     virtual std::int64_t elapsed_milliseconds() noexcept = 0;
-
-    // The number of decoded calls from the other node that have no reply yet.
-    std::atomic<std::size_t> open_callers{0};
 
 protected:
     ~ReferenceTable() = default;

@@ -40,14 +40,11 @@ public:
     RemoteCaller(std::uint64_t call, ReplySlot& slot, ReplyWireType const& type,
                  ReferenceTable& table)
         : call_(call), slot_(slot), type_(type), table_(table)
-    {
-        table_.open_callers.fetch_add(1, std::memory_order_relaxed);
-    }
+    {}
 
     void answered() noexcept override
     {
         table_.send_reply(call_, encode_reply(slot_, type_, table_));
-        table_.open_callers.fetch_sub(1, std::memory_order_relaxed);
         drop_owner(slot_);
         delete this;
     }
@@ -66,6 +63,7 @@ ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, Ref
     ReplySlot* const slot = type.create();
     begin_sending(*slot, 2); // one owner for the waiting end, and one for all senders
     slot->listener = new RemoteCaller(call, *slot, type, table);
+    table.call_opened(call, *slot);
     return slot;
 }
 
