@@ -33,10 +33,8 @@ public:
     /// everything that has been queued.
     template <class IsAcked> void release_acked(SendPosition end, IsAcked is_acked)
     {
-        if (older_.count != 0 && is_acked(older_end_)) {
+        while (older_.count != 0 ? is_acked(older_end_) : newer_.count != 0) {
             release(older_);
-        }
-        if (older_.count == 0 && newer_.count != 0) {
             older_ = std::exchange(newer_, {});
             older_end_ = end;
         }
