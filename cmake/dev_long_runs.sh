@@ -1,5 +1,7 @@
-# Implements the long-running commands of `dev`: `sim`, `soak`, `crash` and `oracle`. Sourced by
-# `dev`.
+# Implements the long-running commands of `dev`: `sim`, `soak`, `crash`, `faults` and `oracle`.
+# Sourced by `dev`.
+
+fault_lab_packages=(iproute2 nftables socat libfaketime)
 
 # Sets `preset` to the build that $1 names, if it names one.
 choose_build() {
@@ -70,9 +72,20 @@ command_soak() {
 command_crash() {
     local preset=gcc
     ! choose_build "${1:-}" || shift
+    packages+=(python3)
     set_up_for "$preset"
     build "$preset" crash_ledgers
     bash "$root/tests/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
+}
+
+command_faults() {
+    local preset=gcc
+    ! choose_build "${1:-}" || shift
+    packages+=(python3 postgresql pgbouncer "${fault_lab_packages[@]}")
+    set_up_for "$preset"
+    build "$preset" janus_installed faults_service
+    as_root env SEED="${SEED:-1}" python3 -B "$root/tests/faults/faults.py" \
+        --programs "$root/build/$preset/bin" "$@"
 }
 
 command_oracle() {

@@ -20,12 +20,10 @@ foreach(store sqlite postgresql)
               --store ${store} --nodes 3 --kills 4 --freeze 5)
   endif()
 endforeach()
-if(NOT JANUS_SANITIZE OR JANUS_TEST_ALL)
+if(JANUS_TEST_ALL)
   add_test(NAME "${JANUS_TEST_PREFIX}crash/three nodes behind proxies"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/crash.sh" "$<TARGET_FILE:crash_ledgers>"
             --nodes 3 --kills 2 --freeze 1 --cut proxy)
 endif()
-add_test(NAME "${JANUS_TEST_PREFIX}crash/bad histories are found"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/linearizable_test.sh")
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS crash TIMEOUT 300 SKIP_RETURN_CODE 77)

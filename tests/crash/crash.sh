@@ -95,7 +95,7 @@ for ((run = 1; run <= kills; ++run)); do
         for node in "${!process[@]}"; do end_node "$node" TERM; done
         "$program" --store "$store" dump "$name" >>"$work/history" ||
             give_up "no dump after $run kills"
-        verdict=$(awk -f "$here/linearizable.awk" "$work/history") ||
+        verdict=$(python3 -B "$here/../faults/linearizability.py" <"$work/history") ||
             give_up "after $run kills: $verdict"
         acknowledged=$((acknowledged + verdict))
         rm "$work/history"

@@ -1,0 +1,83 @@
+"""Checks that the lab's judges detect each kind of invalid history, and accept valid ones."""
+
+import unittest
+
+import history
+import linearizability
+from history import Call
+
+APPEND_7 = ["call append 0 7", "done append 0 7 1"]
+
+
+def check(*lines):
+    calls, items = linearizability.parse(line + " ." for line in lines)
+    return " ".join(linearizability.all_violations(calls, items))
+
+
+def check_copy(grain, items, copy, may_lose_sends=False):
+    calls = [
+        Call(item, True, item, item + 0.5, "ok", item, grain=grain, was_copied=item != 1)
+        for item in items
+    ]
+    final_items = {grain: items, grain + "-copy": copy}
+    return " ".join(history.violations(calls, final_items, may_lose_sends))
+
+
+class Linearizability(unittest.TestCase):
+    def test_a_call_without_a_reply_may_or_may_not_take_effect(self):
+        unanswered = ["call append 0 8", "call append 0 9"]
+        self.assertEqual("", check(*APPEND_7, *unanswered, "has entry 0 7", "has entry 0 9"))
+
+    def test_concurrent_calls_may_take_effect_in_either_order(self):
+        calls = ["call append 0 8", *APPEND_7, "done append 0 8 2"]
+        self.assertEqual("", check(*calls, "has entry 0 7", "has entry 0 8"))
+
+    def test_each_violation_is_found(self):
+        read = "call length 0 8"
+        for expected, lines in {
+            "acknowledged and lost": APPEND_7,
+            "2 times": [*APPEND_7, "has entry 0 7", "has entry 0 7"],
+            "no call appended it": [*APPEND_7, "has entry 0 7", "has entry 1 7"],
+            "is at position 2": ["call append 0 8", *APPEND_7, "has entry 0 8", "has entry 0 7"],
+            "stale read": [*APPEND_7, read, "done length 0 8 0", "has entry 0 7"],
+            "saw an item that was lost": ["call append 0 7", read, "done length 0 8 1"],
+            "before the call began": [read, "done length 0 8 1", *APPEND_7, "has entry 0 7"],
+        }.items():
+            self.assertIn(expected, check(*lines))
+
+    def test_a_refused_call_must_have_no_effect(self):
+        found = linearizability.violations([Call(7, True, 0, 1, "refused")], [7])
+        self.assertIn("was refused", next(found))
+
+    def test_a_read_must_not_see_an_item_that_was_replaced(self):
+        calls = [Call(7, True, 0), Call(8, True, 0), Call(9, False, 1, 2, "ok", 1, last_item=7)]
+        self.assertIn("was lost", next(linearizability.violations(calls, [8])))
+
+
+class Copies(unittest.TestCase):
+    def test_a_send_may_be_lost_only_with_a_node(self):
+        self.assertIn("were lost", check_copy("send", [1, 2], [2]))
+        self.assertEqual("", check_copy("send", [1, 2], [2], may_lose_sends=True))
+
+    def test_sends_arrive_once_in_order_and_after_the_commit(self):
+        self.assertIn("twice", check_copy("send", [1, 2], [1, 2, 2], True))
+        self.assertIn("another order", check_copy("send", [1, 2], [2, 1], True))
+        self.assertIn("without storing it", check_copy("send", [1], [1, 2], True))
+
+    def test_only_an_unacknowledged_ask_may_be_late_or_lost(self):
+        self.assertEqual("", check_copy("ask", [1, 2, 3], [2, 3, 1]))
+        self.assertIn("were lost", check_copy("ask", [1, 2, 3], [1, 3], True))
+
+
+class Recovery(unittest.TestCase):
+    def test_an_outage_lasts_until_the_last_slow_reply(self):
+        calls = [Call(1, True, 10, 15), Call(2, True, 12, 16, "ok"), Call(3, True, 17, 17, "ok")]
+        self.assertIsNone(history.recovery_time(calls, 10, 19))
+        calls.append(Call(4, True, 19, 19, "ok"))
+        self.assertEqual(6, history.recovery_time(calls, 10, 19))
+        calls.append(Call(5, True, 11))
+        self.assertIsNone(history.recovery_time(calls, 10, 19))
+
+
+if __name__ == "__main__":
+    unittest.main()
