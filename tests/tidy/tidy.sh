@@ -128,9 +128,10 @@ membership: values codec seams message store peer
 placement: values message actor grain peer membership
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
-net: values seams scheduler message actor task transport
+net: values seams scheduler message actor task transport wire
 http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
+sim: codec wire
 node: values seams observe scheduler message actor grain supervision peer transport
 node: platform membership placement http
 program: values seams observe scheduler message actor store grain transport sim node'
@@ -155,6 +156,7 @@ files: files
 net: asio net
 http: http
 node: cluster options system
+sim: sim
 program: program testing
 everybody: actor core precompiled'
 

@@ -126,6 +126,8 @@ template <> struct type_info<NetEvent> {
     static constexpr std::array<std::string_view, 4> cases{"Text", "Binary", "Eof", "Closed"};
     // Unhandled events are not logged, because a client could flood the log.
     static constexpr bool may_be_ignored = true;
+    // The owner of a socket may be on another node.
+    static WireMessage const wire;
 };
 
 /// How a byte stream is divided into messages.

@@ -1,10 +1,14 @@
 #include "net/socket_body.hpp"
 
+#include <janus/detail/wire/wire_message.hpp>
+
 #include "actor/cold_state.hpp"
 #include "actor/signal_body.hpp"
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
 #include "net/network.hpp"
+
+janus::WireMessage const janus::type_info<janus::NetEvent>::wire = wire_message<NetEvent>();
 
 namespace janus::detail {
 
@@ -23,6 +27,9 @@ struct Window {
     std::atomic<std::size_t> events{0};
     std::atomic<std::size_t> bytes{0};
     std::atomic<bool> is_watched{false};
+    // Is true while a lost event must close the socket, and false once the socket has ended.
+    std::atomic<bool> reports_loss{false};
+    std::atomic<bool> has_lost_event{false};
 };
 
 class Acknowledgement final : public ReplyListener, public Pooled {
@@ -35,14 +42,18 @@ public:
         begin_sending(*slot_, 2);
         slot_->listener = this;
         slot_->deadline = no_deadline;
-        event.slot = reinterpret_cast<std::uintptr_t>(slot_) | 1;
+        event.slot = reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(slot_)) | 1;
     }
 
     void answered() noexcept override
     {
         window_->bytes -= bytes_;
         --window_->events;
-        if (window_->is_watched) {
+        bool const is_loss = window_->reports_loss && is_event_lost();
+        if (is_loss) {
+            window_->has_lost_event = true;
+        }
+        if (is_loss || window_->is_watched) {
             wake(window_->socket);
         }
         drop_owner(*slot_);
@@ -50,9 +61,16 @@ public:
     }
 
 private:
+    // `Unhandled` is not a loss, because an owner handles only the events that it cares about.
+    bool is_event_lost() const
+    {
+        auto const& result = *slot_->result;
+        return result.is_error() && which(result.error()) != AskError::Case::Unhandled;
+    }
+
     std::shared_ptr<Window> const window_;
     std::size_t const bytes_;
-    ReplySlot* const slot_ = new ReplySlotOf<void>;
+    ReplySlotOf<void>* const slot_ = new ReplySlotOf<void>;
 };
 
 class SocketBody final : public SignalBody {
@@ -69,6 +87,7 @@ public:
     {
         network_.unfinished.release(unfinished_);
         window_->is_watched = false;
+        window_->reports_loss = false;
         connection_->set_reader(nullptr);
         outbox_->detach();
         network_.remove_socket(address_of(cell()));
@@ -82,7 +101,13 @@ public:
         stage_ = Stage::open;
         last_activity_ = now();
         check_idle_and_ping();
-        post_signal_about(owner_, Signal::Kind::monitor, address_of(cell()), monitor_);
+        // A grain outlives its activations, so it is not monitored. It keeps the socket for as long
+        // as it handles every event, on whichever node.
+        if (owner_.is_grain()) {
+            window_->reports_loss = true;
+        } else {
+            post_signal_about(owner_, Signal::Kind::monitor, address_of(cell()), monitor_);
+        }
     }
 
     std::string_view name() const noexcept override { return "socket"; }
@@ -110,13 +135,16 @@ public:
 
     bool has_work() noexcept override
     {
-        return outbox_->is_due() || timer_.fired || can_read() ||
+        return outbox_->is_due() || timer_.fired || can_read() || has_owner_failed() ||
                (stage_ == Stage::closing && window_->events == 0) ||
                (stage_ == Stage::lingering && is_at_end_ && connection_->stream().unsent() == 0);
     }
 
     Turn work() override
     {
+        if (has_owner_failed()) {
+            deliver_closed({"the owner failed to handle an event", internal_error});
+        }
         if (stage_ != Stage::unowned) {
             read();
         }
@@ -168,6 +196,8 @@ private:
         worker->push_back(cell());
         return Turn::over;
     }
+
+    bool has_owner_failed() const { return stage_ == Stage::open && window_->has_lost_event; }
 
     bool can_read() const
     {
@@ -311,7 +341,9 @@ private:
     {
         stage_ = Stage::lingering;
         outbox_->close(reason_);
-        post_signal_about(owner_, Signal::Kind::demonitor, address_of(cell()), monitor_);
+        if (!owner_.is_grain()) {
+            post_signal_about(owner_, Signal::Kind::demonitor, address_of(cell()), monitor_);
+        }
         if (stops_owner_) {
             request_stop(owner_, {});
         }
