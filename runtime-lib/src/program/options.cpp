@@ -12,6 +12,7 @@
 #include <janus/version.hpp>
 
 #include "program/command_line.hpp"
+#include "program/duration_option.hpp"
 #include "program/number_option.hpp"
 #include "program/option_sources.hpp"
 #include "store/store_address.hpp"
@@ -22,18 +23,7 @@ namespace janus {
 
 namespace {
 
-// Parses a duration such as `1500` (milliseconds), `1500ms`, `30s` or `5m`.
-std::optional<Duration> read_duration(std::string const& text)
-{
-    std::size_t const digits = text.find_first_not_of("0123456789");
-    std::string const unit = digits == std::string::npos ? "ms" : text.substr(digits);
-    std::map<std::string, std::int64_t> const units{{"ms", 1}, {"s", 1'000}, {"m", 60'000}};
-    auto const factor = units.find(unit);
-    if (digits == 0 || text.empty() || text.size() > 12 || factor == units.end()) {
-        return std::nullopt;
-    }
-    return milliseconds(std::stoll(text) * factor->second);
-}
+using detail::add_duration;
 
 std::optional<LogLevel> read_level(std::string const& text)
 {
@@ -44,23 +34,6 @@ std::optional<LogLevel> read_level(std::string const& text)
                                                  {"off", LogLevel::off}};
     auto const found = levels.find(text);
     return found == levels.end() ? std::nullopt : std::optional(found->second);
-}
-
-CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& target,
-                          std::string const& help)
-{
-    return app
-        .add_option_function<std::string>(
-            name, [&target](std::string const& text) { target = *read_duration(text); }, help)
-        ->check([](std::string const& text) {
-            return read_duration(text)
-                       ? std::string()
-                       : fmt::format(
-                             "'{}' is not a valid duration; write, for example, 500ms or 30s",
-                             text);
-        })
-        ->type_name("TIME")
-        ->default_str(std::to_string(target.millis() / 1'000) + 's');
 }
 
 // Adds an option whose values are separated by commas, or are an array in janus.toml.
