@@ -39,7 +39,7 @@ fi
 
 run test
 expect_code 0
-run test --sim --nodes 3 --faults all --seeds 5
+run test --sim --nodes 3 --faults mild --seeds 5
 expect_code 0
 [ ! -e my-shop.db ] || fail "the tests have used the service's store"
 

@@ -76,11 +76,11 @@ test "no answered visit is lost" do
     println("some were elsewhere: ", visits_of_node < seen.sum())
 end
 TEXT
-run test --sim --nodes 3 --seeds 40 --faults all,crash spread.jan
+run test --sim --nodes 3 --seeds 40 --faults mild,crash spread.jan
 expect_code 0
 first=$(cat output)
 [[ "$first" == "40 seeds passed"* ]] || fail "$first"
-run test --sim --nodes 3 --seeds 40 --faults all,crash spread.jan
+run test --sim --nodes 3 --seeds 40 --faults mild,crash spread.jan
 expect_output "$first"
 run test --sim --nodes 3 --seed 1 spread.jan
 grep -q 'some were elsewhere: true' output || fail "the nodes share a variable: $(cat output)"
@@ -91,7 +91,7 @@ expect_code 0
 
 # One program has a grain and its renamed successor (`@was`). The successor must not release the
 # other grain's row.
-run run "$here/../run/stored_by_another_version.jan" -- --sim --nodes 3 --faults all --seed 7
+run run "$here/../run/stored_by_another_version.jan" -- --sim --nodes 3 --faults mild --seed 7
 expect_code 0
 
 finish

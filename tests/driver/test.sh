@@ -149,6 +149,6 @@ done
 run test --sim --seeds 3 --faults all simulable.jan
 expect_code 0
 run test --sim --faults sleepy simulable.jan
-expect_code 2 "'sleepy' is not a kind of fault; write all, none, or some of yield,wake,late"
+expect_code 2 "'sleepy' is not a kind of fault; write all, mild, none, or some of yield,wake,late"
 
 finish

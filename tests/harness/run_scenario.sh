@@ -26,7 +26,7 @@ fi
 
 for seed in 1 2 3 4 5 6 7 8; do
     faults=none
-    [ $seed -gt 4 ] && faults=all
+    [ $seed -gt 4 ] && faults=mild
     "$executable" "$word" --sim --seed $seed --faults $faults >"$work/all" 2>"$work/error"
     code=$?
     # Drop the last line, which the simulator prints and not the program.

@@ -11,10 +11,10 @@ set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 foreach(name sockets http)
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name}" COMMAND janusc test "${here}/${name}_test.jan")
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name} simulated"
-    COMMAND janusc test --sim --seeds 5 --faults all "${here}/${name}_test.jan")
+    COMMAND janusc test --sim --seeds 5 --faults mild "${here}/${name}_test.jan")
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
-  --seeds 20 --faults all "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
+  --seeds 20 --faults mild "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/game simulated" COMMAND janusc test --sim
   --seeds 50 --faults yield,wake "${PROJECT_SOURCE_DIR}/examples/game_server/game.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/slow clients"

@@ -1,5 +1,7 @@
 #include "sim/sim_faults.hpp"
 
+#include <bit>
+
 #include <fmt/format.h>
 
 #include "sim/fault_table.hpp"
@@ -17,7 +19,17 @@ std::uint64_t scattered(std::uint64_t seed)
     return seed ^ (seed >> 27);
 }
 
-std::vector<std::string_view> words_of(std::string_view list)
+constexpr std::string_view exclusion_prefix = "no-";
+
+bool selects(std::string_view word, FaultKind const& kind)
+{
+    return word == kind.name || word == "all" ||
+           (word == "mild" && kind.severity == FaultKind::mild);
+}
+
+} // namespace
+
+std::vector<std::string_view> split_at_commas(std::string_view list)
 {
     std::vector<std::string_view> all;
     for (;;) {
@@ -29,8 +41,6 @@ std::vector<std::string_view> words_of(std::string_view list)
         list.remove_prefix(comma + 1);
     }
 }
-
-} // namespace
 
 std::uint64_t FaultKinds::bit_of(std::string_view name) noexcept
 {
@@ -47,13 +57,17 @@ void FaultKinds::set(std::string_view name, bool is_included) noexcept
 FaultKinds FaultKinds::named(std::string_view list)
 {
     FaultKinds named;
-    for (std::string_view const word : words_of(list)) {
+    std::uint64_t excluded = 0;
+    for (std::string_view const word : split_at_commas(list)) {
         for (FaultKind const& kind : fault_table()) {
-            if (word == kind.name || (word == "all" && kind.severity == FaultKind::mild)) {
+            if (selects(word, kind)) {
                 named.set(kind.name, true);
+            } else if (word == fmt::format("{}{}", exclusion_prefix, kind.name)) {
+                excluded |= bit_of(kind.name);
             }
         }
     }
+    named.bits_ &= ~excluded;
     return named;
 }
 
@@ -63,22 +77,32 @@ std::string FaultKinds::problem_with(std::string_view list)
     for (FaultKind const& kind : fault_table()) {
         choice += (choice.empty() ? "" : ",") + std::string(kind.name);
     }
-    for (std::string_view const word : words_of(list)) {
-        if (word != "all" && word != "none" && find_fault_kind(word) == nullptr) {
-            return fmt::format("'{}' is not a kind of fault; write all, none, or some of {}", word,
-                               choice);
+    for (std::string_view const word : split_at_commas(list)) {
+        std::string_view const name =
+            word.starts_with(exclusion_prefix) ? word.substr(exclusion_prefix.size()) : word;
+        if (word != "all" && word != "mild" && word != "none" && find_fault_kind(name) == nullptr) {
+            return fmt::format("'{}' is not a kind of fault; write all, mild, none, or some of {}",
+                               word, choice);
         }
+    }
+    if (named(list).bits_ == 0 && list.find(exclusion_prefix) != std::string_view::npos) {
+        return fmt::format("'{0}' selects no faults; to leave kinds out, write all,{0}", list);
     }
     return {};
 }
 
+// Varying the set of kinds finds more bugs than arming them all, because one fault often hides the
+// effect of another (swarm testing; Groce and others, 2012).
 FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
 {
     SeededRandom random(scattered(seed));
+    auto const selected = static_cast<std::uint64_t>(std::popcount(bits_));
+    std::uint64_t const expected = std::max<std::uint64_t>(2, selected >> (1 + random.below(2)));
     FaultKinds chosen = *this;
     for (FaultKind const& kind : fault_table()) {
-        bool const is_armed = random.next() >> 62 == 0;
-        chosen.set(kind.name, has(kind.name) && (is_armed || always));
+        if (has(kind.name) && !always) {
+            chosen.set(kind.name, mixed(random.next()) % selected < expected);
+        }
     }
     return chosen;
 }

@@ -19,6 +19,8 @@
 
 namespace janus::detail {
 
+std::vector<std::string_view> split_at_commas(std::string_view list);
+
 // A set of the kinds in `fault_table()`.
 class FaultKinds {
 public:
@@ -26,12 +28,13 @@ public:
     std::optional<PlantedBug> planted;
     bool always = false;
 
-    // Parses `all`, `none` or a comma-separated list of kinds. `all` selects the mild kinds.
+    // Parses a comma-separated list of kinds and of the words `all`, `mild` and `none`. A kind with
+    // the prefix `no-` is left out.
     static FaultKinds named(std::string_view list);
     // Returns why the list is invalid, or an empty string.
     static std::string problem_with(std::string_view list);
-    // Returns the kinds that are enabled for this seed. Each requested kind is enabled for a
-    // quarter of the seeds, or for all seeds if `always` is set.
+    // Returns the kinds that are armed for this seed. On average these are a quarter or half of
+    // the set, but at least two. If `always` is set, every kind in the set is armed.
     FaultKinds chosen_by(std::uint64_t seed) const;
 
     // Both require the name of a kind in the table.

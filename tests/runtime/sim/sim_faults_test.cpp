@@ -123,7 +123,7 @@ TEST_CASE("deactivations and a slow store with unknown outcomes lose nothing", "
     int slow = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         sample::hooks.deactivated = 0;
-        Simulated world(seed, "all");
+        Simulated world(seed, "mild");
         Deposits const made = world.run(&deposit_twice);
         REQUIRE(made.acknowledged == 20);
         REQUIRE(made.balance == 20);
@@ -155,10 +155,10 @@ TEST_CASE("a seed gives the same run on every build", "[sim]")
         turns += world.events.turns();
     };
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-        Simulated crew(seed, "all");
+        Simulated crew(seed, "mild");
         crew.run(&act_randomly);
         add(crew);
-        Simulated bank(seed, "all");
+        Simulated bank(seed, "mild");
         bank.run(&deposit_twice);
         add(bank);
     }

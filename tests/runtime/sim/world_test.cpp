@@ -10,7 +10,7 @@ namespace world_test {
 TEST_CASE("an ask crosses to another node, and its reply comes back", "[world]")
 {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-        Cluster sim(seed, 2, "all");
+        Cluster sim(seed, 2, "mild");
         auto const far = sim.on_node(1);
         REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 21); }) == "42");
         CHECK(sim.finish() == "");
@@ -75,7 +75,7 @@ TEST_CASE("the same seed gives the same world", "[world]")
     std::uint64_t digests[2] = {};
     for (std::uint64_t& digest : digests) {
         for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-            Cluster sim(seed, 3, "all");
+            Cluster sim(seed, 3, "mild");
             auto const far = sim.on_node(2);
             REQUIRE(sim.world.node(0).run([&] { return ask_port(far, 4); }) == "8");
             CHECK(sim.finish() == "");
@@ -137,7 +137,7 @@ static std::string first_violation(std::optional<janus::detail::PlantedBug> plan
 {
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
         std::vector<std::string> notes;
-        Cluster sim(seed, 3, "all,crash", planted);
+        Cluster sim(seed, 3, "mild,crash", planted);
         std::array const far{sim.on_node(1), sim.on_node(2)};
         sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{far[0], {far[1]}});
         sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{far[1], {}});
