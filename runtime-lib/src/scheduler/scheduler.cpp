@@ -259,6 +259,14 @@ void Scheduler::fire_timers() noexcept
     }
 }
 
+void Scheduler::for_each_timer(std::function<void(WheelEntry const&)> const& visit)
+{
+    shared_timers_.for_each(visit);
+    for (Worker* const worker : workers_) {
+        worker->timers.for_each(visit);
+    }
+}
+
 std::int64_t Scheduler::next_timer() noexcept
 {
     std::int64_t due = shared_timers_.next_due();

@@ -100,6 +100,7 @@ public:
     void arm(WheelEntry& timer, std::int64_t due) noexcept;
     void fire_timers() noexcept;
     std::int64_t next_timer() noexcept;
+    void for_each_timer(std::function<void(WheelEntry const&)> const& visit);
 
     Clock& clock() noexcept { return *clock_; }
     Log& log() noexcept { return *log_; }

@@ -137,6 +137,18 @@ void TimerWheel::close() noexcept
     }
 }
 
+void TimerWheel::for_each(std::function<void(WheelEntry const&)> const& visit)
+{
+    LockGuard guard(lock_);
+    for (auto const& slots_of_level : heads_) {
+        for (WheelEntry const* timer : slots_of_level) {
+            for (; timer != nullptr; timer = timer->next) {
+                visit(*timer);
+            }
+        }
+    }
+}
+
 std::int64_t TimerWheel::next_due() noexcept
 {
     LockGuard guard(lock_);

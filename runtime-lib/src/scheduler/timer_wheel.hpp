@@ -7,6 +7,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 
 #include <janus/detail/scheduler/wheel_entry.hpp>
 #include <janus/values/time_values.hpp>
@@ -31,6 +32,8 @@ public:
     void close() noexcept;
     // Returns a lower bound for the next firing. At that time `advance` may only cascade timers.
     std::int64_t next_due() noexcept;
+    // Calls `visit` for each armed timer, under the wheel's lock.
+    void for_each(std::function<void(WheelEntry const&)> const& visit);
 
 private:
     static constexpr std::size_t levels = 7;

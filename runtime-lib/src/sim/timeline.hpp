@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include <janus/values/time_values.hpp>
+
 #include "sim/manual_clock.hpp"
 
 namespace janus::detail {
@@ -58,6 +60,22 @@ public:
     std::int64_t next() const noexcept
     {
         return calls_.empty() ? INT64_MAX : calls_.begin()->first;
+    }
+    // Returns the time of the next call of the fault schedule, or INT64_MAX if there is none.
+    std::int64_t next_fault() const noexcept
+    {
+        auto const found = std::ranges::find_if(
+            calls_, [](auto const& call) { return call.second.node == fault_schedule; });
+        return found == calls_.end() ? INT64_MAX : found->first;
+    }
+    // Advances the clock, and postpones all calls except the faults by the same time.
+    void skip(Duration time)
+    {
+        clock_.skip(time.nanoseconds());
+        for (auto& [due, entry] : std::exchange(calls_, {})) {
+            bool const is_fault = entry.node == fault_schedule;
+            calls_.emplace(is_fault ? due : due + time.nanoseconds(), std::move(entry));
+        }
     }
     void make_due_calls()
     {
