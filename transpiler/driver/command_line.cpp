@@ -271,7 +271,9 @@ void add_simulation_options(CLI::App& command, CommandLine& line)
     pass_on("--nodes", "COUNT", "The number of nodes (default: 1); the first runs the program");
     pass_on("--seed", "SEED", "Run only this seed, and show the program's output");
     pass_on("--faults", "KINDS",
-            "Faults to inject: all, none, or a list such as net,crash,migrate (none)");
+            "Faults to inject: none (default), mild, all, or a list such as mild,crash");
+    pass_on("--inject", "FAULTS", "Inject exactly these faults, as a report lists them");
+    pass_on("--time", "TIME", "The limit of virtual time for each test (default: 10m)");
 }
 
 void add_test(CLI::App& app, CommandLine& line, OptionWords& words)

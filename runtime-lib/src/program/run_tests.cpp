@@ -144,6 +144,7 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
         return test.title.find(filter) == std::string_view::npos;
     });
     if (simulation.on) {
+        simulation.filter = filter;
         return simulate(simulation, options, jobs_of(tests, all == 0 ? main : nullptr));
     }
     return run_all(tests, options, all - tests.size());

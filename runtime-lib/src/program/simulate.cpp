@@ -3,21 +3,18 @@
 #include <algorithm>
 #include <cctype>
 #include <cstdlib>
-#include <memory>
 #include <optional>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <janus/detail/seams/file_system.hpp>
 #include <janus/error.hpp>
 #include <janus/program.hpp>
 #include <janus/values/print.hpp>
 
+#include "program/duration_option.hpp"
 #include "program/number_option.hpp"
-#include "program/test_run.hpp"
-#include "seams/forked.hpp"
-#include "sim/world.hpp"
+#include "program/sim_run.hpp"
 
 namespace janus {
 
@@ -40,159 +37,15 @@ namespace detail {
 
 namespace {
 
-constexpr std::uint64_t max_turns = 50'000'000;
-constexpr unsigned max_seed_seconds = 120; // of real time for one seed
-constexpr std::size_t shown_events = 40;
-
-// Records log lines as events, and remembers the first actor crash that a panic caused.
-class SimLog final : public Log {
-public:
-    SimLog(ManualClock& clock, SimEvents& events, Output* shown)
-        : clock_(clock), events_(events), shown_(shown)
-    {}
-
-    void write(LogLevel level, std::string_view line) noexcept override
-    {
-        // Only the first line is recorded, because the backtrace after it differs between builds.
-        events_.line(clock_.boot_nanoseconds(), line.substr(0, line.find('\n')));
-        if (shows_bug(line)) {
-            bug_ = line.substr(7);
-        }
-        if (shown_ != nullptr && level >= LogLevel::info) {
-            shown_->error(std::string(line) + '\n');
-        }
-    }
-    // Backtraces are usually skipped, because reading the debug information takes longer than most
-    // simulations.
-    bool shows_backtrace(std::string_view line) const noexcept override
-    {
-        return shown_ != nullptr || shows_bug(line);
-    }
-    std::string const& bug() const { return bug_; }
-
-private:
-    bool shows_bug(std::string_view line) const noexcept
-    {
-        return bug_.empty() && line.starts_with("crash: ") &&
-               line.find(": panic P0") != std::string_view::npos;
-    }
-
-    ManualClock& clock_;
-    SimEvents& events_;
-    Output* const shown_;
-    std::string bug_;
-};
-
-class SimOutput final : public Output {
-public:
-    SimOutput(ManualClock& clock, SimEvents& events, Output* shown)
-        : clock_(clock), events_(events), shown_(shown)
-    {}
-
-    void standard(std::string_view text) override
-    {
-        events_.line(clock_.boot_nanoseconds(), text);
-        if (shown_ != nullptr) {
-            shown_->standard(text);
-        }
-    }
-    void error(std::string_view text) override
-    {
-        events_.line(clock_.boot_nanoseconds(), text);
-        if (shown_ != nullptr) {
-            shown_->error(text);
-        }
-    }
-    void flush() override
-    {
-        if (shown_ != nullptr) {
-            shown_->flush();
-        }
-    }
-
-private:
-    ManualClock& clock_;
-    SimEvents& events_;
-    Output* const shown_;
-};
-
-// Runs jobs with one seed on the calling thread.
-class SeedRun {
-public:
-    SeedRun(SimSettings const& settings, Options const& options, std::uint64_t seed, bool shows)
-        : settings_(settings), options_(options), seed_(seed), shown_(shows ? &output() : nullptr)
-    {
-        options_.store = "memory";
-    }
-
-    // Exits the process if the job fails, because an orderly shutdown may no longer be possible.
-    void run(SimJob const& job);
-    SimEvents const& events() const { return events_; }
-
-private:
-    [[noreturn]] void fail(SimJob const& job, TestFailure const& failure);
-
-    SimSettings const& settings_;
-    Options options_;
-    std::uint64_t const seed_;
-    Output* const shown_;
-    SimEvents events_;
-};
-
-void SeedRun::run(SimJob const& job)
-{
-    ManualClock clock;
-    SimLog log(clock, events_, shown_);
-    SimOutput out(clock, events_, shown_);
-    World::Settings const world_settings{settings_.nodes,
-                                         FaultKinds::named(settings_.faults),
-                                         {settings_.time.millis(), max_turns},
-                                         options_};
-    World world(seed_, world_settings, log, out, events_, clock);
-    std::optional<TestFailure> failure = failure_of([&] { job.run(world.node(0)); }, job.place);
-    if (!failure) {
-        failure = failure_of([&] { world.stop(); }, job.place);
-    }
-    if (!failure && !log.bug().empty()) {
-        failure = TestFailure{log.bug(), "in an actor"};
-    }
-    if (!failure && world.executor().was_cut_off()) {
-        failure = TestFailure{fmt::format("the program had not ended after {} s of virtual time",
-                                          settings_.time.millis() / 1'000),
-                              job.place};
-    }
-    if (!failure && world.exit_code() != 0) {
-        failure = TestFailure{"a root supervisor gave up", job.place};
-    }
-    if (!failure) {
-        failure = failure_of([&] { world.settle(); }, job.place);
-    }
-    // A violated invariant takes precedence, because it may have caused the program's failure.
-    if (!world.violation().empty()) {
-        failure = TestFailure{
-            fmt::format("{}; this is a bug in Janus, please report it", world.violation()),
-            job.place};
-    }
-    if (failure) {
-        fail(job, *failure);
-    }
-}
-
-void SeedRun::fail(SimJob const& job, TestFailure const& failure)
-{
-    println("FAIL  ", job.title, " with seed ", seed_, "\n    ", failure.text, "\n    at ",
-            failure.place, "\nthe last events:");
-    for (std::string const& line : events_.last(shown_events)) {
-        println(line);
-    }
-    output().flush();
-    std::_Exit(1);
-}
+// Shrinking stops after this many turns in all, so that a long test is not repeated for hours. Each
+// run counts as at least `min_turns_per_trial`, which allows 500 runs of a short test.
+constexpr std::uint64_t max_shrinking_turns = 25'000'000;
+constexpr std::uint64_t min_turns_per_trial = 50'000;
 
 std::string quoted_for_shell(std::string_view word)
 {
     auto const is_plain = [](unsigned char c) {
-        return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '/';
+        return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '/' || c == ',';
     };
     if (!word.empty() && std::ranges::all_of(word, is_plain)) {
         return std::string(word);
@@ -204,37 +57,138 @@ std::string quoted_for_shell(std::string_view word)
     return quoted + "'";
 }
 
-// Returns the command that repeats the run of `seed`.
-std::string repetition(SimSettings const& settings, Options const& options, std::uint64_t seed)
+// Returns the command that repeats `run`, in which `filter` selects the tests.
+std::string command_for(SimRun const& run, std::string const& filter)
 {
+    SimSettings const& settings = *run.settings;
     bool const by_janusc = !settings.repeat_as.empty();
-    std::string line = by_janusc ? "janusc test" : options.program;
-    line += fmt::format(" --sim --seed {}", seed);
+    std::string line = by_janusc ? "janusc test" : run.options->program;
+    line += fmt::format(" --sim --seed {}", run.seed);
     line += settings.nodes == 1 ? "" : fmt::format(" --nodes {}", settings.nodes);
-    line += settings.faults == "none" ? "" : " --faults " + settings.faults;
-    if (by_janusc) {
-        return fmt::format("{} {}", line, settings.repeat_as);
+    line += settings.time == default_sim_time ? "" : " --time " + duration_text(settings.time);
+    if (!run.plan && settings.faults != "none") {
+        line += " --faults " + settings.faults;
+    } else if (run.plan && run.plan->size() != 0) {
+        line += " --inject " + run.plan->to_text();
     }
-    line += options.arguments.is_empty() ? "" : " --";
-    for (String const& argument : options.arguments) {
+    line += filter.empty() ? "" : " --filter " + quoted_for_shell(filter);
+    line += by_janusc ? " " + settings.repeat_as : "";
+    line += run.options->arguments.is_empty() ? "" : by_janusc ? " -- --" : " --";
+    for (String const& argument : run.options->arguments) {
         line += " " + quoted_for_shell(argument.view());
     }
     return line;
 }
 
-std::uint64_t run_seed(SimSettings const& settings, Options const& options,
-                       std::vector<SimJob> const& jobs, std::uint64_t seed, bool shows)
+// Returns what identifies a failure when its run changes: the job, the place, and the first line of
+// the text without its numbers and without the details of an error. It is empty for a success.
+std::string signature_of(SimRun const& run, SimOutcome const& outcome)
 {
-    SeedRun run(settings, options, seed, shows);
-    for (SimJob const& job : jobs) {
-        run.run(job);
+    if (!outcome.failure) {
+        return {};
     }
-    if (shows) {
-        println("seed ", seed, " passed: ", run.events().turns(), " turns, digest ",
-                fmt::format("{:016x}", run.events().digest()));
+    SimFailure const& failure = *outcome.failure;
+    std::string text = failure.text.substr(0, failure.text.find_first_of("\n{"));
+    std::erase_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
+    return fmt::format("{}\n{}\n{}", run.jobs[failure.job].title, failure.place, text);
+}
+
+// Returns the fewest faults with which the failed job still fails in the same way.
+FaultPlan fewest_faults(SimRun const& failed, SimOutcome const& outcome)
+{
+    SimRun trial = failed;
+    trial.jobs = {failed.jobs[outcome.failure->job]};
+    std::uint64_t turns = 0;
+    auto const fails = [&](FaultPlan const& plan) {
+        if (turns >= max_shrinking_turns) {
+            return false;
+        }
+        trial.plan = plan;
+        SimOutcome const result = run_in_child_process(trial);
+        // A trial that hangs takes minutes, so there must not be many of them.
+        turns += result.abnormal_end.empty() ? std::max(result.turns, min_turns_per_trial)
+                                             : max_shrinking_turns / 3;
+        return signature_of(trial, result) == signature_of(failed, outcome);
+    };
+    auto const replan = [&](FaultKinds const& kinds, std::uint64_t number) {
+        return turns >= max_shrinking_turns
+                   ? FaultPlan()
+                   : plan_for_job(trial, trial.jobs.front(), kinds, mixed(trial.seed) + number);
+    };
+    return shrink(outcome.failure->plan, {fails, replan});
+}
+
+void print_failure(SimRun const& run, SimFailure const& failure)
+{
+    print("FAIL  ", run.jobs[failure.job].title, " with seed ", run.seed, "\n    ", failure.text,
+          "\n    at ", failure.place, "\n", failure.details);
+}
+
+// Shrinks the failure, and reports exactly the run that the printed command repeats.
+void report_failure(SimRun failed, SimOutcome const& outcome)
+{
+    std::string const& title = failed.jobs[outcome.failure->job].title;
+    std::string const filter = failed.jobs.size() > 1 ? title : failed.settings->filter;
+    SimRun shrunk = failed;
+    shrunk.plan = fewest_faults(failed, outcome);
+    shrunk.detail = SimRun::Detail::history;
+    std::erase_if(shrunk.jobs,
+                  [&](SimJob const& job) { return job.title.find(filter) == std::string::npos; });
+    SimOutcome const repeated = run_in_child_process(shrunk);
+    if (signature_of(shrunk, repeated) == signature_of(failed, outcome)) {
+        print_failure(shrunk, *repeated.failure);
+        println("to reproduce: ", command_for(shrunk, filter));
+        return;
+    }
+    // The failure depends on an earlier test, for example through a module-level variable.
+    failed.detail = SimRun::Detail::history;
+    print_failure(failed, run_in_child_process(failed).failure.value_or(*outcome.failure));
+    println("to reproduce: ", command_for(failed, failed.settings->filter));
+}
+
+// Runs the seed in this process, so that a debugger can follow it.
+int run_one_seed(SimRun run)
+{
+    run.detail = SimRun::Detail::output;
+    SimOutcome const outcome = run_in_this_process(run);
+    if (outcome.failure) {
+        print_failure(run, *outcome.failure);
         output().flush();
+        std::_Exit(1);
     }
-    return run.events().digest();
+    println(fmt::format("seed {} passed: {} turns, digest {:016x}", run.seed, outcome.turns,
+                        outcome.digest));
+    return 0;
+}
+
+int run_all_seeds(SimRun run)
+{
+    std::uint64_t digest = 0;
+    for (std::uint64_t passed = 0; passed < run.settings->seeds; ++passed, ++run.seed) {
+        SimOutcome const outcome = run_in_child_process(run);
+        if (outcome.failure) {
+            report_failure(run, outcome);
+        } else if (!outcome.abnormal_end.empty()) {
+            println("FAIL  with seed ", run.seed, "\n    ", outcome.abnormal_end,
+                    "\nto reproduce: ", command_for(run, run.settings->filter));
+        } else {
+            digest = digest * 31 + outcome.digest;
+            continue;
+        }
+        println(passed, " seeds passed, 1 failed");
+        return 1;
+    }
+    println(fmt::format("{} seeds passed, 0 failed; digest {:016x}", run.settings->seeds, digest));
+    return 0;
+}
+
+std::string problem_with_plan(std::string const& text)
+{
+    return FaultPlan::parse(text)
+               ? std::string()
+               : fmt::format("'{}' is not a list of faults such as store,crash@120ms:4711; copy "
+                             "the list from the report of a failure",
+                             text);
 }
 
 } // namespace
@@ -270,10 +224,20 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
         ->description("number of nodes (default: 1); the first runs the program")
         ->group(group);
     app.add_option("--faults", settings.faults,
-                   "faults to inject: all, none (default), or some of yield,wake,late,deactivate,"
-                   "store,refuse,net,crash,freeze,migrate,drain,partition,failover,hangup")
+                   "faults to inject: none (default), mild, all, or a list such as mild,crash")
         ->type_name("KINDS")
         ->check([](std::string const& text) { return FaultKinds::problem_with(text); })
+        ->group(group);
+    app.add_option("--inject", settings.inject,
+                   "inject exactly these faults, as the report of a failure lists them")
+        ->type_name("FAULTS")
+        ->check(problem_with_plan)
+        ->excludes("--faults")
+        ->group(group);
+    add_duration(app, "--time", settings.time, "limit of virtual time for each test")
+        ->check([](std::string const& text) {
+            return read_duration(text) == Duration() ? "the limit must be longer than 0" : "";
+        })
         ->group(group);
     app.add_option("--repeat-as", settings.repeat_as, "")->group("");
 }
@@ -286,30 +250,11 @@ int simulate(SimSettings const& settings, Options const& options, std::vector<Si
                  fmt::format("{}", fmt::join(functions_not_simulable(), ", ")));
         return 2;
     }
-    if (settings.one_seed) {
-        run_seed(settings, options, jobs, settings.first_seed, true);
-        return 0;
-    }
-    std::uint64_t digest = 0;
-    for (std::uint64_t i = 0; i < settings.seeds; ++i) {
-        std::uint64_t const seed = settings.first_seed + i;
-        // Each seed runs in its own process, so that no state is left over from the previous seed.
-        ForkedResult const result = run_forked(
-            [&] { return run_seed(settings, options, jobs, seed, false); }, max_seed_seconds);
-        if (!result.text.empty()) {
-            println("FAIL  with seed ", seed, "\n    ", result.text);
-        }
-        if (result.exit_code != 0) {
-            println("to reproduce: ", repetition(settings, options, seed), "\n", i,
-                    " seeds passed, 1 failed");
-            output().flush();
-            return 1;
-        }
-        digest = digest * 31 + result.value;
-    }
-    println(settings.seeds, " seeds passed, 0 failed; digest ", fmt::format("{:016x}", digest));
+    SimRun const run{&settings, &options, jobs, settings.first_seed,
+                     FaultPlan::parse(settings.inject)};
+    int const code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run);
     output().flush();
-    return 0;
+    return code;
 }
 
 } // namespace detail

@@ -17,6 +17,8 @@ class App;
 
 namespace janus::detail {
 
+inline constexpr Duration default_sim_time = minutes(10);
+
 struct SimSettings {
     bool on = false;
     std::uint64_t seeds = 100;
@@ -24,7 +26,9 @@ struct SimSettings {
     bool one_seed = false;
     std::size_t nodes = 1;
     std::string faults = "none";
-    Duration time = seconds(600);
+    std::string inject; // a FaultPlan, which replaces `faults` unless it is empty
+    Duration time = default_sim_time;
+    std::string filter;    // has selected the tests, and is repeated in the command of a report
     std::string repeat_as; // the files given to janusc, for the command that reproduces a failure
 };
 

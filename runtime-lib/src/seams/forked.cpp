@@ -16,27 +16,35 @@ namespace janus::detail {
 
 namespace {
 
-[[noreturn]] void run_here(std::function<std::uint64_t()> const& function, int fd,
-                           unsigned limit_seconds)
+[[noreturn]] void run_here(std::function<std::string()> const& function, int fd, Duration limit)
 {
-    ::alarm(limit_seconds);
-    std::uint64_t const value = function();
-    bool const written = ::write(fd, &value, sizeof value) == static_cast<ssize_t>(sizeof value);
+    ::alarm(static_cast<unsigned>(limit.seconds()));
+    // The newline tells an empty value from a child that has called `exit`.
+    std::string const value = function() + '\n';
+    std::FILE* const pipe = ::fdopen(fd, "w");
+    bool const is_written =
+        pipe != nullptr && std::fwrite(value.data(), value.size(), 1, pipe) == 1;
     std::fflush(nullptr);
-    std::_Exit(written ? 0 : 1);
+    std::_Exit(is_written ? 0 : 1);
 }
 
-std::string why_killed(int signal, unsigned limit_seconds)
+std::string read_until_closed(int fd)
 {
-    if (signal == SIGALRM) {
-        return fmt::format("it did not end within {} s", limit_seconds);
+    std::string text;
+    std::array<char, 4'096> buffer{};
+    for (;;) {
+        ssize_t const size = ::read(fd, buffer.data(), buffer.size());
+        if (size > 0) {
+            text.append(buffer.data(), static_cast<std::size_t>(size));
+        } else if (size == 0 || errno != EINTR) {
+            return text;
+        }
     }
-    return fmt::format("it was ended by a signal: {}", ::strsignal(signal));
 }
 
 } // namespace
 
-ForkedResult run_forked(std::function<std::uint64_t()> const& function, unsigned limit_seconds)
+ForkedResult run_forked(std::function<std::string()> const& function, Duration limit)
 {
     std::array<int, 2> ends{};
     if (::pipe(ends.data()) != 0) {
@@ -49,24 +57,26 @@ ForkedResult run_forked(std::function<std::uint64_t()> const& function, unsigned
     }
     if (child == 0) {
         ::close(ends[0]);
-        run_here(function, ends[1], limit_seconds);
+        run_here(function, ends[1], limit);
     }
     ::close(ends[1]);
-    ForkedResult result;
-    bool const has_value = ::read(ends[0], &result.value, sizeof result.value) ==
-                           static_cast<ssize_t>(sizeof result.value);
+    std::string value = read_until_closed(ends[0]);
     ::close(ends[0]);
     int status = 0;
     while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
     }
+    ForkedResult result;
     if (WIFSIGNALED(status)) {
-        result.exit_code = 1;
-        result.text = why_killed(WTERMSIG(status), limit_seconds);
-    } else {
-        result.exit_code = WEXITSTATUS(status);
-    }
-    if (!has_value) {
-        result.value = 0; // the program called exit
+        result.has_timed_out = WTERMSIG(status) == SIGALRM;
+        result.abnormal_end =
+            result.has_timed_out
+                ? fmt::format("the run did not end within {} s", limit.seconds())
+                : fmt::format("the run was ended by a signal: {}", ::strsignal(WTERMSIG(status)));
+    } else if (WEXITSTATUS(status) != 0) {
+        result.abnormal_end = fmt::format("the program exited with code {}", WEXITSTATUS(status));
+    } else if (!value.empty()) {
+        value.pop_back();
+        result.value = std::move(value);
     }
     return result;
 }

@@ -2,18 +2,21 @@
 // run_forked runs a function in a forked copy of this process and waits for it. The process must be
 // single-threaded.
 
-#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+
+#include <janus/values/time_values.hpp>
 
 namespace janus::detail {
 
 struct ForkedResult {
-    int exit_code = 0;       // not 0 if the child failed
-    std::uint64_t value = 0; // what the function returned
-    std::string text;        // the cause, if a signal killed the child
+    std::optional<std::string> value; // what the function returned, unless the child ended earlier
+    std::string abnormal_end;         // the cause, unless the child exited with code 0
+    bool has_timed_out = false;
 };
 
-ForkedResult run_forked(std::function<std::uint64_t()> const& function, unsigned limit_seconds);
+// The child is killed after `limit`. It exits without running destructors.
+ForkedResult run_forked(std::function<std::string()> const& function, Duration limit);
 
 } // namespace janus::detail

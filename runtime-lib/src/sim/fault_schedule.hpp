@@ -33,4 +33,9 @@ struct InjectedFault {
 /// run eventually settles.
 FaultSchedule plan_faults(FaultKinds const& armed, std::uint64_t seed);
 
+/// Plans faults for a program that handles messages at `busy_times` when it is undisturbed. Most
+/// faults fall close to those times, so that they hit work in progress however short the run is.
+FaultSchedule aim_faults(FaultKinds const& armed, std::uint64_t seed,
+                         std::vector<Duration> const& busy_times);
+
 } // namespace janus::detail

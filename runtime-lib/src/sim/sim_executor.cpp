@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <janus/detail/message/body.hpp>
+#include <fmt/format.h>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/panic.hpp>
 
@@ -33,6 +33,12 @@ Envelope const* next_message(Cell const& cell)
 }
 
 } // namespace
+
+bool is_housekeeping(Cell const& cell) noexcept
+{
+    return cell.owner.load(std::memory_order_relaxed) == Owner::peer ||
+           cell.number.load(std::memory_order_relaxed) == 0;
+}
 
 SimExecutor::SimExecutor(ManualClock& clock, std::uint64_t seed, FaultKinds const& faults,
                          SimLimits limits, SimEvents* events)
@@ -96,17 +102,12 @@ void SimExecutor::forget(Runtime const* runtime)
 
 void SimExecutor::record(Cell const& cell, std::size_t node)
 {
-    std::string_view const name =
-        cell.body == nullptr ? std::string_view("starting") : cell.body->name();
-    std::string_view type;
     std::string_view message_case;
     if (Envelope const* const envelope = next_message(cell)) {
-        type = envelope->operations->type_name;
-        type = type.empty() ? "a message" : type;
         message_case = envelope->operations->case_name(const_cast<Envelope*>(envelope)->payload());
     }
     events_->turn(clock_.boot_nanoseconds(), node, cell.number.load(std::memory_order_relaxed),
-                  name, type, message_case);
+                  message_case);
 }
 
 // Most turns handle a single message, so that the messages of different actors interleave.
@@ -126,11 +127,16 @@ bool SimExecutor::run_one()
         return false;
     }
     if (turns_++ >= limits_.turns) {
-        panic("", "the program did not end within the limit of turns");
+        panic("", fmt::format("the run had not ended after {} turns; a higher --time raises this "
+                              "limit too",
+                              limits_.turns));
     }
     Cell& cell = order_.take();
     if (events_ != nullptr) {
         record(cell, node_of(cell.runtime));
+    }
+    if (!is_housekeeping(cell)) {
+        last_program_turn_ = nanoseconds(clock_.boot_nanoseconds());
     }
     Address const running = address_of(cell);
     Observer* const own = cell.runtime->observer();

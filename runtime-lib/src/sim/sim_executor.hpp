@@ -21,11 +21,16 @@
 
 namespace janus::detail {
 
+class World;
+
 struct SimLimits {
     // The program is asked to end after this time
     std::int64_t milliseconds = INT64_MAX / 1'000'000;
     std::uint64_t turns = UINT64_MAX; // the executor panics after this many turns
 };
+
+// Returns whether the cell is a peer or the scan for reminders, which run even in an idle program.
+bool is_housekeeping(Cell const& cell) noexcept;
 
 class SimExecutor final : public Executor {
 public:
@@ -57,6 +62,11 @@ public:
     void forget(Runtime const* runtime);
     // Returns whether the time limit expired while no actor was waiting in `cluster::run()`.
     bool was_cut_off() const noexcept { return cut_off_; }
+    SimLimits const& limits() const noexcept { return limits_; }
+    // Returns when a cell last ran that does more than housekeeping.
+    Duration last_program_turn() const noexcept { return last_program_turn_; }
+
+    World* world = nullptr; // the owner of this executor, if it belongs to a world
 
 private:
     std::size_t node_of(Runtime const* runtime);
@@ -87,6 +97,7 @@ private:
     std::function<void()> after_turn_;
     Observer* observer_ = nullptr;
     Address last_;
+    Duration last_program_turn_;
     bool told_to_end_ = false;
     bool cut_off_ = false;
 };

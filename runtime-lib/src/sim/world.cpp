@@ -12,12 +12,12 @@ namespace {
 // A clock whose rate is off by up to 1 % and whose wall time is off by up to ten minutes.
 class DriftingClock final : public Clock {
 public:
-    DriftingClock(Clock& truth, std::uint64_t seed)
+    DriftingClock(ManualClock& truth, std::uint64_t seed)
         : truth_(truth), drift_(static_cast<std::int64_t>(mixed(seed) % 21) - 10)
     {}
     std::int64_t boot_nanoseconds() noexcept override
     {
-        return truth_.boot_nanoseconds() / 1'000 * (1'000 + drift_);
+        return truth_.unskipped_nanoseconds() / 1'000 * (1'000 + drift_);
     }
     std::int64_t wall_nanoseconds() noexcept override
     {
@@ -25,7 +25,7 @@ public:
     }
 
 private:
-    Clock& truth_;
+    ManualClock& truth_;
     std::int64_t const drift_;
 };
 
@@ -64,9 +64,11 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
         check_progress();
     };
     store_.stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); };
-    // A single node is not observed, because observing bypasses the fast paths for messages, and
-    // those need testing too.
-    if (settings_.nodes > 1) {
+    executor_.world = this;
+    checks_.listener = settings_.listener;
+    // A single node is only observed for a listener, because observing bypasses the fast paths for
+    // messages, and those need testing too.
+    if (settings_.nodes > 1 || settings_.listener != nullptr) {
         executor_.observe_with(observer_);
         executor_.after_each_turn([this] { checks_.backpressure.drop_recovered_mailboxes(); });
     }
@@ -85,7 +87,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
 
 void World::inject(ScheduledFault const& fault)
 {
-    SeededRandom random(fault.seed);
+    SeededRandom random(mixed(fault.seed));
     std::string description = fault.kind->inject(*this, random);
     if (!description.empty()) {
         log_.write(LogLevel::info, "fault: " + description);

@@ -37,6 +37,7 @@ public:
         std::uint64_t failing_exchange = 0; // see ModelStore
         // Replaces the schedule that the seed would plan for `faults`.
         std::optional<FaultSchedule> schedule{};
+        ProgramListener* listener = nullptr; // must outlive the world
     };
 
     // All nodes write to `log` and `output`, which must outlive the world.
@@ -52,6 +53,7 @@ public:
     ActorSystem& node(std::size_t number);
     std::size_t size() const noexcept { return nodes_.size(); }
     SimExecutor& executor() noexcept { return executor_; }
+    Log& log() noexcept { return log_; }
     // These two require a world with several nodes.
     ClusterMember& member(std::size_t number);
     Peers& peers(std::size_t number);

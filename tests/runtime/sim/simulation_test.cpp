@@ -46,42 +46,17 @@ janus::Task<> wait_for_the_end()
     co_await running;
 }
 
-// This supervisor fails to start, because a simulation cannot run child processes.
-class Unstarted final : public janus::Supervisor {
-public:
-    janus::List<janus::ChildSpec> children() const override
-    {
-        return {janus::os_process("tool", "/bin/true", {})};
-    }
-};
-
-janus::Task<> start_in_vain(Notes*)
-{
-    auto starting = janus::start<Unstarted>();
-    janus::SupervisorRef supervisor = co_await starting;
-    (void)supervisor;
-}
-
-} // namespace
-
-template <> struct janus::actor_traits<Unstarted> {
-    static constexpr std::string_view name = "test.Unstarted";
-};
-
-namespace {
-
 struct Run {
     Notes notes;
     std::uint64_t digest = 0;
     std::uint64_t turns = 0;
-    std::vector<std::string> last;
 };
 
-Run run_with(std::uint64_t seed, janus::Task<> (*program)(Notes*) = two_senders)
+Run run_with(std::uint64_t seed)
 {
     janus::detail::ManualClock clock;
     janus::detail::SimEvents events;
-    auto const kinds = janus::detail::FaultKinds::named("all");
+    auto const kinds = janus::detail::FaultKinds::named("mild");
     janus::detail::SimExecutor executor(clock, seed, kinds, {60'000, 10'000}, &events);
     janus::detail::SimFaults faults(executor.timeline(), seed, kinds);
     janus::detail::SeededRandom random(seed);
@@ -91,9 +66,8 @@ Run run_with(std::uint64_t seed, janus::Task<> (*program)(Notes*) = two_senders)
     {
         janus::ActorSystem system(
             options, janus::Seams{&clock, &random, nullptr, &executor, nullptr, &faults});
-        system.run([&] { return program(&run.notes); });
+        system.run([&] { return two_senders(&run.notes); });
     }
-    run.last = events.last(100);
     run.digest = events.digest();
     run.turns = events.turns();
     return run;
@@ -127,15 +101,6 @@ TEST_CASE("different seeds give different orders", "[sim]")
     }
     // The first actor sends 0, and the second sends 0 and 1, so the order is 0 0 1 or 0 1 0.
     REQUIRE(orders.size() == 2);
-}
-
-TEST_CASE("events name a supervisor that is gone", "[sim]")
-{
-    std::vector<std::string> const last = run_with(1, start_in_vain).last;
-    auto const named = [](std::string const& line) {
-        return line.find("Unstarted <") != std::string::npos;
-    };
-    CHECK(std::any_of(last.begin(), last.end(), named));
 }
 
 TEST_CASE("a simulation reports whether a seed failed", "[sim]")

@@ -30,6 +30,9 @@ void Checks::arrives(Crossing const& message)
 
 void Checks::takes(Cell& cell, Envelope const& envelope)
 {
+    if (listener != nullptr && cell.owner != Owner::peer) {
+        listener->on_message(cell, envelope);
+    }
     if (cell.runtime->nodes != nullptr) {
         order.takes(cell, envelope);
     }
@@ -49,6 +52,9 @@ void Checks::drops(Envelope const& envelope)
 
 void Checks::wakes(GrainActivation& grain)
 {
+    if (listener != nullptr) {
+        listener->on_activation(grain);
+    }
     commits.wakes(grain);
     progress.wakes(grain);
 }

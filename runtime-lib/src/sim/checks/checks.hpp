@@ -11,6 +11,7 @@
 #include "sim/checks/order_check.hpp"
 #include "sim/checks/progress_check.hpp"
 #include "sim/checks/reference_model.hpp"
+#include "sim/program_listener.hpp"
 
 namespace janus::detail {
 
@@ -41,6 +42,7 @@ public:
     CommitCheck commits;
     BackpressureCheck backpressure;
     ProgressCheck progress;
+    ProgramListener* listener = nullptr;
 
 private:
     Verdict& verdict_;

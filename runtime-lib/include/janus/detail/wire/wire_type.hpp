@@ -72,6 +72,8 @@ struct WireType {
     WireType const* element = nullptr;
     Protocols (*protocols)() = nullptr;   // accepted by an actor reference
     ReplyWireType const* reply = nullptr; // expected by a `Reply`
+    // Returns the name of the current case of a sum or an enum. It is null for other types.
+    std::string_view (*case_name)(void const* value) = nullptr;
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -248,6 +250,18 @@ template <class T> std::size_t count_parts(void const* place)
     }
 }
 
+template <class T> std::string_view current_case_name(void const* place)
+{
+    T const& value = *static_cast<T const*>(place);
+    if constexpr (std::is_enum_v<T>) {
+        return enum_name(value);
+    } else if constexpr (ResultShape<T>) {
+        return value.is_ok() ? "Ok" : "Err";
+    } else {
+        return janus::case_name(value);
+    }
+}
+
 template <class T> void make_element(T& collection, std::size_t index, PartVisitor& visitor)
 {
     using Element = typename T::value_type;
@@ -401,6 +415,9 @@ template <class T> constexpr WireType describe_wire_type()
     }
     if constexpr (has_parts || (std::is_enum_v<T> && HasTypeInfo<T>)) {
         type.count = &count_parts<T>;
+    }
+    if constexpr (ResultShape<T> || (HasTypeInfo<T> && (std::is_enum_v<T> || Sum<T>))) {
+        type.case_name = &current_case_name<T>;
     }
     if constexpr (has_parts && has_default_parts<T>()) {
         type.make = &make_part<T>;

@@ -1,0 +1,21 @@
+#pragma once
+// A ProgramListener is notified of what the program's own actors and grains do in a simulated
+// world. Its methods are called in the turn of the actor concerned, and must not affect the run.
+
+#include <janus/detail/message/envelope.hpp>
+
+namespace janus::detail {
+
+class GrainActivation;
+struct Cell;
+
+class ProgramListener {
+public:
+    virtual void on_message(Cell& receiver, Envelope const& envelope) = 0;
+    virtual void on_activation(GrainActivation& grain) = 0;
+
+protected:
+    ~ProgramListener() = default;
+};
+
+} // namespace janus::detail
