@@ -51,6 +51,7 @@ constexpr std::array headers{
                            "trap_exits unlink unregister_name whereis "},
     Header{"select.hpp", " Selecting "},
     Header{"serialized.hpp", " Serialized "},
+    Header{"sim.hpp", " sim_* "},
     Header{"sorted_map.hpp", " SortedMap "},
     Header{"supervisor.hpp", " AutoShutdown Backoff ChildSpec ChildStatus Intensity Restart "
                              "Shutdown Strategy Supervisor SupervisorRef child pool start "},

@@ -26,6 +26,7 @@
 #include <janus/program.hpp>
 #include <janus/registry.hpp>
 #include <janus/select.hpp>
+#include <janus/sim.hpp>
 #include <janus/sorted_map.hpp>
 #include <janus/supervisor.hpp>
 #include <janus/system.hpp>

@@ -119,6 +119,7 @@ public:
         }
         if (slot->kind == ExprKind::call) {
             refuse_part_of_option(as<Call>(*slot));
+            check_function_for_node(as<Call>(*slot));
         }
         if (slot->kind == ExprKind::call &&
             is_runtime_method(*as<Call>(*slot).function, "Reply", "send")) {
@@ -161,6 +162,50 @@ private:
                                         call.function->name, local->name)}
                             .at(call.arguments[whole]->span, "the whole option is borrowed here"));
                 }
+            }
+        }
+    }
+
+    /// Checks the function that `sim.on` runs on another node. Its captures are copied as they are,
+    /// so they must not refer to anything on the caller's node.
+    void check_function_for_node(Call& call)
+    {
+        if (call.function->cpp_name != "janus::sim_on") {
+            return;
+        }
+        Expr* action = call.arguments[1];
+        while (action->kind == ExprKind::convert) {
+            action = as<Convert>(*action).operand;
+        }
+        if (action->kind == ExprKind::closure) {
+            refuse_shared(as<Closure>(*action), action->span);
+            refuse_local_references(as<Closure>(*action));
+        } else if (action->kind != ExprKind::function_reference) {
+            diagnostics_.add(
+                Diagnostic{Code::S3002, action->span,
+                           "`sim.on` cannot tell what this function value refers to"}
+                    .suggest("write the closure in the call, or pass the name of a function"));
+        }
+    }
+
+    void refuse_local_references(Closure const& closure)
+    {
+        auto const rule = [](ValuePart part) -> PartVerdict {
+            bool const is_local = part.type->kind == TypeKind::function ||
+                                  part.type->kind == TypeKind::dyn || is_handle(part.type);
+            return is_local ? PartVerdict{RejectPart{}} : InspectPart{};
+        };
+        for (Local const* local : closure.captures) {
+            if (find_rejected_part(program_.types, local->type, rule)) {
+                diagnostics_.add(
+                    Diagnostic{Code::S3002, closure.span,
+                               fmt::format("this function runs on another node, where `{}` is "
+                                           "not valid",
+                                           local->name)}
+                        .note("references to actors, functions and handles belong to one node")
+                        .suggest("name the grain inside the function, or return an actor from the "
+                                 "function and send it the reference in a message")
+                        .at(local->span, fmt::format("`{}` declared here", local->name)));
             }
         }
     }

@@ -46,6 +46,7 @@ constexpr std::array libraries{
     Library{"std/os", "os"},
     Library{"std/process", "process"},
     Library{"std/random", "random"},
+    Library{"std/sim", "sim"},
     Library{"std/string", "string"},
     Library{"std/time", "time"},
     Library{"std/url", "url"},

@@ -2,7 +2,7 @@
 
 namespace janus::semantics {
 
-/// Declares monitors, links, names, supervisors, and the functions of `cluster` and `grain`.
+/// Declares monitors, links, names, supervisors, and the functions of `cluster`, `sim` and `grain`.
 std::string_view prelude_actors()
 {
     return R"JANUS(
@@ -23,6 +23,13 @@ extern func cluster.here() -> String = "janus::cluster::here"
 extern func cluster.tree() -> String = "janus::cluster::tree"
 extern func cluster.sweep(now: Timestamp) = "janus::cluster::sweep"
 extern func cluster.sweep(now_ms: i64) = "janus::cluster::sweep"
+extern func sim.is_running() -> bool = "janus::sim_is_running"
+@waits extern func sim.on[T](node: String, action: async fn() -> !T) -> !T = "janus::sim_on"
+@waits extern func sim.kill(node: String) = "janus::sim_kill"
+@waits extern func sim.drain(node: String) = "janus::sim_drain"
+@waits extern func sim.partition(nodes: [String], from_store: bool = false) = "janus::sim_partition"
+@waits extern func sim.heal() = "janus::sim_heal"
+@optional @waits extern func sim.add_node(offers: [String] = []) -> String = "janus::sim_add_node"
 extern func cancel(timer: Timer) = "janus::cancel"
 extern func link[M](actor: ActorRef[M]) = "janus::link"
 extern func unlink[M](actor: ActorRef[M]) = "janus::unlink"
