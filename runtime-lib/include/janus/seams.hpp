@@ -93,6 +93,7 @@ namespace detail {
 class FileSystem;
 class Net;
 class SimulationObserver;
+struct ProgramTypes;
 
 struct Runnable;
 class Scheduler;
@@ -128,6 +129,8 @@ struct Seams {
     detail::Net* net = nullptr;                         ///< The network between nodes.
     detail::Net* sockets = nullptr;                     ///< The network behind `std.net`.
     detail::SimulationObserver* sim_observer = nullptr; ///< Checks invariants in a simulation.
+    /// The grain and message types of this system, if it must not have all that the process links.
+    detail::ProgramTypes const* types = nullptr;
 };
 
 } // namespace janus

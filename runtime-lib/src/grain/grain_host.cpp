@@ -12,6 +12,7 @@
 #include "actor/lifecycle.hpp"
 #include "grain/schemas.hpp"
 #include "grain/unread_state.hpp"
+#include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
@@ -80,9 +81,14 @@ GrainHost::~GrainHost()
     }
 }
 
+std::vector<GrainType const*> GrainHost::types() const
+{
+    return runtime_.types != nullptr ? runtime_.types->grains : program_grain_types();
+}
+
 Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
 {
-    for (GrainType const* const known : program_grain_types()) {
+    for (GrainType const* const known : types()) {
         if (known->name == type && takes_all(protocols_of(*known->kind), protocols) &&
             !known->key_text(key).empty()) {
             return find(*known, std::move(key));

@@ -85,6 +85,8 @@ public:
     std::vector<std::uint32_t> hibernating();
 
     Runtime& runtime() { return runtime_; }
+    /// Returns the grain types of the program that this node runs.
+    std::vector<GrainType const*> types() const;
 
     // This is set before the first lookup. It is null outside a cluster.
     GrainRoutes* routes = nullptr;

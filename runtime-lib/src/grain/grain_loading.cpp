@@ -165,7 +165,7 @@ void GrainActivation::release_claims()
     for (std::string_view const older : type_.former_names) {
         // If another grain type still has that name, the claim may belong to its grain on this
         // node.
-        if (!route_ || std::ranges::count(program_grain_types(), older, &GrainType::name) == 0) {
+        if (!route_ || std::ranges::count(host_.types(), older, &GrainType::name) == 0) {
             host_.release({std::string(older), key_});
         }
     }

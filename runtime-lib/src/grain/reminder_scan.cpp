@@ -23,9 +23,9 @@ constexpr std::size_t scan_page_size = 4'096;
 
 using GrainTypes = std::vector<GrainType const*>;
 
-GrainTypes types_with_stored_reminders()
+GrainTypes types_with_stored_reminders(GrainHost const& host)
 {
-    GrainTypes types = program_grain_types();
+    GrainTypes types = host.types();
     std::erase_if(types, [](GrainType const* type) {
         return !type->has_reminder_hook || type->persist == Persist::never;
     });
@@ -115,7 +115,7 @@ private:
 
 void start_reminder_scan(GrainHost& host)
 {
-    GrainTypes types = types_with_stored_reminders();
+    GrainTypes types = types_with_stored_reminders(host);
     if (types.empty()) {
         return;
     }

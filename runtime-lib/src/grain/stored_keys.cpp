@@ -18,7 +18,7 @@ namespace {
 std::vector<std::string> stored_names(std::string_view name)
 {
     std::vector<std::string> names{std::string(name)};
-    for (GrainType const* const type : program_grain_types()) {
+    for (GrainType const* const type : host_of(current_runtime()).types()) {
         if (type->name == name) {
             names.insert(names.end(), type->former_names.begin(), type->former_names.end());
         }

@@ -112,7 +112,8 @@ public:
     NameRegistry* names = nullptr;
     GrainDirectory* grains = nullptr;
     RootSupervisors* root_supervisors = nullptr;
-    NodeDirectory* nodes = nullptr; // null unless the node is in a cluster
+    NodeDirectory* nodes = nullptr;      // null unless the node is in a cluster
+    ProgramTypes const* types = nullptr; // null if the node has all types of the process
     List<String> arguments;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
     bool logs_json = false;

@@ -72,7 +72,7 @@ Member ClusterMember::describe_self()
         self.address = String(given.advertise.empty() ? reachable_address(bound) : given.advertise);
         offers = verified_offers(given.offers);
     }
-    for (GrainType const* const type : program_grain_types()) {
+    for (GrainType const* const type : placement_.host.types()) {
         // A simulated node offers every capability unless its options list some.
         if (std::ranges::all_of(type->capabilities, [&](std::string_view capability) {
                 return tcp_ != nullptr

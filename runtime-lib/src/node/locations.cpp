@@ -37,7 +37,7 @@ char const* migration_error(Placement& placement, Address grain, Member const* t
     if (!grain.is_grain()) {
         return "cannot_move";
     }
-    auto const types = program_grain_types();
+    auto const types = placement.host.types();
     GrainType const& type =
         **std::ranges::find(types, placement.host.name_of(grain.generation).type, &GrainType::name);
     return !type.can_migrate                     ? "cannot_move"

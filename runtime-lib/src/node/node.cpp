@@ -74,6 +74,7 @@ Node::Node(Options options, Seams seams)
     runtime_->logs_json = options_.logs_json;
     runtime_->trusted_proxies = options_.trusted_proxies;
     runtime_->uses_forwarded_header = options_.uses_forwarded_header;
+    runtime_->types = seams.types;
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
     runtime_->root_supervisors = roots_.get();

@@ -35,7 +35,7 @@ void Balancer::drain(std::function<void(bool is_empty)> report)
     bool const has_migrations =
         placement_.migrations.use_count() > 1; // read first: a migration may add a grain
     auto counts = placement_.counts();
-    bool const has_more = std::ranges::any_of(program_grain_types(), [&](GrainType const* type) {
+    bool const has_more = std::ranges::any_of(placement_.host.types(), [&](GrainType const* type) {
         return counts[type->name] != 0 && placement_.has_another(*type);
     });
     report(!has_more && !has_migrations && placement_.migrations.use_count() == 1 &&

@@ -111,7 +111,7 @@ World::~World()
     }
 }
 
-std::size_t World::start_another(List<String> offers)
+std::size_t World::start_another(List<String> offers, ProgramTypes const* types)
 {
     std::size_t const number = nodes_.size();
     Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
@@ -125,9 +125,9 @@ std::size_t World::start_another(List<String> offers)
     }
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
-        options,
-        Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-              &made.files, made.stores.get(), made.net.get(), made.sockets.get(), &checks_});
+        options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
+                       &made.files, made.stores.get(), made.net.get(), made.sockets.get(), &checks_,
+                       types != nullptr ? types : settings_.types});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
         made.member = &made.system->node().join(made.clock);

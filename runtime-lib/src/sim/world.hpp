@@ -33,8 +33,9 @@ public:
         std::size_t nodes = 1;
         FaultKinds faults{};
         SimLimits limits{600'000, 50'000'000};
-        Options options{};                  // used by every node
-        std::uint64_t failing_exchange = 0; // see ModelStore
+        Options options{};                   // used by every node
+        std::uint64_t failing_exchange = 0;  // see ModelStore
+        ProgramTypes const* types = nullptr; // null for all types of the process
         // Replaces the schedule that the seed would plan for `faults`.
         std::optional<FaultSchedule> schedule{};
         ProgramListener* listener = nullptr; // must outlive the world
@@ -73,7 +74,8 @@ public:
     // Drains the node, which ends when its grains have migrated.
     void drain(std::size_t number);
     // Starts another node and returns its number. If `offers` is empty, it has every capability.
-    std::size_t start_another(List<String> offers = {});
+    // If `types` is set, the node runs that version of the program instead of `Settings::types`.
+    std::size_t start_another(List<String> offers = {}, ProgramTypes const* types = nullptr);
     // Suspends the node for the given time, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
     // Cuts the link in one direction.
