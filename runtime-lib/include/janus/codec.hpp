@@ -29,4 +29,17 @@ template <class T> Option<T> decode(std::string_view bytes, Unknown policy = Unk
     return found ? Option<T>(std::move(value)) : Option<T>();
 }
 
+namespace detail {
+
+// Encodes the key of a grain. These bytes identify the grain's row and must never change, so enums
+// keep their numbers here. `janusc schema diff` rejects a change of these numbers.
+template <class Key> Option<std::string> encode_key(Key const& key)
+{
+    StateWriter writer(Enums::by_number);
+    writer.write_field(1, key);
+    return writer.failed() ? Option<std::string>() : Option<std::string>(writer.take());
+}
+
+} // namespace detail
+
 } // namespace janus

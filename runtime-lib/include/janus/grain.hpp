@@ -35,7 +35,7 @@ template <class K, class Key>
 Task<Result<List<K>>> keys_as(String type, String prefix, Option<K> after, std::int64_t limit)
 {
     bool (*const fits)(std::string_view) = [](auto key) { return decode<Key>(key).is_some(); };
-    std::string const last = after ? encoded_key(encode(Key(*after))) : std::string();
+    std::string const last = after ? encoded_key(encode_key(Key(*after))) : std::string();
     auto listing = stored_keys(type, prefix, last, limit, fits);
     Result<List<Bytes>> found = co_await listing;
     if (found.is_error()) {
@@ -54,7 +54,7 @@ ActorRef<typename actor_traits<T>::message> grain_in(Runtime& runtime, Parts&&..
     using Key = typename actor_traits<T>::key;
     Key const key(std::forward<Parts>(parts)...);
     return ActorRef<typename actor_traits<T>::message>(
-        find_grain(runtime, grain_type<T>(), encoded_key(encode(key))));
+        find_grain(runtime, grain_type<T>(), encoded_key(encode_key(key))));
 }
 
 } // namespace detail

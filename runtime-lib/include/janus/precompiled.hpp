@@ -93,7 +93,7 @@ template <class K, class V> void use_map(HashMap<K, V> map, K key, V value)
 template <class T> void use_key(T part)
 {
     std::tuple<T> const key(std::move(part));
-    println(decode<std::tuple<T>>(encoded_key(encode(key))));
+    println(decode<std::tuple<T>>(encoded_key(encode_key(key))));
 }
 
 template <class T> void use_main(T (*plain)(), Task<T> (*waiting)())

@@ -63,6 +63,40 @@ bool StateWriter::descend()
     return !failed_;
 }
 
+// Another version of the program may have given the case fields, which are written back.
+void StateWriter::write_enum(detail::EnumNames const& names, std::uint64_t bits)
+{
+    UnknownFields const* const fields = kept_ ? nested_in(kept_, names.tag_of(bits)) : nullptr;
+    if (fields == nullptr) {
+        names.append(bytes_, bits);
+        return;
+    }
+    std::size_t const start = bytes_.size();
+    detail::append_varint(bytes_, names.tag_of(bits));
+    bytes_ += fields->bytes;
+    close_counted(start);
+}
+
+std::uint64_t StateReader::read_enum_name(detail::EnumNames const& names, std::string_view body)
+{
+    detail::ByteCursor from(body);
+    std::uint64_t bits = 0;
+    if (!names.read(from, bits)) {
+        fail("is a case that the program does not know");
+        return 0;
+    }
+    if (!from.at_end()) {
+        UnknownFields fields;
+        UnknownFields* const outer = std::exchange(kept_, &fields);
+        read_nested(from.rest(), [] {});
+        kept_ = outer;
+        if (!fields.is_empty()) {
+            kept_->nested[names.tag_of(bits)] = std::move(fields);
+        }
+    }
+    return bits;
+}
+
 std::string StateReader::place() const
 {
     std::string text;

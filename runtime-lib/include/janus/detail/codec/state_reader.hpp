@@ -130,6 +130,9 @@ private:
     template <class Read> void read_nested(std::string_view bytes, Read read);
     template <class T> void read_value(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_body(std::string_view body, T& value);
+    // Returns the bits of the value.
+    std::uint64_t read_enum_name(detail::EnumNames const& names, std::string_view body);
+    template <class T> void read_enum(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_number(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_float(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_sequence(std::string_view body, T& value);

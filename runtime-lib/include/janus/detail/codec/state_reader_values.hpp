@@ -142,14 +142,7 @@ template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& f
         read_number(kind, from, count);
         value = Timestamp::from_milliseconds(count);
     } else if constexpr (std::is_enum_v<T>) {
-        std::underlying_type_t<T> number{};
-        read_number(kind, from, number);
-        value = static_cast<T>(number);
-        if constexpr (HasTypeInfo<T>) {
-            if (!is_known_value(value)) {
-                fail("has a value that the program does not know");
-            }
-        }
+        read_enum(kind, from, value);
     } else if constexpr (std::is_floating_point_v<T>) {
         read_float(kind, from, value);
     } else if constexpr (static_kind<T>() != Kind::bytes) {
@@ -194,6 +187,25 @@ template <class T> void StateReader::read_body(std::string_view body, T& value)
     } else {
         static_assert(Record<T>, "this type cannot be stored");
         read_nested(body, [&] { value.serialize(*this, 0u); });
+    }
+}
+
+// An enum is a number in the key of a grain, and in a state that an earlier Janus has stored.
+template <class T> void StateReader::read_enum(Kind kind, detail::ByteCursor& from, T& value)
+{
+    if constexpr (detail::NamedEnum<T>) {
+        if (kind == Kind::bytes) {
+            value = static_cast<T>(read_enum_name(detail::enum_names<T>, from.counted()));
+            return;
+        }
+    }
+    std::underlying_type_t<T> number{};
+    read_number(kind, from, number);
+    value = static_cast<T>(number);
+    if constexpr (detail::NamedEnum<T>) {
+        if (!detail::is_known_value(value)) {
+            fail("has a value that the program does not know");
+        }
     }
 }
 
@@ -335,7 +347,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
                             std::index_sequence<indexes...>)
 {
     auto const read = [&]<std::size_t index>(std::integral_constant<std::size_t, index>) {
-        if (detail::field_tag(detail::case_keys<T>()[index]) != tag) {
+        if (detail::field_tag(detail::case_key<T>(index)) != tag) {
             return false;
         }
         using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;

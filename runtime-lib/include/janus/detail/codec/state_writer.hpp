@@ -15,6 +15,7 @@
 #include <boost/core/nvp.hpp>
 
 #include <janus/detail/codec/codec_format.hpp>
+#include <janus/detail/codec/enum_names.hpp>
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/values.hpp>
@@ -31,21 +32,15 @@ concept TimeShape = std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>;
 template <class T>
 concept SequenceShape = ListLike<T> || SetShape<T> || MapShape<T> || ArrayShape<T>;
 
-// Returns the stored names of a sum's cases.
-template <class T> constexpr auto const& case_keys()
-{
-    if constexpr (requires { type_info<T>::stored_cases; }) {
-        return type_info<T>::stored_cases;
-    } else {
-        return type_info<T>::cases;
-    }
-}
+// Selects how enums are encoded. Only the keys of grains use numbers; see `encode_key`.
+enum class Enums : std::uint8_t { by_name, by_number };
 
 // Returns the kind that `T` is always encoded with, or `mixed` if that depends on the value.
-template <class T> constexpr WireKind static_kind()
+template <class T> constexpr WireKind static_kind([[maybe_unused]] Enums enums = Enums::by_name)
 {
     if constexpr (std::is_enum_v<T>) {
-        return static_kind<std::underlying_type_t<T>>();
+        bool const is_named = NamedEnum<T> && enums == Enums::by_name;
+        return is_named ? WireKind::bytes : static_kind<std::underlying_type_t<T>>();
     } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, char32_t>) {
         return WireKind::unsigned_number;
     } else if constexpr (Integer<T>) {
@@ -57,7 +52,7 @@ template <class T> constexpr WireKind static_kind()
     } else if constexpr (OptionShape<T>) {
         return WireKind::mixed;
     } else if constexpr (BoxShape<T> || UniqueShape<T>) {
-        return static_kind<typename T::value_type>();
+        return static_kind<typename T::value_type>(enums);
     } else if constexpr (TimeShape<T>) {
         return WireKind::signed_number;
     } else {
@@ -77,6 +72,7 @@ public:
     // the writer. `depth` is the nesting depth of the place where the output will be inserted.
     explicit StateWriter(UnknownFields* kept = nullptr, int depth = 0) : kept_(kept), depth_(depth)
     {}
+    explicit StateWriter(detail::Enums enums) : enums_(enums) {}
 
     template <class T> StateWriter& operator&(boost::serialization::nvp<T> const& field)
     {
@@ -137,6 +133,7 @@ private:
     bool descend();
     void ascend() { --depth_; }
 
+    void write_enum(detail::EnumNames const& names, std::uint64_t bits);
     template <class T> Kind write_value(T const& value);
     template <class T> void write_body(T const& value);
     template <class T> void write_sequence(T const& elements);
@@ -148,6 +145,7 @@ private:
     std::string bytes_;
     UnknownFields* kept_ = nullptr; // the unknown fields of the value being written
     int depth_ = 0;
+    detail::Enums enums_ = detail::Enums::by_name;
     bool failed_ = false;
 };
 
@@ -155,6 +153,12 @@ template <class T> detail::WireKind StateWriter::write_value(T const& value)
 {
     using namespace detail;
     if constexpr (std::is_enum_v<T>) {
+        if constexpr (NamedEnum<T>) {
+            if (enums_ == Enums::by_name) {
+                write_enum(enum_names<T>, enum_bits(value));
+                return Kind::bytes;
+            }
+        }
         return write_value(static_cast<std::underlying_type_t<T>>(value));
     } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, char32_t>) {
         append_varint(bytes_, static_cast<std::uint32_t>(value));
@@ -237,7 +241,7 @@ std::vector<ElementFingerprint> StateWriter::fingerprints_of(T const& collection
 template <class T> void StateWriter::write_sequence(T const& elements)
 {
     using Element = typename T::value_type;
-    constexpr Kind kind = detail::static_kind<Element>();
+    Kind const kind = detail::static_kind<Element>(enums_);
     UnknownFields* const outer = kept_;
     bool const keeps = outer && !outer->elements.empty();
     if (keeps) {
@@ -290,7 +294,7 @@ template <class T> void StateWriter::write_case(std::uint32_t tag, T const& payl
 
 template <class T> void StateWriter::write_sum(T const& sum)
 {
-    std::uint32_t const tag = detail::field_tag(detail::case_keys<T>()[sum.value.index()]);
+    std::uint32_t const tag = detail::field_tag(detail::case_key<T>(sum.value.index()));
     detail::visit_case(sum, [&](auto const& payload) { write_case(tag, payload); });
 }
 

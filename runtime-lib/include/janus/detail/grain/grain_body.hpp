@@ -255,7 +255,7 @@ template <class T> std::string key_text_of(std::string const& bytes)
 {
     using Key = typename actor_traits<T>::key;
     Option<Key> const key = decode<Key>(bytes);
-    bool const fits = key.is_some() && encode(*key) == Option<std::string>(bytes);
+    bool const fits = key.is_some() && encode_key(*key) == Option<std::string>(bytes);
     return fits ? to_text(*key).to_std() : std::string();
 }
 
@@ -363,13 +363,13 @@ Address find_grain(Runtime& runtime, GrainType const& type, std::string key);
 template <class T, class... Parts> Address grain_address(Runtime& runtime, Parts const&... parts)
 {
     typename actor_traits<T>::key const key(parts...);
-    return find_grain(runtime, grain_type<T>(), encoded_key(encode(key)));
+    return find_grain(runtime, grain_type<T>(), encoded_key(encode_key(key)));
 }
 
 template <class T, class... Parts> Body* make_guard_of(Cell& cell, Parts const&... parts)
 {
     typename actor_traits<T>::key const key(parts...);
-    return make_grain_guard(cell, grain_type<T>(), encoded_key(encode(key)));
+    return make_grain_guard(cell, grain_type<T>(), encoded_key(encode_key(key)));
 }
 
 } // namespace janus::detail
