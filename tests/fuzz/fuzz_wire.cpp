@@ -33,6 +33,8 @@ std::vector<std::string> right_messages()
     cargo.map.set(janus::String("k"), {1, 2});
     cargo.deque.push_back(janus::Option<std::int64_t>(7));
     cargo.shapes.push({sample::Shape::Rect{3, janus::String("r")}});
+    cargo.level = sample::Level::High;
+    cargo.rights = two_versions::NewRights::All;
     cargo.chain.next = janus::Box<sample::Chain>(sample::Chain{2, {}});
     janus::ActorRef<PortMsg> const actor({&cell, 1, 5});
     two_nodes::Caller<janus::String> caller;

@@ -46,8 +46,9 @@ struct Hello {
     // The range of wire versions that the node supports. Two nodes use the newest version that they
     // share. A release that raises `version` must keep supporting the previous version, so that
     // nodes can be upgraded one by one.
-    std::uint32_t version = 1;
-    std::uint32_t oldest_version = 1;
+    // Version 1 encoded enums by position, and was never part of a release.
+    std::uint32_t version = 2;
+    std::uint32_t oldest_version = 2;
     String cluster;
     std::uint64_t node = 0;
     std::uint64_t to = 0;       // the intended node, because addresses are reused
@@ -101,7 +102,7 @@ struct MessageHead {
     static constexpr std::int64_t overdue = -1; // the `delay` of a transferred mailbox's messages
 
     ActorName to;
-    String type;
+    String type; // see `wire_names_of`
     std::uint32_t revision = 0;
     List<ActorName> callers; // see remote_chain.hpp
     std::int64_t delay = 0;  // milliseconds left on a timer that migrates with its grain

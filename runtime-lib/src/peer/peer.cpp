@@ -192,12 +192,9 @@ bool Peer::resume_link(std::unique_ptr<Stream> stream, Hello const& hello)
         return false;
     }
     reader_.allow(FrameReader::max_member_frame);
-    if (hello.types != message_type_digest() && !std::exchange(has_sent_types_, true)) {
-        TypesFrame frame;
-        for (MessageTypeEntry const& type : message_type_list()) {
-            frame.types.push({String(type.name), type.revision, type.fields});
-        }
-        reliable_link_.send(frame);
+    if (hello.types != message_type_digest(cell().runtime->types) &&
+        !std::exchange(has_sent_types_, true)) {
+        reliable_link_.send(TypesFrame{message_type_list(cell().runtime->types)});
     }
     return true;
 }
@@ -205,25 +202,9 @@ bool Peer::resume_link(std::unique_ptr<Stream> stream, Hello const& hello)
 // Logs the differences between the two programs' message types before the first message fails.
 void Peer::on_types(TypesFrame const& frame)
 {
-    if (std::exchange(has_compared_types_, true)) {
-        return;
-    }
-    std::string const node = described();
-    for (MessageTypeEntry const& ours : message_type_list()) {
-        auto const theirs =
-            std::find_if(frame.types.begin(), frame.types.end(), [&](auto const& type) {
-                return std::get<0>(type).view() == ours.name && std::get<1>(type) == ours.revision;
-            });
-        std::string const type = message_type_text(ours.name, ours.revision);
-        if (theirs == frame.types.end()) {
-            cell().runtime->log().write(
-                LogLevel::warning,
-                fmt::format("{} does not know {}: such messages to it fail with Unhandled", node,
-                            type));
-        } else if (std::get<2>(*theirs) != ours.fields) {
-            cell().runtime->log().write(LogLevel::info,
-                                        fmt::format("{} has different fields in {}", node, type));
-        }
+    if (!std::exchange(has_compared_types_, true)) {
+        Runtime& runtime = *cell().runtime;
+        log_type_differences(runtime.log(), described(), frame.types, runtime.types);
     }
 }
 
@@ -235,7 +216,7 @@ Hello Peer::hello() const
     hello.attempt = stream_;
     hello.to = node_;
     hello.received = reliable_link_.received();
-    hello.types = message_type_digest();
+    hello.types = message_type_digest(cell().runtime->types);
     return hello;
 }
 

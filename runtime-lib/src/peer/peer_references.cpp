@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "message/grain_directory.hpp"
 #include "peer/peer.hpp"
 
@@ -29,6 +31,11 @@ ActorName PeerReferences::export_actor(Address actor)
         }
     }
     return name;
+}
+
+void PeerReferences::report_unsent_reply(std::string_view reason)
+{
+    peers_.runtime().warn(fmt::format("a reply cannot leave this node: {}", reason));
 }
 
 Address PeerReferences::import_actor(ActorName const& name, Protocols const& protocols)

@@ -19,6 +19,7 @@ public:
     std::uint64_t this_node() const noexcept override;
     ActorName export_actor(Address actor) override;
     std::uint64_t new_call() override { return next_call_.fetch_add(1, std::memory_order_relaxed); }
+    void report_unsent_reply(std::string_view reason) override;
     Address import_actor(ActorName const& name, Protocols const& protocols) override;
     void call_opened(std::uint64_t call, ReplySlot& slot) override;
     void send_reply(std::uint64_t call, EncodedReply reply) noexcept override;

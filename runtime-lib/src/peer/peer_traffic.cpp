@@ -83,8 +83,8 @@ void Peer::send_message(Address to, Envelope* envelope, std::int64_t delay)
     } else {
         sent_ = {to,
                  message.type,
-                 {references_.export_actor(to), String(message.type->name), message.type->revision,
-                  std::move(callers), delay}};
+                 {references_.export_actor(to), wire_names_of(*message.type),
+                  message.type->revision, std::move(callers), delay}};
         std::string frame;
         append_message(frame, encode(sent_.head).unwrap(), message.bytes);
         is_bulk ? bulk_.add(std::exchange(sent_, {}).to, std::move(frame))
@@ -219,7 +219,8 @@ bool Peer::on_message_head(std::string_view head)
     Option<MessageHead> found = decode<MessageHead>(head);
     received_ = {};
     if (found) {
-        received_.type = find_message_type(found->type.view(), found->revision);
+        received_.type =
+            find_message_type(found->type.view(), found->revision, cell().runtime->types);
         received_.head = *found;
     }
     return found.is_some();

@@ -12,5 +12,6 @@ inline constexpr std::string_view calls = "#3";
 inline constexpr std::string_view request = "#4"; // index of the call that this message asks for
 inline constexpr std::string_view acknowledged = "#5"; // whether the handler's return is the reply
 inline constexpr std::string_view time_left = "#6";    // milliseconds until the request times out
+inline constexpr std::string_view padding = "#7";      // never read; see `bytes_needed_for`
 
 } // namespace janus::detail::wire_field

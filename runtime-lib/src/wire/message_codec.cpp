@@ -89,7 +89,7 @@ EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table)
     ValueWriter writer(table);
     writer.field(wire_field::content, envelope.payload(), type->type);
     write_request(writer, envelope, table);
-    writer.write_calls();
+    writer.finish();
     if (writer.failed()) {
         return {nullptr, {}, {}, writer.reason()};
     }

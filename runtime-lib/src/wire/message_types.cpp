@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
-#include <tuple>
+#include <map>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "message/program_types.hpp"
 #include "wire/type_hash.hpp"
 
 namespace janus {
@@ -17,11 +19,11 @@ constinit std::atomic<WireMessage const*> last_message_type{nullptr};
 
 } // namespace
 
-WireMessage::WireMessage(std::string_view name_, std::uint32_t revision_,
-                         detail::PayloadOperations const& payload_, detail::WireType const& type_,
-                         void (*create_)(void* place)) noexcept
-    : name(name_), revision(revision_), payload(payload_), type(type_), create(create_),
-      next(last_message_type.load(std::memory_order_relaxed))
+WireMessage::WireMessage(std::string_view name_, std::span<std::string_view const> former_names_,
+                         std::uint32_t revision_, detail::PayloadOperations const& payload_,
+                         detail::WireType const& type_, void (*create_)(void* place)) noexcept
+    : name(name_), former_names(former_names_), revision(revision_), payload(payload_), type(type_),
+      create(create_), next(last_message_type.load(std::memory_order_relaxed))
 {
     last_message_type.store(this, std::memory_order_release);
 }
@@ -30,48 +32,127 @@ namespace detail {
 
 WireMessage const number_message = wire_message<std::int64_t>();
 
-WireMessage const* find_message_type(std::string_view name, std::uint32_t revision) noexcept
+namespace {
+
+// Bounds the work that the untrusted names in one message can cause.
+constexpr std::size_t max_wire_names_bytes = 16'384;
+
+template <class Predicate>
+WireMessage const* first_message_type(ProgramTypes const* types, Predicate holds)
 {
+    if (types != nullptr) {
+        auto const found =
+            std::ranges::find_if(types->messages, [&](auto const* type) { return holds(*type); });
+        return found != types->messages.end() ? *found : nullptr;
+    }
     WireMessage const* type = last_message_type.load(std::memory_order_acquire);
-    while (type != nullptr &&
-           (type->name != name || type->revision != revision || !type->can_travel())) {
+    while (type != nullptr && !(type->can_travel() && holds(*type))) {
         type = type->next;
     }
     return type;
 }
 
-std::string message_type_text(std::string_view name, std::uint32_t revision)
+// Removes the first of some wire names, and returns it.
+std::string_view take_wire_name(std::string_view& names)
 {
-    return fmt::format("revision {} of '{}'", revision, name);
+    std::string_view const first = names.substr(0, names.find('\n'));
+    names.remove_prefix(std::min(first.size() + 1, names.size()));
+    return first;
 }
 
-std::vector<MessageTypeEntry> const& message_type_list()
+bool was_called(WireMessage const& type, std::string_view name)
 {
-    static std::vector<MessageTypeEntry> const list = [] {
-        std::vector<MessageTypeEntry> entries;
-        for (WireMessage const* type = last_message_type.load(std::memory_order_acquire);
-             type != nullptr; type = type->next) {
-            if (type->can_travel()) {
-                entries.push_back({type->name, type->revision, hash_of_fields(*type)});
-            }
-        }
-        std::sort(entries.begin(), entries.end(), [](auto const& a, auto const& b) {
-            return std::tie(a.name, a.revision) < std::tie(b.name, b.revision);
-        });
-        return entries;
-    }();
+    std::string_view const arguments = arguments_in(name);
+    name.remove_suffix(arguments.size());
+    return std::ranges::count(type.former_names, name) != 0 && arguments == arguments_in(type.name);
+}
+
+List<MessageTypeEntry> build_type_list(ProgramTypes const* types)
+{
+    std::vector<MessageTypeEntry> entries;
+    first_message_type(types, [&](WireMessage const& type) {
+        entries.emplace_back(wire_names_of(type), type.revision, hash_of_fields(type));
+        return false;
+    });
+    std::sort(entries.begin(), entries.end());
+    List<MessageTypeEntry> list;
+    for (MessageTypeEntry& entry : entries) {
+        list.push(std::move(entry));
+    }
     return list;
 }
 
-std::uint64_t message_type_digest()
+} // namespace
+
+String wire_names_of(WireMessage const& type)
+{
+    String names(type.name);
+    for (std::string_view const former : type.former_names) {
+        names += String(fmt::format("\n{}{}", former, arguments_in(type.name)));
+    }
+    return names;
+}
+
+WireMessage const* find_message_type(std::string_view wire_names, std::uint32_t revision,
+                                     ProgramTypes const* types)
+{
+    WireMessage const* found = nullptr;
+    while (found == nullptr && !wire_names.empty() && wire_names.size() <= max_wire_names_bytes) {
+        std::string_view const name = take_wire_name(wire_names);
+        found = first_message_type(types, [&](WireMessage const& type) {
+            return type.revision == revision &&
+                   (type.name == name || (!type.former_names.empty() && was_called(type, name)));
+        });
+    }
+    return found;
+}
+
+std::string message_type_text(std::string_view wire_names, std::uint32_t revision)
+{
+    return fmt::format("revision {} of '{}'", revision, take_wire_name(wire_names));
+}
+
+List<MessageTypeEntry> message_type_list(ProgramTypes const* types)
+{
+    if (types != nullptr) {
+        return build_type_list(types);
+    }
+    static List<MessageTypeEntry> const of_process = build_type_list(nullptr);
+    return of_process;
+}
+
+std::uint64_t message_type_digest(ProgramTypes const* types)
 {
     TypeHash hash;
-    for (MessageTypeEntry const& entry : message_type_list()) {
-        hash.add(entry.name);
-        hash.add(entry.revision);
-        hash.add(entry.fields);
+    List<MessageTypeEntry> const list = message_type_list(types);
+    for (auto const& [names, revision, fields] : list) {
+        hash.add(names.view());
+        hash.add(revision);
+        hash.add(fields);
     }
     return hash.value();
+}
+
+void log_type_differences(Log& log, std::string_view other_node,
+                          List<MessageTypeEntry> const& theirs, ProgramTypes const* types)
+{
+    std::map<WireMessage const*, std::uint64_t> their_fields;
+    for (auto const& [names, revision, fields] : theirs) {
+        their_fields[find_message_type(names.view(), revision, types)] = fields;
+    }
+    List<MessageTypeEntry> const ours = message_type_list(types);
+    for (auto const& [names, revision, fields] : ours) {
+        auto const known = their_fields.find(find_message_type(names.view(), revision, types));
+        std::string const type = message_type_text(names.view(), revision);
+        if (known == their_fields.end()) {
+            log.write(LogLevel::warning,
+                      fmt::format("{} does not know {}: such messages to it fail with Unhandled",
+                                  other_node, type));
+        } else if (known->second != fields) {
+            log.write(LogLevel::info,
+                      fmt::format("{} has different fields in {}", other_node, type));
+        }
+    }
 }
 
 } // namespace detail

@@ -5,29 +5,37 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
+#include <tuple>
 
 #include <janus/detail/wire/wire_message.hpp>
+#include <janus/seams.hpp>
 
 namespace janus::detail {
 
-// Returns null if the program does not know this revision of the type.
-WireMessage const* find_message_type(std::string_view name, std::uint32_t revision) noexcept;
+// The functions below take the types of one node, which are null for all types of the process.
+struct ProgramTypes;
+
+// Returns the present and former names of a type, one on each line. A message carries all of them,
+// so that a renamed type is understood both by older and by newer versions of the program.
+String wire_names_of(WireMessage const& type);
+
+// Returns the type that shares a name with `wire_names`, or null if there is none of this revision.
+WireMessage const* find_message_type(std::string_view wire_names, std::uint32_t revision,
+                                     ProgramTypes const* types = nullptr);
 
 // Returns a description of the type for the log.
-std::string message_type_text(std::string_view name, std::uint32_t revision);
+std::string message_type_text(std::string_view wire_names, std::uint32_t revision);
 
-struct MessageTypeEntry {
-    std::string_view name;
-    std::uint32_t revision;
-    std::uint64_t fields; // a hash of the names and types of all fields
-
-    friend bool operator==(MessageTypeEntry const&, MessageTypeEntry const&) = default;
-};
+// The wire names of a type, its revision, and a hash of the names and types of all its fields.
+using MessageTypeEntry = std::tuple<String, std::uint32_t, std::uint64_t>;
 
 // Returns all types, sorted by name and revision. The first call builds the list and is slow.
-std::vector<MessageTypeEntry> const& message_type_list();
-// Returns a hash of `message_type_list()`, which is equal on all nodes that run the same program.
-std::uint64_t message_type_digest();
+List<MessageTypeEntry> message_type_list(ProgramTypes const* types = nullptr);
+// Returns a hash of `message_type_list`, which is equal on all nodes that run the same program.
+std::uint64_t message_type_digest(ProgramTypes const* types = nullptr);
+
+// Logs which of this node's message types the other node lacks, or declares differently.
+void log_type_differences(Log& log, std::string_view other_node,
+                          List<MessageTypeEntry> const& theirs, ProgramTypes const* types);
 
 } // namespace janus::detail

@@ -5,6 +5,7 @@
 // any thread. A table outlives every `Reply` that was decoded with it.
 
 #include <cstdint>
+#include <string_view>
 
 #include <janus/bytes.hpp>
 #include <janus/detail/codec/stored_field.hpp>
@@ -48,6 +49,8 @@ public:
     virtual ActorName export_actor(Address actor) = 0;
     // Returns a new number for a call in the message. `encode_message` returns the call itself.
     virtual std::uint64_t new_call() = 0;
+    // Reports why a reply cannot leave this node. Its caller gets `NoReply` instead.
+    virtual void report_unsent_reply(std::string_view reason) = 0;
 
     // -- decoding
     // Returns the actor's address if it is local, and otherwise an address that leads to its node.

@@ -28,10 +28,12 @@ EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, Refe
     }
     ValueWriter writer(table);
     writer.field(wire_field::content, const_cast<void*>(value), *type.content);
-    writer.write_calls();
-    // A reply that cannot be encoded becomes the error `NoReply`.
-    return writer.failed() ? encode_error(AskError{AskError::NoReply{}}, table)
-                           : EncodedReply{writer.take_bytes(), writer.take_calls()};
+    writer.finish();
+    if (writer.failed()) {
+        table.report_unsent_reply(writer.reason());
+        return encode_error(AskError{AskError::NoReply{}}, table);
+    }
+    return {writer.take_bytes(), writer.take_calls()};
 }
 
 // Sends the reply when the slot is completed, and then deletes itself.

@@ -60,6 +60,11 @@ private:
         case WireForm::floating:
             hash.add(type.size);
             break;
+        case WireForm::enumeration:
+            for (EnumNames::Case const& one : type.enumeration->cases) {
+                hash.add(one.tag);
+            }
+            break;
         case WireForm::record:
             type.show(value, *this);
             break;

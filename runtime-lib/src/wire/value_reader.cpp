@@ -5,6 +5,8 @@
 #include <cstring>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/codec/archive_error.hpp>
 #include <janus/values/checked.hpp>
 
@@ -18,11 +20,7 @@ namespace janus::detail {
 namespace {
 
 constexpr std::string_view cannot_travel = "holds something that cannot leave its node";
-
-// Records of defaults and lists of nulls are larger in memory than on the wire. These limits keep
-// an attacker from using that to exhaust a node's memory.
-constexpr std::size_t memory_per_byte = 64;
-constexpr std::size_t base_memory_allowance = std::size_t{1} << 20;
+constexpr std::string_view unknown_case = "is a case that the program does not know";
 
 template <class T> bool store(void* place, T value)
 {
@@ -82,14 +80,26 @@ public:
     bool found = false;
 };
 
+// Returns whether the declaration of a record, or of one case of a sum, gives the field a default.
+bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name)
+{
+    std::string_view const owner = defaults.cases.empty() ? "" : defaults.cases[case_index];
+    return std::ranges::any_of(defaults.fields, [&](std::string_view entry) {
+        if (owner.empty()) {
+            return entry == name;
+        }
+        return entry.size() == owner.size() + 1 + name.size() && entry.starts_with(owner) &&
+               entry[owner.size()] == '.' && entry.ends_with(name);
+    });
+}
+
 } // namespace
 
 ValueReader::ValueReader(std::string_view bytes, ReferenceTable& table)
-    : table_(table), record_(bytes), rest_(bytes),
-      memory_max_(base_memory_allowance + memory_per_byte * bytes.size())
+    : table_(table), record_{bytes}, rest_(bytes), memory_max_(memory_allowed_for(bytes.size()))
 {
     if (bytes.size() > max_message_bytes) {
-        fail("is larger than 64 MiB");
+        fail(too_large);
     }
 }
 
@@ -136,7 +146,7 @@ void ValueReader::charge(std::size_t bytes)
             return true;
         }
     }
-    rest_ = ByteCursor(record_);
+    rest_ = ByteCursor(record_.bytes);
     while (rest_.rest().size() > begun && next(found)) {
         if (found.tag == tag) {
             return true;
@@ -145,7 +155,8 @@ void ValueReader::charge(std::size_t bytes)
     return false;
 }
 
-void ValueReader::field(std::string_view name, void* value, WireType const& type)
+[[gnu::always_inline]] inline void ValueReader::read_field(std::string_view name, std::uint32_t tag,
+                                                           void* value, WireType const& type)
 {
     if (failed()) {
         return;
@@ -153,27 +164,52 @@ void ValueReader::field(std::string_view name, void* value, WireType const& type
     Field found;
     if (type.form == WireForm::none) {
         fail(cannot_travel);
-    } else if (find(field_tag(name), found)) {
+    } else if (find(tag, found)) {
         ByteCursor from(found.value);
         read_value(found.kind, from, value, type);
-    } else if (!failed()) {
-        BoxCheck boxes;
-        boxes.element(value, type);
-        if (boxes.found) {
-            fail("is missing");
-        }
+    } else if (!failed() && !may_be_missing(name, value, type)) {
+        fail("is missing and has no default");
     }
-    if (failed() && name.front() != '#' && reason_.front() != '`') {
-        reason_ = '`' + std::string(name) + "` " + reason_;
+    if (failed()) {
+        add_field_to_reason(name);
     }
 }
 
-template <class Read> void ValueReader::read_record(std::string_view bytes, Read read)
+void ValueReader::field(std::string_view name, void* value, WireType const& type)
 {
-    std::string_view const record = std::exchange(record_, bytes);
-    ByteCursor const rest = std::exchange(rest_, ByteCursor(bytes));
+    read_field(name, field_tag(name), value, type);
+}
+
+void ValueReader::renamed_field(std::string_view name, std::string_view key, void* value,
+                                WireType const& type)
+{
+    read_field(name, field_tag(key), value, type);
+}
+
+bool ValueReader::may_be_missing(std::string_view name, void* value, WireType const& type) const
+{
+    if (record_.defaults != nullptr) {
+        return declares_default(*record_.defaults, record_.case_index, name);
+    }
+    BoxCheck boxes;
+    boxes.element(value, type);
+    return !boxes.found;
+}
+
+// The reason names only the innermost field.
+void ValueReader::add_field_to_reason(std::string_view name)
+{
+    if (name.front() != '#' && reason_.front() != '`') {
+        reason_ = fmt::format("`{}` {}", name, reason_);
+    }
+}
+
+template <class Read> void ValueReader::read_record(OpenRecord record, Read read)
+{
+    OpenRecord const outer = std::exchange(record_, record);
+    ByteCursor const rest = std::exchange(rest_, ByteCursor(record.bytes));
     read();
-    record_ = record;
+    record_ = outer;
     rest_ = rest;
 }
 
@@ -185,6 +221,7 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
     case WireForm::option:
         return read_option(kind, from, value, type);
     case WireForm::wrapper:
+        charge(type.element->size);
         return read_content(kind, from, value, type);
     case WireForm::floating:
         if (kind == WireKind::float32 && type.size == 4) {
@@ -208,12 +245,16 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
         if (from.failed()) {
             return fail("is damaged");
         }
-        if (++depth_ > max_nesting) {
-            fail("nests too deeply");
+        if (type.form == WireForm::enumeration) {
+            return read_enum(body, value, type);
+        }
+        depth_ += levels_of(type);
+        if (depth_ > max_message_depth) {
+            fail(too_deep);
         } else {
             read_counted(body, value, type);
         }
-        --depth_;
+        depth_ -= levels_of(type);
         return;
     }
     if (kind != WireKind::unsigned_number && kind != WireKind::signed_number) {
@@ -225,26 +266,36 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
 void ValueReader::read_number(WireKind kind, u128 number, void* value, WireType const& type)
 {
     std::int64_t count = 0;
+    bool fits = false;
     switch (type.form) {
     case WireForm::reply:
         return read_reply(number, value, *type.reply);
     case WireForm::duration:
-        store_number<std::int64_t>(&count, kind, number);
+        fits = store_number<std::int64_t>(&count, kind, number);
         *static_cast<Duration*>(value) = Duration::from_nanoseconds(count);
-        return;
-    case WireForm::timestamp:
-        store_number<std::int64_t>(&count, kind, number);
-        *static_cast<Timestamp*>(value) = Timestamp::from_milliseconds(count);
-        return;
-    default:
         break;
+    case WireForm::timestamp:
+        fits = store_number<std::int64_t>(&count, kind, number);
+        *static_cast<Timestamp*>(value) = Timestamp::from_milliseconds(count);
+        break;
+    default:
+        fits = (type.form != WireForm::boolean || number <= 1) &&
+               store_integer(value, type, kind, number);
     }
-    if ((type.form == WireForm::boolean && number > 1) ||
-        !store_integer(value, type, kind, number)) {
+    if (!fits) {
         fail("is a number that does not fit");
-    } else if (type.count != nullptr && type.count(value) == 0) {
-        fail("has a value that the program does not know");
     }
+}
+
+void ValueReader::read_enum(std::string_view body, void* value, WireType const& type)
+{
+    ByteCursor from(body);
+    std::uint64_t bits = 0;
+    if (!type.enumeration->read(from, bits)) {
+        return fail(unknown_case);
+    }
+    constexpr WireKind kind = WireKind::unsigned_number;
+    store_integer(value, {.kind = kind, .size = type.size}, kind, bits);
 }
 
 void ValueReader::read_counted(std::string_view body, void* value, WireType const& type)
@@ -266,9 +317,9 @@ void ValueReader::read_counted(std::string_view body, void* value, WireType cons
     case WireForm::actor:
         return read_actor(body, value, type);
     case WireForm::pid:
-        return read_record(body, [&] { read_pid(*static_cast<Pid*>(value)); });
+        return read_record({body}, [&] { read_pid(*static_cast<Pid*>(value)); });
     default:
-        return read_record(body, [&] { type.show(value, *this); });
+        return read_record({body, type.defaults}, [&] { type.show(value, *this); });
     }
 }
 
@@ -278,7 +329,6 @@ void ValueReader::read_content(WireKind kind, ByteCursor& from, void* value, Wir
     if (type.make == nullptr) {
         return fail(cannot_travel);
     }
-    charge(type.element->size);
     if (!failed()) {
         element_kind_ = kind;
         element_from_ = &from;
@@ -330,6 +380,7 @@ void ValueReader::read_sequence(std::string_view body, void* value, WireType con
         return fail("is damaged");
     }
     if (type.form == WireForm::sequence) {
+        charge(static_cast<std::size_t>(count) * type.element->size);
         type.make(value, no_part, *this); // remove any default elements
     } else if (type.count(value) != count) {
         return fail("has a different length");
@@ -341,7 +392,6 @@ void ValueReader::read_sequence(std::string_view body, void* value, WireType con
         if (from.failed() || kind == WireKind::mixed) {
             return fail("is damaged");
         }
-        charge(type.element->size);
         element_kind_ = kind;
         element_from_ = &from;
         type.make(value, i, *this);
@@ -357,25 +407,33 @@ void ValueReader::read_sum(std::string_view body, void* value, WireType const& t
     u128 const tag = from.varint();
     auto const known = std::find(type.cases.begin(), type.cases.end(), tag);
     if (from.failed() || known == type.cases.end()) {
-        return fail("is a case that the program does not know");
+        return fail(unknown_case);
     }
     if (type.make == nullptr) {
         return fail(cannot_travel);
     }
     auto const index = static_cast<std::size_t>(known - type.cases.begin());
-    read_record(from.rest(), [&] { type.make(value, index, *this); });
+    read_record({from.rest(), type.defaults, index}, [&] { type.make(value, index, *this); });
 }
 
 void ValueReader::read_actor(std::string_view body, void* value, WireType const& type)
 {
-    if (!body.empty()) {
-        ActorName name;
-        // Calling `wire_type<ActorName>.show` in a lambda gets a false warning from g++ 16.
-        read_record(body, [&] { show_parts<ActorName>(&name, *this); });
-        if (!failed()) {
-            *static_cast<Address*>(value) = table_.import_actor(name, type.protocols());
-        }
+    if (body.empty()) {
+        *static_cast<Address*>(value) = {};
+        return;
     }
+    ActorName name;
+    // Calling `wire_type<ActorName>.show` in a lambda gets a false warning from g++ 16.
+    read_record({body}, [&] { show_parts<ActorName>(&name, *this); });
+    if (failed()) {
+        return;
+    }
+    Address const actor = table_.import_actor(name, type.protocols());
+    // An actor may have ended, but a grain always exists, so a dead reference would be a lie.
+    if (actor.cell == nullptr && !name.type.is_empty()) {
+        return fail("refers to a grain whose key or protocol the program does not know");
+    }
+    *static_cast<Address*>(value) = actor;
 }
 
 void ValueReader::read_pid(Pid& pid)
@@ -411,7 +469,7 @@ void ValueReader::read_calls()
     List<std::uint64_t> numbers;
     read(wire_field::calls, numbers);
     if (static_cast<std::size_t>(numbers.len()) > max_message_calls) {
-        return fail("holds more than 65,536 replies");
+        return fail(too_many_calls);
     }
     for (std::uint64_t const number : numbers) {
         calls_.push_back(Call{number});

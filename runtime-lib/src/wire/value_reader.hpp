@@ -1,8 +1,8 @@
 #pragma once
 // ValueReader decodes what ValueWriter wrote, even if the two nodes have different versions of the
-// types. Missing fields keep their defaults and unknown fields are skipped. No input makes it crash
-// or allocate more than a small multiple of the input's size; `failed()` reports invalid input. A
-// reader is not thread-safe.
+// types. Unknown fields are skipped, and a field may be missing only if it has a default. No input
+// makes it crash or allocate more than a small multiple of the input's size; `failed()` reports
+// invalid input. A reader is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,6 +23,8 @@ public:
     ValueReader(std::string_view bytes, ReferenceTable& table);
 
     void field(std::string_view name, void* value, WireType const& type) override;
+    void renamed_field(std::string_view name, std::string_view key, void* value,
+                       WireType const& type) override;
     bool element(void* value, WireType const& type) override;
     template <class T> void read(std::string_view name, T& value)
     {
@@ -61,12 +63,21 @@ private:
         WireKind kind = WireKind::null;
         std::string_view value;
     };
+    struct OpenRecord {
+        std::string_view bytes;
+        FieldDefaults const* defaults = nullptr; // null if every field may be missing
+        std::size_t case_index = 0;              // if the fields belong to a case of a sum
+    };
     bool next(Field& found);
     bool find(std::uint32_t tag, Field& found);
+    void read_field(std::string_view name, std::uint32_t tag, void* value, WireType const& type);
+    bool may_be_missing(std::string_view name, void* value, WireType const& type) const;
+    void add_field_to_reason(std::string_view name);
 
     void charge(std::size_t bytes);
     void read_value(WireKind kind, ByteCursor& from, void* value, WireType const& type);
     void read_number(WireKind kind, u128 number, void* value, WireType const& type);
+    void read_enum(std::string_view body, void* value, WireType const& type);
     void read_counted(std::string_view body, void* value, WireType const& type);
     void read_option(WireKind kind, ByteCursor& from, void* value, WireType const& type);
     void read_content(WireKind kind, ByteCursor& from, void* value, WireType const& type);
@@ -75,19 +86,19 @@ private:
     void read_pid(Pid& pid);
     void read_actor(std::string_view body, void* value, WireType const& type);
     void read_reply(u128 number, void* value, ReplyWireType const& reply);
-    // Runs `read` on the fields in `bytes`.
-    template <class Read> void read_record(std::string_view bytes, Read read);
+    // Runs `read` on the fields of `record`.
+    template <class Read> void read_record(OpenRecord record, Read read);
 
     ReferenceTable& table_;
     std::vector<Call> calls_;
     std::string reason_;
-    std::string_view record_; // the record that is being read
-    ByteCursor rest_;         // the bytes after the last field that was found
+    OpenRecord record_; // the record that is being read
+    ByteCursor rest_;   // the bytes after the last field that was found
     ByteCursor* element_from_ = nullptr;
     WireKind element_kind_ = WireKind::null;
     std::size_t memory_ = 0;
     std::size_t const memory_max_;
-    int depth_ = 0;
+    std::size_t depth_ = 0;
 };
 
 } // namespace janus::detail

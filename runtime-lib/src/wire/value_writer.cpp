@@ -39,6 +39,12 @@ u128 load_integer(void const* place, WireType const& type)
     }
 }
 
+std::uint64_t load_enum_bits(void const* place, WireType const& type)
+{
+    return static_cast<std::uint64_t>(
+        load_integer(place, {.kind = WireKind::unsigned_number, .size = type.size}));
+}
+
 } // namespace
 
 void ValueWriter::fail(std::string_view reason)
@@ -93,6 +99,9 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
     case WireForm::integer:
         append_varint(bytes_, load_integer(value, type));
         return type.kind;
+    case WireForm::enumeration:
+        type.enumeration->append(bytes_, load_enum_bits(value, type));
+        return type.kind;
     case WireForm::floating:
         append_fixed(bytes_,
                      type.size == 4 ? load<std::uint32_t>(value) : load<std::uint64_t>(value),
@@ -107,31 +116,43 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
     case WireForm::option:
         return write_option(value, type);
     case WireForm::wrapper:
-        if (type.count(value) == 0) {
-            fail("holds an empty box");
-            return WireKind::null;
-        }
-        in_sequence_ = false;
-        try {
-            type.show(value, *this);
-        } catch (ArchiveError const& error) { // from the `save` of a C++ class
-            fail(error.what());
-        }
-        return element_kind_;
+        return write_wrapper(value, type);
     case WireForm::reply:
         write_reply(value, *type.reply);
         return type.kind;
     default:
-        break;
+        write_counted(value, type);
+        return type.kind;
     }
+}
+
+WireKind ValueWriter::write_wrapper(void const* value, WireType const& type)
+{
+    if (type.count(value) == 0) {
+        fail("holds an empty box");
+        return WireKind::null;
+    }
+    memory_ += type.element->size;
+    in_sequence_ = false;
+    try {
+        type.show(value, *this);
+    } catch (ArchiveError const& error) { // from the `save` of a C++ class
+        fail(error.what());
+    }
+    return element_kind_;
+}
+
+void ValueWriter::write_counted(void const* value, WireType const& type)
+{
     std::size_t const start = bytes_.size();
     bytes_ += '\0';
-    if (++depth_ > max_nesting) {
-        fail("nests too deeply");
+    depth_ += levels_of(type);
+    if (depth_ > max_message_depth) {
+        fail(too_deep);
     } else {
         write_body(value, type);
     }
-    --depth_;
+    depth_ -= levels_of(type);
     std::size_t const size = bytes_.size() - start - 1;
     if (size < 0x80) {
         bytes_[start] = static_cast<char>(size);
@@ -141,9 +162,8 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
         bytes_.replace(start, 1, length);
     }
     if (bytes_.size() > max_message_bytes) {
-        fail("is larger than 64 MiB");
+        fail(too_large);
     }
-    return type.kind;
 }
 
 WireKind ValueWriter::write_option(void const* value, WireType const& type)
@@ -180,11 +200,13 @@ void ValueWriter::write_body(void const* value, WireType const& type)
         append_varint(bytes_, type.cases[type.count(value)]);
         break;
     case WireForm::sequence:
-    case WireForm::array:
-        append_varint(bytes_, (static_cast<u128>(type.count(value)) << 3) |
-                                  static_cast<unsigned>(type.element->kind));
+    case WireForm::array: {
+        std::size_t const count = type.count(value);
+        append_varint(bytes_, u128{count} << 3 | static_cast<unsigned>(type.element->kind));
+        memory_ += type.form == WireForm::sequence ? count * type.element->size : 0;
         in_sequence_ = true;
         break;
+    }
     default:
         break;
     }
@@ -195,7 +217,7 @@ void ValueWriter::write_body(void const* value, WireType const& type)
 void ValueWriter::write_text(std::string_view text)
 {
     if (text.size() > max_message_bytes) {
-        return fail("is larger than 64 MiB");
+        return fail(too_large);
     }
     bytes_ += text;
 }
@@ -231,7 +253,7 @@ std::size_t ValueWriter::add_call(ReplySlot& slot, ReplyWireType const& type)
     return entry->second;
 }
 
-void ValueWriter::write_calls()
+void ValueWriter::finish()
 {
     if (!calls_.empty()) {
         List<std::uint64_t> numbers;
@@ -241,9 +263,13 @@ void ValueWriter::write_calls()
         write(wire_field::calls, numbers);
     }
     if (calls_.size() > max_message_calls) {
-        fail("holds more than 65,536 replies");
+        fail(too_many_calls);
     } else if (bytes_.size() > max_message_bytes) {
-        fail("is larger than 64 MiB");
+        fail(too_large);
+    } else if (std::size_t const needed = bytes_needed_for(memory_); needed > max_message_bytes) {
+        fail(too_much_memory);
+    } else if (needed > bytes_.size()) {
+        write(wire_field::padding, Bytes(std::string(needed - bytes_.size(), '\0')));
     }
 }
 

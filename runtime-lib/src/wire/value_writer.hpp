@@ -36,8 +36,8 @@ public:
 
     bool failed() const { return !reason_.empty(); }
     std::string const& reason() const { return reason_; }
-    // Writes the list of calls. Call it after all other fields.
-    void write_calls();
+    // Writes the list of calls and any padding. Call it after all other fields.
+    void finish();
     std::string take_bytes() { return std::move(bytes_); }
     std::vector<RemoteCall> take_calls() { return std::move(calls_); }
 
@@ -45,6 +45,8 @@ private:
     void fail(std::string_view reason);
     // Returns the kind with which the value was encoded.
     WireKind write_value(void const* value, WireType const& type);
+    WireKind write_wrapper(void const* value, WireType const& type);
+    void write_counted(void const* value, WireType const& type);
     void write_body(void const* value, WireType const& type);
     void write_text(std::string_view text);
     WireKind write_option(void const* value, WireType const& type);
@@ -59,7 +61,8 @@ private:
     std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
     WireKind element_kind_ = WireKind::null;                   // kind of the last element written
     bool in_sequence_ = false;
-    int depth_ = 0;
+    std::size_t depth_ = 0;
+    std::size_t memory_ = 0; // the bytes that the receiver will allocate for collections and boxes
 };
 
 } // namespace janus::detail

@@ -228,7 +228,7 @@ TEST_CASE("nodes connect if they share a wire version, whichever side dials", "[
         CHECK(other.count(Rejected::unauthenticated) == 0);
     } else {
         CHECK(other.is_closed);
-        CHECK(other.logged("wire versions 2 to 2, this node 1 to 1. Upgrade all nodes by one") ==
+        CHECK(other.logged("wire versions 3 to 3, this node 2 to 2. Upgrade all nodes by one") ==
               1);
     }
 }

@@ -6,6 +6,7 @@
 
 #include "sample_messages.hpp"
 #include "two_nodes.hpp"
+#include "two_versions.hpp"
 #include "wire/message_types.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
@@ -50,6 +51,7 @@ struct NextMsg {
 template <> struct janus::type_info<NextMsg> {
     static constexpr std::string_view name = "wire_sample.PortMsg";
     static constexpr std::array<std::string_view, 2> cases{"Count", "Reset"};
+    static constexpr std::string_view defaults[]{"Count.unit", "Count.also"};
     static janus::WireMessage const wire;
 };
 
@@ -97,20 +99,6 @@ TEST_CASE("another version of a message keeps what both know")
     CHECK(caller.take().unwrap() == 5);
 }
 
-TEST_CASE("a message of one of several protocols crosses inside another value")
-{
-    using Either = janus::OneOf<PortMsg, NextMsg>;
-    Pair nodes;
-    janus::detail::ValueWriter writer(nodes.a);
-    writer.write("either", Either{NextMsg{NextMsg::Count{String("m"), 4, {}, {}}}});
-    std::string const bytes = writer.take_bytes();
-    janus::detail::ValueReader reader(bytes, nodes.b);
-    Either read;
-    reader.read("either", read);
-    REQUIRE(reader.reason().empty());
-    CHECK(std::get<NextMsg::Count>(janus::as<NextMsg>(read).value).by == 4);
-}
-
 TEST_CASE("a case that the other node does not know is unhandled there")
 {
     Pair nodes;
@@ -140,14 +128,14 @@ TEST_CASE("types are found by name and revision, and a message of an unknown one
 
 TEST_CASE("the list of types tells versions apart")
 {
-    auto const& list = janus::detail::message_type_list();
+    auto const list = janus::detail::message_type_list();
     auto const port = std::find_if(list.begin(), list.end(), [](auto const& entry) {
-        return entry.name == "wire_sample.PortMsg";
+        return std::get<0>(entry).view() == "wire_sample.PortMsg";
     });
     REQUIRE(port != list.end());
-    CHECK(port->revision == 1);
-    CHECK(port[1].revision == 2);
-    CHECK(port->fields != port[1].fields);
+    CHECK(std::get<1>(port[0]) == 1);
+    CHECK(std::get<1>(port[1]) == 2);
+    CHECK(std::get<2>(port[0]) != std::get<2>(port[1]));
     CHECK(janus::detail::message_type_digest() != 0);
 }
 
@@ -190,6 +178,39 @@ TEST_CASE("a reply cannot be taken for one of another type")
     bytes[at] = 1;
     CHECK(nodes.b.receive(bytes, old_type) == nullptr);
     CHECK(nodes.b.reason == "`nested` is a reply to an unknown call");
+}
+
+TEST_CASE("the protocols in a value are identified by name, not by position")
+{
+    Pair nodes;
+    using Other = two_versions::LedgerMsg<1>;
+    janus::detail::ValueWriter writer(nodes.a);
+    writer.write("either", janus::OneOf<Other, PortMsg>{PortMsg{PortMsg::Count{4, {}}}});
+    std::string const bytes = writer.take_bytes();
+    janus::detail::ValueReader reader(bytes, nodes.b);
+    janus::OneOf<PortMsg, Other> read;
+    reader.read("either", read);
+    REQUIRE(reader.reason().empty());
+    CHECK(janus::as<PortMsg::Count>(janus::as<PortMsg>(read)).by == 4);
+}
+
+TEST_CASE("bytes that nest without end do not exhaust the stack")
+{
+    using namespace janus::detail;
+    std::string chain;
+    for (int level = 0; level < 3'000; ++level) {
+        std::string outer;
+        append_varint(outer, std::uint64_t{field_tag("value")} << 3 | 6);
+        append_varint(outer, 0);
+        append_varint(outer, std::uint64_t{field_tag("next")} << 3 | 2);
+        append_counted(outer, chain);
+        chain = std::move(outer);
+    }
+    Pair nodes;
+    ValueReader reader(chain, nodes.a);
+    sample::Chain read;
+    reader.read("next", read);
+    CHECK(reader.reason() == "`next` nests deeper than 1,024 levels");
 }
 
 TEST_CASE("a few bytes cannot ask for much memory")

@@ -7,6 +7,8 @@
 #include "sample_messages.hpp"
 #include "two_nodes.hpp"
 #include "wire/message_types.hpp"
+#include "wire/remote_caller.hpp"
+#include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
 
 using janus::AskError;
@@ -233,17 +235,78 @@ TEST_CASE("a message with a function stays on its node")
     CHECK(nodes.a.calls.empty());
 }
 
-TEST_CASE("what nests too deep is neither sent nor received")
+TEST_CASE("the sender and the receiver agree on how deeply a message may nest")
 {
     Pair nodes;
-    sample::Chain chain{0, {}};
-    for (int i = 0; i < 70; ++i) {
-        chain = sample::Chain{i, janus::Box<sample::Chain>(chain)};
-    }
     PortMsg::Load load;
-    load.cargo.chain = chain;
-    CHECK(nodes.a.send(packed(load)).empty());
-    CHECK(nodes.a.reason.find("nests too deep") != std::string::npos);
+    auto const add_level = [&chain = load.cargo.chain] {
+        chain = sample::Chain{1, janus::Box<sample::Chain>(chain)};
+    };
+    for (int i = 0; i < 1'015; ++i) {
+        add_level();
+    }
+    int arrived = 0;
+    for (std::string bytes; !(bytes = nodes.a.send(packed(load))).empty(); add_level()) {
+        REQUIRE(unpacked<PortMsg::Load>(nodes.b.receive(bytes, port_type)).cargo.chain.next);
+        ++arrived;
+    }
+    CHECK(arrived > 0);
+    CHECK(nodes.a.reason == "`next` nests deeper than 1,024 levels");
+}
+
+TEST_CASE("a list that is much larger in memory than on the wire arrives")
+{
+    using Seats = janus::List<janus::Option<std::array<std::int64_t, 100>>>;
+    Seats seats;
+    for (int i = 0; i < 5'000; ++i) {
+        seats.push(janus::none);
+    }
+    Pair nodes;
+    janus::detail::ValueWriter writer(nodes.a);
+    writer.write("seats", seats);
+    writer.finish();
+    std::string const bytes = writer.take_bytes();
+    janus::detail::ValueReader reader(bytes, nodes.b);
+    Seats read;
+    reader.read("seats", read);
+    CHECK(reader.reason() == "");
+    CHECK(read.len() == 5'000);
+}
+
+TEST_CASE("a message that needs more than 2 GiB of memory is refused by its sender")
+{
+    // The rows share their elements, but a receiver would allocate each row.
+    janus::List<janus::Option<std::array<std::int64_t, 8'192>>> row;
+    for (int i = 0; i < 64; ++i) {
+        row.push(janus::none);
+    }
+    janus::List<decltype(row)> rows;
+    for (int i = 0; i < 520; ++i) {
+        rows.push(row);
+    }
+    Pair nodes;
+    janus::detail::ValueWriter writer(nodes.a);
+    writer.write("rows", rows);
+    writer.finish();
+    CHECK(writer.reason() == "needs more than 2 GiB of memory");
+}
+
+TEST_CASE("a range travels, and a reply that cannot travel is reported")
+{
+    Pair nodes;
+    janus::detail::ValueWriter writer(nodes.a);
+    writer.write("pages", janus::Range<std::int64_t>(2, 5, false));
+    std::string const bytes = writer.take_bytes();
+    janus::detail::ValueReader reader(bytes, nodes.b);
+    janus::Range<std::int64_t> pages;
+    reader.read("pages", pages);
+    CHECK(pages.to_text() == String("2..5"));
+
+    using Task = janus::Function<std::int64_t(std::int64_t)>;
+    janus::Reply<Task>::adopt(
+        janus::detail::open_remote_caller(1, janus::detail::reply_wire_type<Task>, nodes.b))
+        .send(Task());
+    CHECK(nodes.b.reason == "holds something that cannot leave its node");
 }
 
 TEST_CASE("a message carries at most 65,536 Reply values")

@@ -5,6 +5,7 @@
 #include <janus/detail/wire/wire_message.hpp>
 
 #include "../values/sample_types.hpp"
+#include "two_versions.hpp"
 
 namespace wire_sample {
 
@@ -29,6 +30,7 @@ struct Cargo {
     janus::Option<sample::Point> point = sample::Point{1, 2};
     janus::List<sample::Shape> shapes;
     sample::Level level = sample::Level::Low;
+    two_versions::NewRights rights = two_versions::NewRights::Read;
     janus::Result<janus::String, janus::Error> result;
     janus::Timestamp at;
     janus::Duration time;
@@ -46,7 +48,7 @@ struct Cargo {
         archive& make_nvp("list", list) & make_nvp("map", map) & make_nvp("set", set);
         archive& make_nvp("deque", deque) & make_nvp("array", array) & make_nvp("point", point);
         archive& make_nvp("sorted", sorted) & make_nvp("queue", queue);
-        archive& make_nvp("shapes", shapes) & make_nvp("level", level);
+        archive& make_nvp("shapes", shapes) & make_nvp("level", level) & make_nvp("rights", rights);
         archive& make_nvp("result", result) & make_nvp("at", at) & make_nvp("time", time);
         archive& make_nvp("id", id) & make_nvp("chain", chain) & make_nvp("unit", unit);
     }

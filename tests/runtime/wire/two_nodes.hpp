@@ -71,6 +71,7 @@ public:
         return ActorName{number_, actor.number, actor.generation, {}, {}};
     }
     std::uint64_t new_call() override { return next_call_++; }
+    void report_unsent_reply(std::string_view why) override { reason = why; }
     Address import_actor(ActorName const& name, Protocols const&) override
     {
         if (name.node == number_) {

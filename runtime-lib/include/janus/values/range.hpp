@@ -63,6 +63,16 @@ public:
     constexpr Iterator end() const { return Iterator(); }
     /// Returns whether the range has no numbers.
     constexpr bool is_empty() const { return empty_; }
+    /// Used by the runtime's codec to send the range to another node.
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("first", first_);
+        archive& boost::serialization::make_nvp("last", last_);
+        archive& boost::serialization::make_nvp("empty", empty_);
+        if (first_ > last_ && !empty_) { // only untrusted bytes can describe such a range
+            empty_ = true;
+        }
+    }
     /// Returns the inclusive form, such as `1..3`, or `1..<1` for an empty range.
     String to_text() const
     {

@@ -58,8 +58,18 @@ struct SpellingBuffer {
     }
 };
 
+// Returns the name that `@name` gives a message type, or else the declared name.
+template <class T> constexpr std::string_view stored_name_of()
+{
+    if constexpr (requires { type_info<T>::stored_name; }) {
+        return type_info<T>::stored_name;
+    } else {
+        return type_info<T>::name;
+    }
+}
+
 template <class T> struct Spelled {
-    static constexpr void write(SpellingBuffer& out) { out.add(type_info<T>::name); }
+    static constexpr void write(SpellingBuffer& out) { out.add(stored_name_of<T>()); }
 };
 
 constexpr void write_number(SpellingBuffer& out, std::size_t number)
@@ -88,7 +98,7 @@ template <class... Parts> constexpr void write_arguments(SpellingBuffer& out)
 template <template <class...> class G, class... Parts> struct Spelled<G<Parts...>> {
     static constexpr void write(SpellingBuffer& out)
     {
-        out.add(type_info<G<Parts...>>::name);
+        out.add(stored_name_of<G<Parts...>>());
         write_arguments<Parts...>(out);
     }
 };

@@ -16,6 +16,7 @@
 #include <janus/detail/codec/state_writer.hpp>
 #include <janus/detail/message/protocols.hpp>
 #include <janus/detail/message/reply_slot.hpp>
+#include <janus/detail/wire/message_name.hpp>
 #include <janus/reply.hpp>
 #include <janus/values.hpp>
 #include <janus/values/pid.hpp>
@@ -28,7 +29,8 @@ class PartVisitor;
 enum class WireForm : std::uint8_t {
     none,
     boolean,
-    integer, // also an enum
+    integer,
+    enumeration, // also flags
     floating,
     string,
     bytes,
@@ -55,6 +57,12 @@ concept HasDefault = requires { T{}; };
 // Passed to `WireType::make` instead of an index, to make the value empty.
 inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
 
+// Lists the fields of a record or sum that a message may leave out.
+struct FieldDefaults {
+    std::span<std::string_view const> fields; // each is "field" or "Case.field"
+    std::span<std::string_view const> cases;  // the names of a sum's cases
+};
+
 struct WireType {
     WireForm form = WireForm::none;
     WireKind kind = WireKind::bytes; // `mixed` if it depends on the value
@@ -62,8 +70,7 @@ struct WireType {
     // Passes each part of the value to the visitor. The value changes only if the visitor changes
     // it.
     void (*show)(void const* value, PartVisitor& visitor) = nullptr;
-    // Returns the number of parts. For a sum it returns the index of the current case, and for an
-    // enum 1 if the value has a name and 0 otherwise.
+    // Returns the number of parts. For a sum it returns the index of the current case.
     std::size_t (*count)(void const* value) = nullptr;
     // Default-constructs a part (a new element, the content, or the fields of a case) and passes it
     // to the visitor. It is null if the part has no default value.
@@ -74,6 +81,8 @@ struct WireType {
     ReplyWireType const* reply = nullptr; // expected by a `Reply`
     // Returns the name of the current case of a sum or an enum. It is null for other types.
     std::string_view (*case_name)(void const* value) = nullptr;
+    EnumNames const* enumeration = nullptr;
+    FieldDefaults const* defaults = nullptr; // null if every field may be missing
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -85,6 +94,12 @@ class PartVisitor {
 public:
     // Visits a field of a record, a case or a tuple.
     virtual void field(std::string_view name, void* value, WireType const& type) = 0;
+    // Visits a field that is encoded under `key` instead of its name.
+    virtual void renamed_field(std::string_view /*name*/, std::string_view key, void* value,
+                               WireType const& type)
+    {
+        field(key, value, type);
+    }
     // Visits an element of a collection, an option or a box. Returns false to discard the element.
     virtual bool element(void* value, WireType const& type) = 0;
 
@@ -95,7 +110,7 @@ public:
     }
     template <class T> PartVisitor& operator&(StoredField<T> const& part)
     {
-        field(part.key, &part.value(), wire_type<T>);
+        renamed_field(part.name(), part.key, &part.value(), wire_type<T>);
         return *this;
     }
     template <class T> PartVisitor& operator&(LocalField<T> const& part)
@@ -233,9 +248,7 @@ template <class T> void show_parts(void const* place, PartVisitor& visitor)
 template <class T> std::size_t count_parts(void const* place)
 {
     T const& value = *static_cast<T const*>(place);
-    if constexpr (std::is_enum_v<T>) {
-        return is_known_value(value) ? 1 : 0;
-    } else if constexpr (ArrayShape<T>) {
+    if constexpr (ArrayShape<T>) {
         return value.size();
     } else if constexpr (SequenceShape<T>) {
         return static_cast<std::size_t>(value.len());
@@ -326,38 +339,48 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
 
 // -- the constants
 
-template <std::size_t count, class Names>
-constexpr std::array<std::uint32_t, count> tags_of(Names const& names)
-{
-    std::array<std::uint32_t, count> tags{};
-    for (std::size_t i = 0; i < count; ++i) {
-        tags[i] = field_tag(names[i]);
+template <class T>
+inline constexpr auto case_tags = [] {
+    std::array<std::uint32_t, std::size(type_info<T>::cases)> tags{};
+    for (std::size_t i = 0; i < tags.size(); ++i) {
+        tags[i] = field_tag(case_key<T>(i));
     }
     return tags;
-}
+}();
+template <class... Messages>
+inline constexpr std::array<std::uint32_t, sizeof...(Messages)> case_tags<OneOf<Messages...>>{
+    protocol_tag<Messages>()...};
+template <class T, class E>
+inline constexpr std::array<std::uint32_t, 2> case_tags<Result<T, E>>{1, 2};
 
-template <class T>
-inline constexpr auto case_tags = tags_of<std::size(type_info<T>::cases)>(case_keys<T>());
-// The cases of a result and of a union of protocols are numbered from 1.
-template <std::size_t count> constexpr std::array<std::uint32_t, count> numbered_tags()
+template <class T> constexpr FieldDefaults describe_defaults()
 {
-    std::array<std::uint32_t, count> tags{};
-    for (std::size_t i = 0; i < count; ++i) {
-        tags[i] = static_cast<std::uint32_t>(i) + 1;
+    FieldDefaults described{type_info<T>::defaults, {}};
+    if constexpr (Sum<T>) {
+        described.cases = type_info<T>::cases;
     }
-    return tags;
+    return described;
 }
-inline constexpr auto result_tags = numbered_tags<2>();
-template <class T>
-inline constexpr auto protocol_tags = numbered_tags<CasesOf<decltype(T::value)>::count>();
 
-template <class T> inline constexpr bool is_actor_ref = false;
-template <class M> inline constexpr bool is_actor_ref<ActorRef<M>> = true;
+template <class T> inline constexpr FieldDefaults field_defaults = describe_defaults<T>();
+inline constexpr FieldDefaults no_field_defaults{};
+
+// A record without `type_info` is written in C++, where every member has an initial value.
+template <class T> constexpr FieldDefaults const* defaults_of()
+{
+    if constexpr (requires { type_info<T>::defaults; }) {
+        return &field_defaults<T>;
+    } else {
+        return Record<T> && !HasTypeInfo<T> ? nullptr : &no_field_defaults;
+    }
+}
 
 template <class T> constexpr WireForm wire_form()
 {
     if constexpr (std::is_same_v<T, bool>) {
         return WireForm::boolean;
+    } else if constexpr (NamedEnum<T>) {
+        return WireForm::enumeration;
     } else if constexpr (Integer<T> || std::is_enum_v<T> || std::is_same_v<T, char32_t>) {
         return WireForm::integer;
     } else if constexpr (std::is_floating_point_v<T>) {
@@ -413,7 +436,12 @@ template <class T> constexpr WireType describe_wire_type()
     if constexpr (has_parts || form == Form::record) {
         type.show = &show_parts<T>;
     }
-    if constexpr (has_parts || (std::is_enum_v<T> && HasTypeInfo<T>)) {
+    if constexpr (form == Form::record || form == Form::sum) {
+        type.defaults = defaults_of<T>();
+    } else if constexpr (form == Form::enumeration) {
+        type.enumeration = &enum_names<T>;
+    }
+    if constexpr (has_parts) {
         type.count = &count_parts<T>;
     }
     if constexpr (ResultShape<T> || (HasTypeInfo<T> && (std::is_enum_v<T> || Sum<T>))) {
@@ -423,13 +451,7 @@ template <class T> constexpr WireType describe_wire_type()
         type.make = &make_part<T>;
     }
     if constexpr (form == Form::sum) {
-        if constexpr (ResultShape<T>) {
-            type.cases = result_tags;
-        } else if constexpr (is_one_of<T>::value) {
-            type.cases = protocol_tags<T>;
-        } else {
-            type.cases = case_tags<T>;
-        }
+        type.cases = case_tags<T>;
     } else if constexpr (has_parts) {
         type.element = &wire_type<typename T::value_type>;
     }

@@ -1,0 +1,150 @@
+#include <catch2.hpp>
+
+#include <janus/codec.hpp>
+
+#include "message/program_types.hpp"
+#include "two_nodes.hpp"
+#include "two_versions.hpp"
+#include "wire/message_types.hpp"
+#include "wire/value_reader.hpp"
+#include "wire/value_writer.hpp"
+
+namespace two_versions {
+
+namespace {
+
+// Sends a value as one type and reads it as another. Returns the reason if it is refused.
+template <class To, class From> janus::Result<To, janus::String> sent_as(From const& value)
+{
+    two_nodes::Pair nodes;
+    janus::detail::ValueWriter writer(nodes.a);
+    writer.write("#1", value);
+    std::string const bytes = writer.take_bytes();
+    janus::detail::ValueReader reader(bytes, nodes.b);
+    To read{};
+    reader.read("#1", read);
+    using Outcome = janus::Result<To, janus::String>;
+    return reader.failed() ? Outcome(janus::String(reader.reason())) : Outcome(std::move(read));
+}
+
+// Checks that the store and the wire both turn `value` into `expected`.
+template <class From, class To> bool becomes(From const& value, To const& expected)
+{
+    auto const received = sent_as<To>(value);
+    return received.is_ok() && *received == expected &&
+           janus::decode<To>(*janus::encode(value)) == janus::Option<To>(expected);
+}
+
+template <class To, class From> bool is_refused_as(From const& value)
+{
+    return sent_as<To>(value).is_error() && janus::decode<To>(*janus::encode(value)).is_none();
+}
+
+// The form that `OldAction` takes when a later version gives one of its cases a field.
+struct ActionWithFields {
+    struct Refund {
+        std::int64_t amount = 0;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("amount", amount);
+        }
+    };
+    enum class Case : std::uint8_t { Refund };
+    janus::Variant<Refund> value;
+};
+
+} // namespace
+
+} // namespace two_versions
+
+template <> struct janus::type_info<two_versions::ActionWithFields> {
+    static constexpr std::string_view name = "bank.Action";
+    static constexpr std::array<std::string_view, 1> cases{"Refund"};
+};
+
+namespace two_versions {
+
+TEST_CASE("an enum keeps its meaning when cases are inserted or renamed")
+{
+    CHECK(becomes(NewAction::GiveBack, OldAction::Refund));
+    CHECK(becomes(OldAction::Refund, NewAction::GiveBack));
+    CHECK(becomes(janus::Option<OldAction>(OldAction::Close),
+                  janus::Option<NewAction>(NewAction::Close)));
+    janus::Set<OldAction> old_set;
+    old_set.insert(OldAction::Close);
+    janus::Set<NewAction> new_set;
+    new_set.insert(NewAction::Close);
+    CHECK(becomes(old_set, new_set));
+    CHECK(becomes(janus::HashMap<NewAction, bool>{{NewAction::GiveBack, true}},
+                  janus::HashMap<OldAction, bool>{{OldAction::Refund, true}}));
+    CHECK(is_refused_as<OldAction>(NewAction::Hold));
+    CHECK(is_refused_as<OldAction>(static_cast<OldAction>(-5)));
+}
+
+TEST_CASE("flags keep their meaning when a flag is inserted")
+{
+    CHECK(becomes(OldRights{}, NewRights{}));
+    CHECK(becomes(OldRights::Read, NewRights::Read));
+    CHECK(becomes(janus::flags_or(NewRights::Read, NewRights::Write),
+                  janus::flags_or(OldRights::Read, OldRights::Write)));
+    CHECK(becomes(NewRights::All, NewRights::All)); // the bit 8 has no name
+    CHECK(is_refused_as<OldRights>(NewRights::List));
+    CHECK(is_refused_as<NewRights>(static_cast<NewRights>(16)));
+}
+
+TEST_CASE("a stored enum may be a number, but an enum in a message may not")
+{
+    using janus::List;
+    CHECK(janus::decode<List<OldAction>>(*janus::encode(List<std::int32_t>{2, 1})).unwrap() ==
+          List<OldAction>{OldAction::Close, OldAction::Refund});
+    CHECK(sent_as<OldAction>(std::int32_t{1}).error() == janus::String("has a different type"));
+}
+
+TEST_CASE("the key of a grain encodes enums as it always has")
+{
+    using janus::List;
+    using janus::Option;
+    std::tuple const key{OldAction::Refund, List<OldAction>{OldAction::Close},
+                         Option<OldRights>(OldRights::Write)};
+    std::tuple const numbers{1, List<int>{2}, Option<int>(2)};
+    CHECK(janus::detail::encode_key(key) == janus::encode(numbers));
+}
+
+TEST_CASE("a stored enum keeps the fields that a later version has given its case")
+{
+    std::string const stored = *janus::encode(ActionWithFields{ActionWithFields::Refund{5}});
+    janus::StateReader reader{std::string_view(stored)};
+    OldAction action{};
+    reader.read_field(1, action);
+    CHECK(action == OldAction::Refund);
+    janus::UnknownFields kept = reader.take_unknown();
+    janus::StateWriter writer(&kept);
+    writer.write_field(1, action);
+    CHECK(writer.bytes() == stored);
+}
+
+TEST_CASE("a field may be missing from a message only if it has a default")
+{
+    using Old = LedgerMsg<1>;
+    using New = LedgerMsg<2>;
+    CHECK(janus::as<New::Do>(*sent_as<New>(Old{Old::Do{{}, {}, 0, {}}})).fee == 7);
+    janus::String const missing("`fee` is missing and has no default");
+    CHECK(sent_as<New>(Old{Old::Limit{}}).error() == missing);
+    CHECK(sent_as<Old>(New{New::Limit{}}).is_ok());
+    CHECK(sent_as<std::tuple<int, int>>(std::tuple{1}).is_error());
+}
+
+TEST_CASE("a renamed message type is found by either version")
+{
+    using namespace janus::detail;
+    janus::WireMessage const& old_type = janus::type_info<LedgerMsg<1>>::wire;
+    janus::WireMessage const& new_type = janus::type_info<LedgerMsg<2>>::wire;
+    ProgramTypes const old_program{{}, {&old_type}};
+    ProgramTypes const new_program{{}, {&new_type}};
+    CHECK(find_message_type(wire_names_of(new_type).view(), 1, &old_program) == &old_type);
+    CHECK(find_message_type(wire_names_of(old_type).view(), 1, &new_program) == &new_type);
+    CHECK(find_message_type("accounts.LedgerMsg", 1, &old_program) == nullptr);
+    CHECK(find_message_type("bank.LedgerMsg[i64]", 1, &new_program) == nullptr);
+}
+
+} // namespace two_versions
