@@ -202,6 +202,24 @@ std::string stored_cases(cpp::DataType const& type)
                      items, "};", 4);
 }
 
+/// Declares the names that `@name` and `@was` give a message.
+std::string message_names_fact(cpp::DataType const& type)
+{
+    std::string facts;
+    if (!type.wire_name.empty()) {
+        facts += fmt::format("static constexpr std::string_view stored_name = {};\n",
+                             quoted_name(type.wire_name));
+    }
+    std::vector<std::string> items;
+    for (std::string const& name : type.former_names) {
+        items.push_back(quoted_name(name));
+    }
+    if (!items.empty()) {
+        facts += list_text("static constexpr std::string_view former_names[]{", items, "};", 4);
+    }
+    return facts;
+}
+
 /// Declares `wire`. A generic message also defines it here, because it has no source file.
 std::string wire_fact(cpp::DataType const& type)
 {
@@ -270,8 +288,6 @@ std::string facts_of(cpp::DataType const& type)
         facts += list_text(
             fmt::format("static constexpr std::array<std::string_view, {}> cases{{", count), items,
             "};", 4);
-        facts += stored_cases(type);
-        facts += type.message ? wire_fact(type) : "";
     }
     if (type.kind == cpp::DataKind::enumeration) {
         for (cpp::Case const& one : type.cases) {
@@ -283,7 +299,10 @@ std::string facts_of(cpp::DataType const& type)
                                   type.qualified, count),
                       items, "}};", 4);
     }
-    return facts + defaults_fact(type) + json_names_fact(type);
+    facts += stored_cases(type) + message_names_fact(type) + defaults_fact(type);
+    // A generic message defines `wire` here, and the definition reads the facts above.
+    facts += type.message ? wire_fact(type) : "";
+    return facts + json_names_fact(type);
 }
 
 } // namespace

@@ -75,6 +75,8 @@ struct DataType {
     std::vector<Function> methods; // static functions, or the virtual functions of a trait
     Lines method_impls;            // for each method of a trait, the `janus::Impl` that provides it
     std::string held;              // the name of the type parameter of a trait's `Of`
+    std::string wire_name;         // from `@name` on a message, or empty
+    std::vector<std::string> former_names; // from `@was` on a message
     bool error = false;
     bool message = false;
     bool flags = false;

@@ -73,6 +73,8 @@ public:
         made.kind = declared.payload_free ? cpp::DataKind::enumeration : cpp::DataKind::sum;
         made.flags = declared.kind == VariantsKind::flags;
         made.message = declared.kind == VariantsKind::message;
+        made.wire_name = declared.stored_name;
+        made.former_names.assign(declared.former_names.begin(), declared.former_names.end());
         made.foreign = !declared.cpp_name.empty();
         made.has_custom_equality = has_custom_equality(declared.methods);
         if (made.foreign) {

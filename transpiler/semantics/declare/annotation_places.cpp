@@ -117,6 +117,9 @@ private:
                 check(variant.annotations, {"json", "tag", "was"});
                 fields(variant.fields);
             }
+            if (ast::as<ast::Variants>(syntax).variants_kind == ast::VariantsKind::message) {
+                return check(syntax.annotations, {"name", "was"});
+            }
             break;
         case ast::DeclKind::trait:
             functions(ast::as<ast::Trait>(syntax).methods);

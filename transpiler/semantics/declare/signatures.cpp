@@ -3,6 +3,7 @@
 #include "semantics/declare/case_numbers.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/json_names.hpp"
+#include "semantics/declare/message_names.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/substitute.hpp"
@@ -189,9 +190,7 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
     // Drop duplicate cases. No arm could match them, which would cause further errors.
     std::unordered_set<std::string_view> names;
     std::erase_if(made.cases, [&](Case const& case_) { return !names.insert(case_.name).second; });
-    if (!made.payload_free) {
-        check_stored_names(environment_, stored_names(made.cases));
-    }
+    check_stored_names(environment_, stored_names(made.cases));
     if (made.cases.empty() && !declared.scope->is_poisoned(made.name)) {
         environment_.report(Code::P0010, made.span.empty() ? made.declaration : made.span,
                             fmt::format("`{}` must have at least one case", made.name));
@@ -459,6 +458,7 @@ void SignatureResolver::run()
     for (auto const& declared : declarations_.variants) {
         variants(declared);
     }
+    read_message_names(environment_, declarations_);
     for (auto const& declared : declarations_.traits) {
         trait(declared);
     }

@@ -89,9 +89,11 @@ struct Variants : Entity {
     std::vector<TypeParameter> generics;
     std::vector<Case> cases;
     std::vector<Function*> methods;
-    bool payload_free = false; // becomes an `enum class`; never set for errors and messages
-    bool builtin = false;      // declared by the runtime as `cpp_name`, like `AskError`
-    bool recursive = false;    // a payload contains the type itself, and is boxed
+    bool payload_free = false;         // becomes an `enum class`; never set for errors and messages
+    bool builtin = false;              // declared by the runtime as `cpp_name`, like `AskError`
+    bool recursive = false;            // a payload contains the type itself, and is boxed
+    std::string_view stored_name = {}; // from `@name` on a message
+    std::vector<std::string_view> former_names = {}; // from `@was` on a message, the latest first
 };
 
 struct Trait : Entity {

@@ -3,6 +3,7 @@
 #include "diagnostics/render.hpp"
 #include "semantics/program/sendable.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
@@ -31,19 +32,26 @@ std::string stored_member(std::string_view name, std::string const& type,
     return formed(name, stored_as.empty() ? Texts{type} : Texts{type, json_string(stored_as)});
 }
 
+std::string declared_name(Entity const& entity)
+{
+    return (entity.module ? entity.module->path + "." : "") + std::string(entity.name);
+}
+
 class SchemaWriter {
 public:
     /// Maps the type parameters in scope to the schemas of their arguments.
     using Bound = std::map<TypeRef, std::string>;
 
     std::map<std::string, std::string> declared;
+    bool marks_defaults = false; // only messages depend on which fields have defaults
 
     std::string type(TypeRef written, Bound const& bound)
     {
-        Texts parts;
-        for (TypeRef const argument : written->arguments) {
-            parts.push_back(type(argument, bound));
+        if (written->structure && written->structure->builtin &&
+            written->structure->name == "ActorRef") {
+            return reference(written->arguments[0], bound);
         }
+        Texts const parts = arguments(written, bound);
         switch (written->kind) {
         case TypeKind::isize:
             return json_string("i64");
@@ -61,6 +69,8 @@ public:
         case TypeKind::result:
             return formed("union", {stored_member("Ok", formed("tuple", {parts[0]}), "#1"),
                                     stored_member("Err", formed("tuple", {parts[1]}), "#2")});
+        case TypeKind::one_of:
+            return one_of(written, bound);
         case TypeKind::open_error:
             return R"(["struct", ["name", "String"], ["text", "String"]])";
         case TypeKind::extern_type: // as `janus::Serialized` stores it
@@ -75,19 +85,91 @@ public:
         }
     }
 
+    /// Describes a reference to an actor that receives `message`, which may be null.
+    std::string reference(TypeRef message, Bound const& bound)
+    {
+        Texts protocols;
+        if (message && message->kind == TypeKind::one_of) {
+            for (TypeRef const one : message->arguments) {
+                protocols.push_back(protocol(one, bound));
+            }
+        } else if (message) {
+            protocols.push_back(protocol(message, bound));
+        }
+        return formed("actor", protocols);
+    }
+
     template <class Fields> Texts fields(Fields const& all, Bound const& bound)
     {
         Texts members;
         for (Field const& field : all) {
-            if (!field.transient && !is_local_object(field.type)) {
-                members.push_back(
-                    stored_member(field.name, type(field.type, bound), field.stored_as));
+            if (field.transient || is_local_object(field.type)) {
+                continue;
             }
+            std::string const described = type(field.type, bound);
+            members.push_back(marks_defaults && field.initial
+                                  ? formed(field.name, {described, key_of(field), R"("default")"})
+                                  : stored_member(field.name, described, field.stored_as));
         }
         return members;
     }
 
 private:
+    template <class Member> static std::string key_of(Member const& member)
+    {
+        return json_string(member.stored_as.empty() ? member.name : member.stored_as);
+    }
+
+    static std::string instance_name(std::string const& base, Texts const& arguments)
+    {
+        std::string name = base + (arguments.empty() ? "" : json_array(arguments));
+        std::erase(name, '"');
+        return name;
+    }
+
+    Texts arguments(TypeRef written, Bound const& bound)
+    {
+        Texts parts;
+        for (TypeRef const argument : written->arguments) {
+            parts.push_back(type(argument, bound));
+        }
+        return parts;
+    }
+
+    Texts wire_names(TypeRef message, Bound const& bound)
+    {
+        if (message->kind != TypeKind::variants) {
+            return {instance_name(type(message, bound), {})};
+        }
+        Texts names = wire_names_of(*message->variants);
+        for (std::string& name : names) {
+            name = instance_name(name, arguments(message, bound));
+        }
+        return names;
+    }
+
+    std::string protocol(TypeRef message, Bound const& bound)
+    {
+        Texts parts{type(message, bound)};
+        for (std::string const& name : wire_names(message, bound)) {
+            parts.push_back(json_string(name));
+        }
+        return json_array(parts);
+    }
+
+    /// Describes a value that holds a message of one of several protocols. Each is encoded like a
+    /// case, under the first name that it ever had.
+    std::string one_of(TypeRef written, Bound const& bound)
+    {
+        Texts cases;
+        for (TypeRef const message : written->arguments) {
+            Texts const names = wire_names(message, bound);
+            cases.push_back(stored_member(names.front(), formed("tuple", {type(message, bound)}),
+                                          names.back()));
+        }
+        return formed("union", cases);
+    }
+
     static std::string of_library(std::string_view name, Texts const& parts)
     {
         if (name == "HashMap" || name == "SortedMap") {
@@ -96,15 +178,21 @@ private:
         if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set") {
             return formed(name == "Set" ? "set" : "list", parts);
         }
+        if (name == "Reply") {
+            return formed("reply", parts);
+        }
         return name == "JsonValue" ? R"(["struct", ["json", "String"]])" : json_string(name);
+    }
+
+    static std::string schema_name(Struct const& entity) { return declared_name(entity); }
+    static std::string schema_name(Variants const& entity)
+    {
+        return entity.stored_name.empty() ? declared_name(entity) : std::string(entity.stored_name);
     }
 
     template <class Declared> std::string named(Declared const& entity, Texts const& arguments)
     {
-        std::string name = (entity.module ? entity.module->path + "." : "") +
-                           std::string(entity.name) +
-                           (arguments.empty() ? "" : json_array(arguments));
-        std::erase(name, '"');
+        std::string const name = instance_name(schema_name(entity), arguments);
         // The arguments of a type that holds itself may grow without end.
         if (name.size() < 500 && declared.try_emplace(name).second) {
             Bound bound;
@@ -127,7 +215,8 @@ private:
         for (Case const& one : entity.cases) {
             cases.push_back(
                 entity.payload_free
-                    ? formed(one.name, {std::to_string(one.number.value_or(std::ssize(cases)))})
+                    ? formed(one.name,
+                             {std::to_string(one.number.value_or(std::ssize(cases))), key_of(one)})
                     : stored_member(one.name, formed("struct", fields(one.fields, bound)),
                                     one.stored_as));
         }
@@ -138,18 +227,17 @@ private:
     }
 };
 
-} // namespace
-
-std::string schema_of(Actor const& actor)
+bool stores_something(Actor const& actor)
 {
-    if (!actor.grain || actor.options.persist == Persist::never) {
-        return {};
-    }
-    SchemaWriter writer;
-    Texts const state = writer.fields(actor.state, {});
-    if (state.empty() && !actor.has_hook(ast::HookKind::on_reminder)) {
-        return {};
-    }
+    return actor.grain && actor.options.persist != Persist::never &&
+           (actor.has_hook(ast::HookKind::on_reminder) ||
+            !SchemaWriter().fields(actor.state, {}).empty());
+}
+
+/// `more` holds further members of the JSON object, each followed by a comma.
+std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_view more)
+{
+    Texts const state = stores_something(actor) ? writer.fields(actor.state, {}) : Texts();
     Texts older, migrates, key, types;
     for (std::string_view const name : actor.options.former_names) {
         older.push_back(json_string(name));
@@ -166,13 +254,40 @@ std::string schema_of(Actor const& actor)
     return fmt::format(R"({{
   "name": {}, "was": {}, "revision": {}, "migrates": {},
   "key": {},
-  "state": ["struct"{}{}],
+  "state": ["struct"{}{}],{}
   "types": {{{}}}
 }})",
                        json_string(actor.options.stored_name), json_array(older),
                        actor.options.revision, json_array(migrates), formed("tuple", key),
-                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
+                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "), more,
                        fmt::join(types, ","));
+}
+
+} // namespace
+
+std::string schema_of(Actor const& actor)
+{
+    SchemaWriter writer;
+    return stores_something(actor) ? grain_schema(actor, writer, {}) : std::string();
+}
+
+std::string schema_with_messages_of(Actor const& grain)
+{
+    SchemaWriter writer;
+    writer.marks_defaults = true;
+    std::string const messages = writer.reference(grain.message, {});
+    return grain_schema(
+        grain, writer,
+        fmt::format("\n  \"stores\": {}, \"messages\": {},", stores_something(grain), messages));
+}
+
+std::vector<std::string> wire_names_of(Variants const& message)
+{
+    std::string declared = declared_name(message);
+    std::ranges::replace(declared, '/', '.');
+    Texts names{message.stored_name.empty() ? declared : std::string(message.stored_name)};
+    names.insert(names.end(), message.former_names.begin(), message.former_names.end());
+    return names;
 }
 
 } // namespace janus::semantics

@@ -1,20 +1,31 @@
-//! Describes the names and types in the stored state of a grain as JSON, for `janusc schema` and
-//! `janusc state`.
+//! Describes the names and types in the state and the messages of a grain as JSON, for
+//! `janusc schema` and `janusc state`.
 //!
-//!   schema = {name, was: [former name], revision, migrates: [from], key: type, state: type, types}
-//!   type   = "i64" | "String" | … | a key of `types`
-//!          | ["option" | "list" | "set" | "map", element] | ["array", element, length]
-//!          | ["tuple", type…] | ["struct" | "union", [name, type, stored name if another]…]
-//!          | ["enum" | "flags", [name, number]…]
+//!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
+//!               stores: bool, messages: ["actor", protocol…], types}
+//!   type     = "i64" | "String" | … | a key of `types`
+//!            | ["option" | "list" | "set" | "map" | "reply", element] | ["array", element, length]
+//!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
+//!            | ["enum" | "flags", [name, number, stored name]…]
+//!   member   = [name, type] | [name, type, stored name] | [name, type, stored name, "default"]
+//!   protocol = [type, name, former name…]
 #pragma once
 
 #include "semantics/program/program.hpp"
 
 #include <string>
+#include <vector>
 
 namespace janus::semantics {
 
-/// Returns the schema, or an empty string unless the actor is a grain that stores something.
+/// Returns the schema that a program keeps in its store, which has neither `stores` nor `messages`.
+/// Returns an empty string unless the actor is a grain that stores something.
 std::string schema_of(Actor const& actor);
+
+/// Returns the whole schema of a grain, which includes every type that its messages can reach.
+std::string schema_with_messages_of(Actor const& grain);
+
+/// Returns the present and the former names by which nodes identify a message type.
+std::vector<std::string> wire_names_of(Variants const& message);
 
 } // namespace janus::semantics
