@@ -31,8 +31,8 @@ std::string text_of(json::value const& value)
     return again.is_ok() ? again->to_text().to_std() : text;
 }
 
-Type::Type(json::value const& written, json::object const& types)
-    : written_(&written), definition_(&written), types_(&types)
+Type::Type(json::value const& written, json::object const& types, bool is_in_key)
+    : written_(&written), definition_(&written), types_(&types), is_in_key_(is_in_key)
 {
     if (written.is_string() && types.contains(written.as_string())) {
         definition_ = &types.at(written.as_string());
@@ -49,6 +49,17 @@ bool Type::is_sequence() const
 {
     std::string const is = form();
     return is == "list" || is == "set" || is == "map" || is == "array";
+}
+
+bool Type::has_named_cases() const
+{
+    return form() == "union" || (form() == "enum" && !is_numbered());
+}
+
+bool Type::is_numbered() const
+{
+    bool const is_enum = form() == "enum" || form() == "flags";
+    return is_enum && (is_in_key_ || definition_->at(1).as_array().size() == 2);
 }
 
 int Type::bits() const
@@ -69,6 +80,12 @@ std::string Type::name() const
         }
         return '(' + parts + ')';
     }
+    if (form() == "reply") {
+        return fmt::format("Reply[{}]", element().name() == "()" ? "void" : element().name());
+    }
+    if (form() == "actor") {
+        return "ActorRef";
+    }
     std::string const count = form() == "array" ? std::to_string(length()) + ' ' : "";
     return form() == "option" ? '?' + element().name()
            : is_sequence()    ? fmt::format("{} of {}{}", form(), count, element().name())
@@ -82,7 +99,7 @@ detail::WireKind Type::kind() const
     if (is == "bool" || is == "char" || (bits() != 0 && is[0] == 'u')) {
         return Kind::unsigned_number;
     }
-    if (bits() != 0 || is == "enum" || is == "flags" || is == "Duration" || is == "Timestamp") {
+    if (bits() != 0 || is_numbered() || is == "Duration" || is == "Timestamp") {
         return Kind::signed_number;
     }
     return is == "f32"      ? Kind::float32
@@ -99,16 +116,36 @@ std::vector<Member> const& Type::members() const
         json::value const& one = definition_->at(i);
         if (form() == "tuple") {
             members_.push_back(
-                {std::to_string(i - 1), static_cast<std::int64_t>(i), {one, *types_}});
-        } else if (one.at(1).is_number()) {
-            members_.push_back({string_of(one.at(0)), one.at(1).as_int64(), {}});
-        } else {
-            std::string const stored = string_of(one.at(one.as_array().size() > 2 ? 2 : 0));
-            members_.push_back(
-                {string_of(one.at(0)), detail::field_tag(stored), {one.at(1), *types_}});
+                {std::to_string(i - 1), static_cast<std::int64_t>(i), {one, *types_, is_in_key_}});
+            continue;
         }
+        static json::value const no_fields = json::array(1, "struct");
+        std::size_t const parts = one.as_array().size();
+        bool const is_value = one.at(1).is_number();
+        members_.push_back({string_of(one.at(0)),
+                            detail::field_tag(string_of(one.at(parts > 2 ? 2 : 0))),
+                            {is_value ? no_fields : one.at(1), *types_, is_in_key_},
+                            is_value ? one.at(1).as_int64() : 0,
+                            parts > 3});
     }
     return members_;
+}
+
+std::vector<Protocol> Type::protocols() const
+{
+    std::vector<Protocol> all;
+    for (std::size_t i = 1; i < definition_->as_array().size(); ++i) {
+        json::array const& one = definition_->at(i).as_array();
+        all.push_back({{}, {one.at(0), *types_}});
+        std::transform(one.begin() + 1, one.end(), std::back_inserter(all.back().names), string_of);
+    }
+    return all;
+}
+
+Member const* member_numbered(Type const& type, std::int64_t number)
+{
+    auto const found = std::ranges::find(type.members(), number, &Member::number);
+    return found == type.members().end() ? nullptr : &*found;
 }
 
 Member const* member_with(Type const& type, std::int64_t tag)

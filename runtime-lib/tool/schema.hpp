@@ -1,7 +1,7 @@
 #pragma once
-// Schema describes the names and types in the state of one grain type. It reads the JSON that
-// `janusc` writes, which transpiler/semantics/program/schema.hpp specifies. Methods throw if that
-// JSON is malformed.
+// Schema describes the names and types in the state and the messages of one grain type. It reads
+// the JSON that `janusc` writes, which transpiler/semantics/program/schema.hpp specifies. Methods
+// throw if that JSON is malformed.
 
 #include <optional>
 #include <stdexcept>
@@ -30,46 +30,63 @@ inline std::string string_of(json::value const& value)
 }
 
 struct Member;
+struct Protocol;
 
 class Type {
 public:
     // Creates an unknown type.
     Type() = default;
     // `types` holds the definitions of named types. Both arguments must outlive this object.
-    Type(json::value const& written, json::object const& types);
+    Type(json::value const& written, json::object const& types, bool is_in_key = false);
 
     // Returns the kind of type, such as "i64", "String", "list", "struct" or "unknown".
     std::string form() const;
     bool is_sequence() const;
+    // Returns whether this is a union, or an enum that is encoded like a union without fields.
+    bool has_named_cases() const;
+    // Returns whether this is an enum or flags that are encoded as a number. That is so in the key
+    // of a grain, and in a schema from before enums were encoded by name.
+    bool is_numbered() const;
     // Returns the width of an integer type, or 0 for other types.
     int bits() const;
     // Returns the name for messages, which is close to Janus syntax.
     std::string name() const;
     detail::WireKind kind() const;
 
-    // Returns the element type of an option or a sequence. For a map, that is the tuple of key and
-    // value.
-    Type element() const { return {definition_->at(1), *types_}; }
+    // Returns the element type of an option, a sequence or a reply. For a map, that is the tuple of
+    // key and value.
+    Type element() const { return {definition_->at(1), *types_, is_in_key_}; }
     std::size_t length() const { return definition_->at(2).to_number<std::size_t>(); }
     // Returns the fields of a struct or tuple, the cases of a union, or the values of an enum or
     // flags.
     std::vector<Member> const& members() const;
+    // Returns the message types that an actor reference accepts.
+    std::vector<Protocol> protocols() const;
 
 private:
     json::value const* written_ = nullptr;
     json::value const* definition_ = nullptr;
     json::object const* types_ = nullptr;
+    bool is_in_key_ = false;
     mutable std::vector<Member> members_;
 };
 
 struct Member {
     std::string name;
-    std::int64_t tag; // for an enum or flags, the numeric value
+    std::int64_t tag;
+    Type type;               // a struct without fields for a case of an enum or flags
+    std::int64_t number = 0; // the value of a case of an enum or flags
+    bool has_default = false;
+};
+
+struct Protocol {
+    std::vector<std::string> names; // the present name, and then the former ones
     Type type;
 };
 
 // These return null if there is no such member.
 Member const* member_with(Type const& type, std::int64_t tag);
+Member const* member_numbered(Type const& type, std::int64_t number);
 Member const* member_named(Type const& type, std::string_view name);
 
 struct Schema {
@@ -83,11 +100,17 @@ struct Schema {
     std::int64_t revision() const { return facts.at("revision").as_int64(); }
     Type key() const { return part("key"); }
     Type state() const { return part("state"); }
+    // Schemas in a store, and those that an earlier Janus has saved, describe no messages.
+    bool has_messages() const { return facts.as_object().contains("messages"); }
+    Type messages() const { return part("messages"); }
+    bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
 
 private:
-    Type part(char const* which) const
+    Type part(std::string_view which) const
     {
-        return facts.is_null() ? Type() : Type(facts.at(which), facts.at("types").as_object());
+        return facts.is_null()
+                   ? Type()
+                   : Type(facts.at(which), facts.at("types").as_object(), which == "key");
     }
 };
 

@@ -5,30 +5,28 @@
 
 #include <fmt/format.h>
 
+#include "message_diff.hpp"
+
 namespace janus::tool {
 
 namespace {
 
 constexpr char const* no_rollback = "; the old version cannot read a state that uses it";
 
-bool is_wider(Type const& before, Type const& now)
-{
-    bool const keeps_sign = before.form()[0] == 'u' || now.form()[0] == 'i';
-    return (before.bits() != 0 && now.bits() > before.bits() && keeps_sign) ||
-           (before.form() == "f32" && now.form() == "f64");
-}
-
 // Compares two types by the compatibility rules of StateReader.
 class Comparison {
 public:
     std::vector<Difference> found;
     bool changes_bytes = false; // a value that both types can hold is encoded differently
+    bool renumbers_cases = false;
+    std::vector<std::string> new_numbers; // the places of new cases that are encoded as numbers
 
     void compare(std::string const& place, Type const& before, Type const& now)
     {
         std::string const form = now.form();
         std::string const change = fmt::format("was {}, is {}", before.name(), now.name());
-        if (before.form() == form && (form != "array" || before.length() == now.length())) {
+        if ((before.has_named_cases() && now.has_named_cases()) ||
+            (before.form() == form && (form != "array" || before.length() == now.length()))) {
             compare_parts(place, before, now);
         } else if (form == "option") {
             found.push_back({false, place, fmt::format("may be null now{}", no_rollback)});
@@ -56,13 +54,39 @@ private:
         // A named type is compared only where it first appears, because it may be recursive.
         bool const is_declared = now.form() != "tuple" && now.name() != now.form();
         if (!is_declared || seen_.insert({before.name(), now.name()}).second) {
-            compare_members(place, before, now);
+            if (before.is_numbered()) {
+                compare_numbers(place, before, now);
+            } else {
+                compare_members(place, before, now);
+            }
+        }
+    }
+
+    void compare_numbers(std::string const& outer, Type const& before, Type const& now)
+    {
+        for (Member const& old : before.members()) {
+            Member const* const same = member_numbered(now, old.number);
+            bool const is_another =
+                same && same->name != old.name &&
+                (member_named(now, old.name) || member_named(before, same->name));
+            if (!same || is_another) {
+                renumbers_cases = true;
+                std::string const effect =
+                    same ? fmt::format("would be read as `{}`", same->name) : "would be unreadable";
+                found.push_back({true, outer + '.' + old.name,
+                                 fmt::format("{}; it is stored by number: write `{} = {}`", effect,
+                                             old.name, old.number)});
+            }
+        }
+        for (Member const& one : now.members()) {
+            if (!member_numbered(before, one.number) && !member_named(before, one.name)) {
+                new_numbers.push_back(outer + '.' + one.name);
+            }
         }
     }
 
     void compare_members(std::string const& outer, Type const& before, Type const& now)
     {
-        bool const by_number = now.form() == "enum" || now.form() == "flags";
         bool const are_fields = now.form() == "struct" || now.form() == "tuple";
         changes_bytes =
             changes_bytes || (are_fields && !std::ranges::equal(before.members(), now.members(), {},
@@ -70,16 +94,7 @@ private:
         for (Member const& old : before.members()) {
             std::string const place = outer + '.' + old.name;
             Member const* const same = member_with(now, old.tag);
-            bool const is_another =
-                same && same->name != old.name &&
-                (member_named(now, old.name) || member_named(before, same->name));
-            if (by_number && (!same || is_another)) {
-                std::string const effect =
-                    same ? fmt::format("would be read as `{}`", same->name) : "would be unreadable";
-                found.push_back({true, place,
-                                 fmt::format("{}; it is stored by number: write `{} = {}`", effect,
-                                             old.name, old.tag)});
-            } else if (!same) {
+            if (!same) {
                 found.push_back(
                     {true, place,
                      fmt::format("{}; if it was renamed, write @was(\"{}\")",
@@ -137,7 +152,27 @@ void compare_names(Schema const& before, Schema const& now, std::vector<Differen
                                      list)});
 }
 
-void compare_grains(Schema const& before, Schema const& now, std::vector<Difference>& all)
+void compare_keys(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    Comparison keys;
+    keys.compare(now.name() + ".key", before.key(), now.key());
+    std::erase_if(keys.found, [](Difference const& one) { return !one.loses_data; });
+    if (keys.renumbers_cases) {
+        all.insert(all.end(), keys.found.begin(), keys.found.end());
+    } else if (keys.changes_bytes || !keys.found.empty()) {
+        all.push_back(
+            {true, now.name(),
+             fmt::format("its key has changed, from {} to {}: existing grains would not be "
+                         "found; keep the old grain and add a new one",
+                         before.key().name(), now.key().name())});
+    }
+    for (std::string const& place : keys.new_numbers) {
+        all.push_back({false, place,
+                       "is a new case in the key; use it only after the last old node has left"});
+    }
+}
+
+void compare_states(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::string const name = now.name();
     if (name != before.name()) {
@@ -148,14 +183,6 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
                  name)});
     }
     compare_names(before, now, all);
-    Comparison keys;
-    keys.compare(name, before.key(), now.key());
-    if (keys.changes_bytes || std::ranges::any_of(keys.found, &Difference::loses_data)) {
-        all.push_back({true, name,
-                       fmt::format("its key has changed, from {} to {}: no stored state would be "
-                                   "found; keep the old grain and add a new one",
-                                   before.key().name(), now.key().name())});
-    }
     bool const migrates =
         std::ranges::any_of(now.facts.at("migrates").as_array(), [&](json::value const& from) {
             return from.as_int64() >= before.revision();
@@ -170,6 +197,13 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
         }
         all.push_back(one);
     }
+    bool const needs_new_nodes = std::ranges::any_of(
+        state.found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
+    if (needs_new_nodes && now.revision() == before.revision()) {
+        all.push_back({false, name,
+                       "in a cluster, raise its @revision so that old nodes do not host a state "
+                       "that they cannot read"});
+    }
     if (now.revision() < before.revision()) {
         all.push_back({true, name,
                        "its revision is lower than before, so a later version would migrate its "
@@ -177,24 +211,68 @@ void compare_grains(Schema const& before, Schema const& now, std::vector<Differe
     }
 }
 
+std::string_view without_module(std::string_view name)
+{
+    return name.substr(name.rfind('.') + 1);
+}
+
+// Reports a grain that the newer version lacks, or no longer stores.
+Difference missing_grain(Schema const& before, json::array const& older, json::array const& newer)
+{
+    std::string const name = before.name();
+    if (before.stores()) {
+        return {
+            true, name,
+            fmt::format("is no longer stored; if it or its file was renamed, write @was(\"{}\")",
+                        name)};
+    }
+    bool const has_moved = std::ranges::any_of(newer, [&](json::value const& one) {
+        return without_module(string_of(one.at("name"))) == without_module(name) &&
+               std::ranges::none_of(
+                   older, [&](json::value const& old) { return old.at("name") == one.at("name"); });
+    });
+    if (has_moved) {
+        return {
+            true, name,
+            fmt::format("has moved, so each version would run its own grains; write @name(\"{}\")",
+                        name)};
+    }
+    return {false, name, "is gone; calls to it fail once the last old node has left"};
+}
+
 } // namespace
+
+bool is_wider(Type const& before, Type const& now)
+{
+    bool const keeps_sign = before.form()[0] == 'u' || now.form()[0] == 'i';
+    return (before.bits() != 0 && now.bits() > before.bits() && keeps_sign) ||
+           (before.form() == "f32" && now.form() == "f64");
+}
 
 std::vector<Difference> differences(json::array const& older, json::array const& newer)
 {
     std::vector<Difference> all;
+    MessageComparison messages(all);
     for (json::value const& old : older) {
-        std::string const name = string_of(old.at("name"));
-        auto const renamed = std::ranges::find_if(newer, [&](json::value const& one) {
-            return one.at("name") == old.at("name") || Schema{one}.was_called(name);
+        Schema const before{old};
+        auto const same = std::ranges::find_if(newer, [&](json::value const& one) {
+            return one.at("name") == old.at("name") || Schema{one}.was_called(before.name());
         });
-        if (renamed == newer.end()) {
-            all.push_back(
-                {true, name,
-                 fmt::format(
-                     "is no longer stored; if it or its file was renamed, write @was(\"{}\")",
-                     name)});
+        if (same == newer.end() || (before.stores() && !Schema{*same}.stores())) {
+            all.push_back(missing_grain(before, older, newer));
+            continue;
+        }
+        Schema const now{*same};
+        compare_keys(before, now, all);
+        if (before.stores()) {
+            compare_states(before, now, all);
+        }
+        if (before.has_messages() && now.has_messages()) {
+            messages.compare_grain(now.name(), before.messages(), now.messages());
         } else {
-            compare_grains(Schema{old}, Schema{*renamed}, all);
+            all.push_back({false, now.name(),
+                           "its messages were not compared, because an earlier Janus saved the "
+                           "schema; save it again with `janusc schema show`"});
         }
     }
     return all;

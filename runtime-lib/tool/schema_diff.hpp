@@ -1,16 +1,20 @@
 #pragma once
 // Compares the schemas of two versions of a program, and reports how the new version would read the
-// state that the old version has stored.
+// state that the old version has stored, and whether the two would understand each other's
+// messages.
 
 #include "schema.hpp"
 
 namespace janus::tool {
 
 struct Difference {
-    bool loses_data; // stored data would be lost, misread or unreadable
+    bool loses_data; // stored data or messages would be lost, misread or unreadable
     std::string place;
     std::string text;
 };
+
+// Returns whether `now` is a number type that holds every value of `before`, and more.
+bool is_wider(Type const& before, Type const& now);
 
 // Both arguments are arrays of schemas.
 std::vector<Difference> differences(json::array const& older, json::array const& newer);

@@ -5,6 +5,7 @@
 
 #include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
+#include <janus/detail/codec/enum_names.hpp>
 
 namespace janus::tool {
 
@@ -41,16 +42,16 @@ i128 number_of(Type const& type, json::value const& value)
         Member const* const named =
             value.is_string() ? member_named(type, string_of(value)) : nullptr;
         expect(named != nullptr, type, value, names_in(type));
-        return named->tag;
+        return named->number;
     }
     expect(value.is_int64() || value.is_uint64(), type, value);
     i128 const number = value.is_int64() ? i128{value.as_int64()} : i128{value.as_uint64()};
-    bool const has_sign = type.kind() == WireKind::signed_number;
+    bool const has_sign = type.kind() != WireKind::unsigned_number;
     int const bits = form == "char" ? 20 : type.bits() != 0 ? std::min(type.bits(), 100) : 64;
     i128 const end = i128{1} << (has_sign ? bits - 1 : bits);
     i128 unknown_flags = form == "flags" ? number : 0;
     for (Member const& flag : type.members()) {
-        unknown_flags &= ~flag.tag;
+        unknown_flags &= ~flag.number;
     }
     expect(number < end && number >= (has_sign ? -end : 0) && unknown_flags == 0, type, value);
     return number;
@@ -120,6 +121,19 @@ std::string case_of(Type const& type, json::value const& value)
     return bytes + record_of(held->type, whole.at(held->name));
 }
 
+std::string flags_of(Type const& type, json::value const& value)
+{
+    std::vector<detail::EnumNames::Case> cases;
+    for (Member const& flag : type.members()) {
+        cases.push_back(
+            {static_cast<std::uint64_t>(flag.number), static_cast<std::uint32_t>(flag.tag)});
+    }
+    std::string counted;
+    detail::EnumNames{cases, true}.append(counted,
+                                          static_cast<std::uint64_t>(number_of(type, value)));
+    return std::string(detail::ByteCursor(counted).counted());
+}
+
 std::string body_of(Type const& type, json::value const& value)
 {
     std::string const form = type.form();
@@ -130,10 +144,13 @@ std::string body_of(Type const& type, json::value const& value)
     if (form == "struct" || form == "tuple") {
         return record_of(type, value);
     }
-    if (form != "union" && !type.is_sequence()) {
+    if (form == "flags") {
+        return flags_of(type, value);
+    }
+    if (!type.has_named_cases() && !type.is_sequence()) {
         throw Problem(fmt::format("only a program can write a value of the type {}", type.name()));
     }
-    return form == "union" ? case_of(type, value) : sequence_of(type, value);
+    return type.has_named_cases() ? case_of(type, value) : sequence_of(type, value);
 }
 
 WireKind append_value(std::string& out, Type const& type, json::value const& value)

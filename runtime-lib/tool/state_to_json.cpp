@@ -22,7 +22,8 @@ template <class T> json::value json_of_number(Type const& type, T number)
                                                    : json::value(to_text(number).to_std());
     }
     auto const small = static_cast<std::int64_t>(number);
-    if (Member const* const named = type.form() == "enum" ? member_with(type, small) : nullptr) {
+    if (Member const* const named =
+            type.form() == "enum" ? member_numbered(type, small) : nullptr) {
         return json::value(named->name);
     }
     return type.form() == "bool" ? json::value(small != 0) : json::value(small);
@@ -97,7 +98,10 @@ private:
         if (type.is_sequence()) {
             return sequence(type, ByteCursor(bytes));
         }
-        if (form == "union") {
+        if (form == "flags") {
+            return flags(type, ByteCursor(bytes));
+        }
+        if (form == "union" || form == "enum") {
             ByteCursor from(bytes);
             if (Member const* const held =
                     member_with(type, static_cast<std::int64_t>(from.varint()))) {
@@ -110,6 +114,19 @@ private:
                                      return c >= ' ' && c <= '~';
                                  }));
         return json::value(is_text ? std::string(bytes) : hexadecimal(bytes));
+    }
+
+    // See janus/detail/codec/enum_names.hpp.
+    static json::value flags(Type const& type, ByteCursor from)
+    {
+        std::int64_t bits = 0;
+        while (!from.at_end()) {
+            auto const tag = static_cast<std::int64_t>(from.varint());
+            Member const* const flag = member_with(type, tag);
+            check(flag != nullptr || tag == 0);
+            bits |= flag != nullptr ? flag->number : static_cast<std::int64_t>(from.varint());
+        }
+        return bits;
     }
 
     json::value sequence(Type const& type, ByteCursor from)

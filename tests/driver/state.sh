@@ -114,7 +114,10 @@ changed() { # SED-SCRIPT EXIT-CODE TEXT
 }
 changed 's/\[i32\]/[i64]/' 0 'was i32, is i64'
 changed 's/\[i32\]/[i16]/' 1 'was i32, is i16'
-changed 's/Plants, Meat/Meat, Plants/' 1 'would be read as `Meat`'
+changed 's/Plants, Meat/Meat, Fish, Plants/' 0 'diet.Fish: is new'
+changed 's/In, Out/Side, In, Out/' 0 'raise its @revision'
+changed 's/Plants, Meat/Herbs, Meat/' 1 '@was("Plants")'
+changed 's/Plants, Meat/@was("Plants") Herbs, Meat/' 0 'was renamed to `Herbs`'
 changed 's/Never, //' 1 'visit.Never: would be unreadable'
 changed 's/weight/mass/' 1 '@was("weight")'
 changed 's/Pen(/Cage(/' 1 '@was("zoo.Pen")'

@@ -37,8 +37,8 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
     }
     std::string all;
     for (semantics::Actor const& actor : result->program->actors) {
-        if (std::string const schema = semantics::schema_of(actor); !schema.empty()) {
-            all += (all.empty() ? "" : ", ") + schema;
+        if (actor.grain) {
+            all += (all.empty() ? "" : ", ") + semantics::schema_with_messages_of(actor);
         }
     }
     out << '[' << all << ']' << std::endl;
