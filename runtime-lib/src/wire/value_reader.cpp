@@ -12,6 +12,7 @@
 
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
+#include "wire/missing_fields.hpp"
 #include "wire/references.hpp"
 #include "wire/remote_caller.hpp"
 
@@ -58,39 +59,6 @@ bool store_integer(void* place, WireType const& type, WireKind kind, u128 read)
         return is_signed ? store_number<i128>(place, kind, read)
                          : store_number<u128>(place, kind, read);
     }
-}
-
-// Looks for empty boxes, because a missing field must not leave a box without a value.
-class BoxCheck final : public PartVisitor {
-public:
-    void field(std::string_view, void* value, WireType const& type) override
-    {
-        element(value, type);
-    }
-    bool element(void* value, WireType const& type) override
-    {
-        if (type.form == WireForm::wrapper && type.count(value) == 0) {
-            found = true;
-        } else if (type.form == WireForm::record || type.form == WireForm::sum) {
-            type.show(value, *this);
-        }
-        return true;
-    }
-
-    bool found = false;
-};
-
-// Returns whether the declaration of a record, or of one case of a sum, gives the field a default.
-bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name)
-{
-    std::string_view const owner = defaults.cases.empty() ? "" : defaults.cases[case_index];
-    return std::ranges::any_of(defaults.fields, [&](std::string_view entry) {
-        if (owner.empty()) {
-            return entry == name;
-        }
-        return entry.size() == owner.size() + 1 + name.size() && entry.starts_with(owner) &&
-               entry[owner.size()] == '.' && entry.ends_with(name);
-    });
 }
 
 } // namespace
@@ -188,12 +156,9 @@ void ValueReader::renamed_field(std::string_view name, std::string_view key, voi
 
 bool ValueReader::may_be_missing(std::string_view name, void* value, WireType const& type) const
 {
-    if (record_.defaults != nullptr) {
-        return declares_default(*record_.defaults, record_.case_index, name);
-    }
-    BoxCheck boxes;
-    boxes.element(value, type);
-    return !boxes.found;
+    return record_.defaults != nullptr
+               ? declares_default(*record_.defaults, record_.case_index, name)
+               : !has_empty_box(value, type);
 }
 
 // The reason names only the innermost field.
