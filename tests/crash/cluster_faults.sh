@@ -2,25 +2,26 @@
 # Between the kills, some nodes are drained, are suspended, or lose all traffic to their port.
 
 starts=0 drains=0 freezes=0 cuts=0
-declare -A start_of
+declare -A start_of port
 cut=proxy
 [[ -z ${own_network:-} ]] || { cut=route && ip link set lo up; }
 
 host_of() { echo "127.0.0.$(($1 + 1))"; } # NODE
 
-# Each start gets a new proxy, so that a dead node's port refuses connections as it would without a
-# proxy.
+# A node always returns to the same port, which proves to it that its predecessor is dead. The others
+# would otherwise wait 3 s after each kill, until their lease grants have expired.
 start_writer() { # NODE
-    local port addresses=(--listen "$(host_of "$1"):0")
+    local addresses=(--listen "$(host_of "$1"):7470")
     if [[ $cut == proxy ]]; then
-        [[ -z ${proxy[$1]:-} ]] || kill "${proxy[$1]}"
-        read -r port < <(exec "${program%/*}/crash_proxy" "$(host_of "$1")" "127.0.1.$1")
-        proxy[$1]=$!
-        addresses=(--listen "127.0.1.$1:$port" --advertise "$(host_of "$1"):$port")
+        if [[ -z ${proxy[$1]:-} ]]; then
+            read -r "port[$1]" < <(exec "${program%/*}/crash_proxy" "$(host_of "$1")" "127.0.1.$1")
+            proxy[$1]=$!
+        fi
+        addresses=(--listen "127.0.1.$1:${port[$1]}" --advertise "$(host_of "$1"):${port[$1]}")
     fi
     start_of[$1]=$((++starts))
     join_node "$1" "$program" --cluster crash --store "$store" "${addresses[@]}" \
-        --store-grace-period 20s write "$name" $starts >>history
+        write "$name" $starts >>history
 }
 
 has_written() { # NODE SINCE-BYTE
