@@ -10,6 +10,7 @@ refused "Write postgresql://" shop --store "host=db dbname=shop"
 refused "Write postgresql://" shop --store mysql://db/shop
 refused "is not a valid address" shop --listen 7470
 refused "could act as a node" shop --listen 0.0.0.0:0
+refused "must be at least 5s" shop --store-grace-period 0s
 refused "contradicts --tls" shop --tls x --insecure
 refused "for example, 500ms or 30s (from JANUS_DRAIN)" env JANUS_DRAIN=soon shop
 echo 'clutser = "shop"' >wrong.toml
@@ -26,7 +27,6 @@ address=$(sed -n 's/.* is up at //p' a.log)
 refused "cannot listen on '$address'" shop --listen "$address"
 has_said said "for --listen" || give_up "the option is not named"
 refused "it already has a node named 'a'" shop --node a
-refused "--store-grace-period 120000ms" shop --store-grace-period 1m
 refused "is used by the cluster 'shop'" shop --cluster other --tls other
 refused "still sends heartbeats" janusc cluster evict a
 refused "there is no node 'b'" janusc cluster drain b

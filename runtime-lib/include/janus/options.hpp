@@ -38,7 +38,9 @@ struct ClusterOptions {
     Duration drain = seconds(25);
     /// How long the node keeps running normally after a signal has made `/readyz` fail.
     Duration drain_delay;
-    Duration store_grace_period = seconds(120);
+    /// How long the node keeps serving after its last heartbeat. If it is zero, the period is 10 s,
+    /// or 60 s if the store has only asynchronous standbys.
+    Duration store_grace_period;
 };
 
 /// Configures an `ActorSystem`. Every field has a usable default.

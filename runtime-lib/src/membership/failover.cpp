@@ -1,83 +1,123 @@
-// Handles a failover of the store to a standby. Each member writes back what the standby lacks and
-// reports that in its heartbeats. Grains may change owners again once all members have done so.
+#include "membership/failover.hpp"
+
+#include <algorithm>
 
 #include <fmt/format.h>
 
-#include "membership/membership.hpp"
-
 namespace janus::detail {
 
-// Called after each heartbeat, before `membership_` is updated from its result.
-void Membership::follow_timeline(std::uint64_t timeline)
+Failover::Failover(MembershipContext& context, TableClient const& table,
+                   std::function<void()> notify)
+    : context_(context), table_(table), notify_(std::move(notify))
+{}
+
+void Failover::begin_timeline(Duration wait, NodeId writer)
 {
-    if (timeline == 0) {
+    std::uint64_t const timeline = table_.state().timeline;
+    bool const is_first = seen_timelines_.empty();
+    is_timeline_reused_ = has_stale_adoption_ = !seen_timelines_.insert(timeline).second;
+    if (context_.should_inject(PlantedBug::adopts_timeline_early)) {
+        wait = Duration();
+    }
+    may_adopt_at_ = context_.now() + wait;
+    if (!is_adopted() && !may_adopt()) {
+        context_.log_once(
+            LogLevel::warning,
+            fmt::format("the store has failed over, and may have forgotten a member that is still "
+                        "serving; no node can join for up to {} s",
+                        wait.seconds() + 1));
+    }
+    if (is_first) {
+        context_.store.stay_on(timeline);
+        recovered_timeline_ = timeline;
         return;
     }
-    if (timeline_ == 0) {
-        store_.stay_on(recovered_ = timeline);
-    } else if (timeline != timeline_ && stored_.find(self_) != nullptr && !stored_.is_live(self_)) {
-        store_.forget(); // the other members have continued without this node
-    } else if (timeline != timeline_ && !stored_.follows(membership_)) {
-        unlisted_until_ = now() + 5'000;
+    // If the cluster has continued without the writer, other nodes may have written its rows since.
+    MembershipView const& stored = table_.view();
+    bool const is_too_late =
+        stored.find(writer) != nullptr ? !stored.is_live(writer) : is_adopted();
+    if (is_too_late || context_.should_inject(PlantedBug::writes_nothing_back)) {
+        context_.store.forget();
     }
-    timeline_ = timeline;
-    if (recovered_ != timeline) {
-        if (peers_.runtime().should_inject(PlantedBug::writes_nothing_back)) {
-            store_.forget();
+    recovered_timeline_ = 0;
+    is_write_back_due_ = true;
+}
+
+// This also runs with a synchronous standby, because a failover tool can promote the wrong server.
+PolledTask<> Failover::write_back()
+{
+    while (true) {
+        co_await until([this] { return is_write_back_due_; });
+        start_recovery();
+        co_await until([this] { return recovery_.has_value(); });
+        if (recovery_->restored != 0) {
+            context_.metrics().store_rollbacks.increment();
+            context_.log_once(LogLevel::warning,
+                              fmt::format("the store failed over to a standby that lacked the last "
+                                          "writes; states written back: {}",
+                                          recovery_->restored));
         }
-        if (!std::exchange(is_recovering_, true)) {
-            store_.recover(timeline, [this, timeline](RecoveringStore::Recovery recovery) {
-                peers_.net().after(0, [=, this] { recovered(timeline, recovery); });
-            });
+        has_lost_claims_ = has_lost_claims_ || !recovery_->is_whole;
+        if (recovery_->has_failed) { // try again after the next successful heartbeat
+            BootTime const contact = table_.state().contact;
+            co_await until([&] { return table_.state().contact != contact; });
+            is_write_back_due_ = true;
+        } else if (!is_write_back_due_) { // otherwise the store has failed over once more
+            recovered_timeline_ = table_.state().timeline;
         }
+    }
+}
+
+void Failover::start_recovery()
+{
+    is_write_back_due_ = false;
+    recovery_.reset();
+    Net& net = context_.peers.net();
+    context_.store.recover(table_.state().timeline, [this, &net](RecoveringStore::Recovery result) {
+        net.after(0, [this, result] {
+            recovery_ = result;
+            notify_();
+        });
+    });
+}
+
+void Failover::on_heartbeat()
+{
+    if (table_.state().timeline == 0 || !is_recovered()) {
         return;
     }
-    bool const waits = now() < unlisted_until_ ||
-                       std::ranges::any_of(
-                           stored_.members,
-                           [&](Member const& member) {
-                               std::uint64_t const its = heartbeats_.timeline_of(member.id);
-                               return member.is_live() && its != 0 && its != timeline;
-                           });
-    store_.allow(waits ? RecoveringStore::Access::own_rows : RecoveringStore::Access::all);
-    if (now() - aged_ > 60'000) {
-        aged_ = now();
-        store_.age();
+    bool const have_all_reported =
+        std::ranges::all_of(table_.view().members, [this](Member const& member) {
+            return !member.is_live() || has_reported(member.id);
+        });
+    context_.store.allow(is_adopted() && have_all_reported ? RecoveringStore::Access::all
+                                                           : RecoveringStore::Access::own_rows);
+    if (context_.now() - aged_at_ > RecentWrites::aging_period) {
+        aged_at_ = context_.now();
+        context_.store.age();
     }
 }
 
-void Membership::recovered(std::uint64_t timeline, RecoveringStore::Recovery const& recovery)
+// The write has adopted the timeline if that was allowed when the request was sent.
+void Failover::on_view_written()
 {
-    is_recovering_ = false;
-    if (recovery.restored != 0) {
-        peers_.runtime().metrics.store_rollbacks.increment();
-        log_once(LogLevel::warning, fmt::format("the store failed over to a standby that lacked "
-                                                "the last writes; states written back: {}",
-                                                recovery.restored));
-    }
-    if (!recovery.is_whole && listed_ != Probes::never) {
-        rejoin_after_loss();
-    }
-    if (!recovery.has_failed) {
-        recovered_ = timeline;
-        heartbeat_soon();
+    if (table_.state().contact >= may_adopt_at_) {
+        has_stale_adoption_ = false;
     }
 }
 
-// The former server may have recorded this node's death, and other nodes may have taken its grains.
-bool Membership::may_have_died(std::uint64_t timeline) const
+bool Failover::is_adopted() const
 {
-    return timeline_ != 0 && timeline != timeline_ && membership_.is_active(self_) &&
-           (lapsed_ > contact_ || !lease_.is_held());
+    std::uint64_t const timeline = table_.state().timeline;
+    return timeline == 0 || (table_.view().settings.timeline == timeline && !has_stale_adoption_);
 }
 
-// Rejoins, because the owners and members in the store may now differ from those this node knows.
-void Membership::rejoin_after_loss()
+// On a timeline that is in use for the second time, an old report may date from the first time.
+bool Failover::has_reported(NodeId member) const
 {
-    peers_.runtime().metrics.store_rollbacks.increment();
-    log_once(LogLevel::error,
-             "the store has lost its last writes; this node drops its grains and joins again");
-    begin_as_new_member();
+    Heartbeats const& heartbeats = table_.heartbeats();
+    return heartbeats.timeline_of(member) == table_.state().timeline &&
+           (!is_timeline_reused_ || heartbeats.has_risen(member));
 }
 
 } // namespace janus::detail

@@ -1,67 +1,76 @@
 #include "membership/heartbeats.hpp"
 
+#include <algorithm>
+
 namespace janus::detail {
 
-void Heartbeats::observe(std::vector<Heartbeat> all, std::int64_t now, bool after_gap)
+namespace {
+
+// A node that is not listed may be about to join, so its heartbeat is kept for a while.
+constexpr Duration unlisted_heartbeat_lifetime = minutes(2);
+
+} // namespace
+
+Duration Heartbeats::time_to_outlast(Duration grace_period)
 {
-    auto const before = std::exchange(all_, {});
-    observed_ = now;
-    for (Heartbeat& one : all) {
-        auto const known = before.find(one.node);
-        bool const is_known = known != before.end() && !after_gap;
-        bool const is_still = is_known && known->second.last.counter == one.counter;
-        NodeReport const report = is_known && known->second.last.report == one.report
-                                      ? known->second.report
-                                      : NodeReport::read(one.report);
-        Watched& watched = all_[one.node];
-        watched = {std::move(one), is_still ? known->second.still_since : now,
-                   is_known && !is_still, report};
+    return grace_period + milliseconds(grace_period.millis() / 20) + seconds(1);
+}
+
+void Heartbeats::observe(std::vector<Heartbeat> all, MembershipView const& view, BootTime now)
+{
+    // A failover may restore a member whose heartbeat is then deleted. That member must still count
+    // as silent.
+    for (Member const& member : view.members) {
+        if (member.is_live() && std::ranges::count(all, member.id, &Heartbeat::node) == 0) {
+            all.push_back({.node = member.id});
+        }
+    }
+    auto before = std::exchange(all_, {});
+    observed_at_ = now;
+    for (Heartbeat& heartbeat : all) {
+        bool const is_known = all_.insert(before.extract(heartbeat.node)).inserted;
+        Observation& observation = all_[heartbeat.node];
+        if (!is_known || observation.last.counter != heartbeat.counter) {
+            observation.still_since = now;
+            observation.has_risen = is_known;
+        }
+        if (observation.last.report != heartbeat.report) {
+            observation.report = NodeReport::read(heartbeat.report);
+        }
+        observation.last = std::move(heartbeat);
     }
 }
 
-std::uint64_t Heartbeats::counter_of(NodeId node) const
+Heartbeats::Observation const& Heartbeats::find(NodeId node) const
 {
-    return all_.contains(node) ? all_.at(node).last.counter : 0;
+    static Observation const unknown;
+    auto const found = all_.find(node);
+    return found == all_.end() ? unknown : found->second;
 }
 
-std::uint64_t Heartbeats::timeline_of(NodeId node) const
+Duration Heartbeats::silence_of(NodeId node) const
 {
-    return all_.contains(node) ? all_.at(node).report.timeline : 0;
+    return all_.contains(node) ? observed_at_ - find(node).still_since : Duration();
 }
 
-bool Heartbeats::has_ended(NodeId node) const
-{
-    return all_.contains(node) && all_.at(node).last.has_ended;
-}
-
-bool Heartbeats::is_heartbeating(NodeId node) const
-{
-    return all_.contains(node) && all_.at(node).has_risen;
-}
-
-// The member counts its grace period from an earlier moment than this node does, and the extra 5 %
-// cover clock drift. After a power cut, the heartbeat's age on the store's clock shortens the wait.
-bool Heartbeats::is_silent(Member const& member, std::int64_t grace_period) const
-{
-    if (!all_.contains(member.id)) {
-        return false;
-    }
-    Watched const& watched = all_.at(member.id);
-    std::int64_t const still = observed_ - watched.still_since;
-    std::int64_t const enough = grace_period + grace_period / 20 + 1'000;
-    return member.status == Member::joining
-               ? still > 4'000
-               : still > enough || (still > 6'000 && watched.last.age > enough);
-}
-
-std::vector<NodeId> Heartbeats::obsolete(MembershipView const& membership) const
+std::vector<NodeId> Heartbeats::obsolete(MembershipView const& view) const
 {
     std::vector<NodeId> found;
-    for (auto const& [node, watched] : all_) {
-        // A node that is not listed may be about to join, so its heartbeat is kept for an hour.
-        if (membership.find(node) != nullptr ? !membership.is_live(node)
-                                             : watched.last.age > 3'600'000) {
+    for (auto const& [node, observation] : all_) {
+        if (view.find(node) != nullptr ? !view.is_live(node)
+                                       : silence_of(node) > unlisted_heartbeat_lifetime) {
             found.push_back(node);
+        }
+    }
+    return found;
+}
+
+std::set<NodeId> Heartbeats::overdue() const
+{
+    std::set<NodeId> found;
+    for (auto const& [node, observation] : all_) {
+        if (silence_of(node) > overdue_after) {
+            found.insert(node);
         }
     }
     return found;
@@ -70,8 +79,8 @@ std::vector<NodeId> Heartbeats::obsolete(MembershipView const& membership) const
 std::map<NodeId, std::int64_t> Heartbeats::loads() const
 {
     std::map<NodeId, std::int64_t> found;
-    for (auto const& [node, watched] : all_) {
-        found[node] = watched.report.load();
+    for (auto const& [node, observation] : all_) {
+        found[node] = observation.report.load();
     }
     return found;
 }

@@ -1,219 +1,452 @@
 #include "membership/membership.hpp"
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t heartbeat_period = 1'000;
+// A node ticks and sends heartbeats more often while it joins, so that it starts quickly. The
+// heartbeat interval is a little less than four ticks, so that heartbeats are one second apart.
+constexpr Duration tick_interval = milliseconds(250);
+constexpr Duration joining_tick_interval = milliseconds(20);
+constexpr Duration heartbeat_interval = milliseconds(950);
+constexpr Duration joining_heartbeat_interval = milliseconds(200);
+// A node whose last heartbeat is this recent would know if it had been removed.
+constexpr Duration recent_contact = milliseconds(1'500);
+// A new vote needs contact with the store, because the vote could not be retracted otherwise.
+constexpr Duration max_contact_age_for_vote = seconds(2);
+// A joining node that is not confirmed in this time withdraws, so that other nodes can try. It
+// applies again after one to three times `min_join_backoff`.
+constexpr Duration confirmation_timeout = seconds(10);
+constexpr Duration min_join_backoff = seconds(5);
+
+constexpr char const* lost_writes = "the store has lost its last writes";
+
+// Returns the longest time for which a member that `stored` lacks may still serve. Such a member
+// joined last, so its period is likely that of the newest entry, even if that member is gone.
+Duration longest_grace_period(MembershipView const& stored, GracePeriod const& own)
+{
+    if (stored.members.empty()) {
+        return own.longest_possible();
+    }
+    Duration longest = std::max(own.to_record(), stored.members.back().grace_period);
+    for (Member const& member : stored.members) {
+        if (member.is_live()) {
+            longest = std::max(longest, member.grace_period);
+        }
+    }
+    return longest;
+}
+
+std::string names_and_addresses(List<NodeId> const& members, MembershipView const& view)
+{
+    std::string text;
+    for (NodeId const id : members) {
+        text +=
+            fmt::format(" '{}' at {}", view.find(id)->name.view(), view.find(id)->address.view());
+    }
+    return text.empty() ? " the others" : text;
+}
 
 } // namespace
 
 Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock,
-                       Lease& lease, Listener& listener)
-    : settings_(std::move(settings)), store_(store), peers_(peers), clock_(clock), lease_(lease),
-      listener_(listener), table_(store.open_members())
+                       Lease& lease)
+    : context_(store, peers, clock), lease_(lease), self_(std::move(settings.identity)),
+      report_(std::move(settings.report)), grace_period_(settings.grace_period), table_(context_),
+      failover_(context_, table_, [this] {
+          table_.make_heartbeat_due();
+          poll();
+      })
 {}
 
-void Membership::start()
+template <class Call> void Membership::notify_listeners(Call const& call)
 {
-    peers_.reply_to_probe = [this](NodeId prober, ProbeFrame const& probe) {
-        return probes_->reply(prober, probe);
-    };
-    begin_as_new_member();
-    tick();
+    for (MembershipListener* const listener : listeners_) {
+        call(*listener);
+    }
+}
+
+// -- The life of a node
+
+PolledTask<> Membership::run()
+{
+    while (true) {
+        begin_as_new_member();
+        co_await join();
+        if (view_.is_active(self_.id()) && !is_over()) {
+            co_await serve();
+        }
+        if (goal_ == Goal::leave) {
+            co_await leave("shutdown");
+        }
+        if (goal_ == Goal::leave && is_view_valid_) {
+            co_return;
+        }
+        co_await step_down();
+    }
 }
 
 void Membership::begin_as_new_member()
 {
     // Revoke the lease first, because releasing the former id in the store proves this member dead.
     lease_.revoke();
-    if (self_ != 0) {
-        store_.renew_owner();
+    if (self_.id() != 0) {
+        context_.store.renew_owner();
     }
-    former_selves_.push_back(std::exchange(self_, store_.owner()));
-    if (former_selves_.size() > 8) {
-        former_selves_.erase(former_selves_.begin());
+    self_.renew(context_.store.owner());
+    lease_.pass_to(self_.id());
+    failover_.forget_claims();
+    detector_.reset(new FailureDetector(*this, context_, self_.id()));
+    publish(std::exchange(is_view_valid_, true) ? view_ : table_.view());
+}
+
+// Returns whether this node must stop acting as its present member.
+bool Membership::is_over() const
+{
+    bool const is_removed = view_.find(self_.id()) != nullptr
+                                ? !view_.is_live(self_.id())
+                                : !std::holds_alternative<Applying>(phase_);
+    return is_removed || !is_view_valid_;
+}
+
+// Returns when the node is active, or when this attempt has ended.
+PolledTask<> Membership::join()
+{
+    if (!std::holds_alternative<Applying>(phase_)) { // otherwise it is backing off
+        phase_ = Applying{};
     }
-    lease_.pass_to(self_);
-    listed_ = Probes::never;
-    knows_revived_ = false;
-    probes_.reset(new Probes(*this, peers_, clock_, self_));
-    listener_.on_membership_changed(membership_, self_);
+    auto const is_interrupted = [this] { return is_over() || goal_ == Goal::leave; };
+    co_await until([&] { return view_.is_live(self_.id()) || is_interrupted(); });
+    if (is_interrupted()) {
+        co_return;
+    }
+
+    phase_ = Joining{};
+    BootTime const deadline = context_.now() + confirmation_timeout;
+    auto const has_ended = [&] { return view_.is_active(self_.id()) || is_interrupted(); };
+    co_await until(
+        [&] { return has_ended() || (context_.now() > deadline && !detector_->is_confirmed()); });
+    if (!has_ended()) {
+        co_await withdraw();
+    }
+}
+
+PolledTask<> Membership::withdraw()
+{
+    context_.log_once(
+        LogLevel::warning,
+        fmt::format("cannot join yet: no two-way contact between {} and{}. Check --advertise, "
+                    "--tls and firewalls; if a node is gone, run `janusc cluster evict`",
+                    self_.description.address.view(),
+                    names_and_addresses(detector_->missing_grants(), view_)));
+    co_await leave("unconfirmed");
+    auto const spread = static_cast<std::uint64_t>(2 * min_join_backoff.millis());
+    auto const jitter = context_.peers.runtime().random().next() % spread;
+    Duration const backoff = min_join_backoff + milliseconds(static_cast<std::int64_t>(jitter));
+    phase_ = Applying{context_.now() + backoff};
+}
+
+// A lease that lapses does not end this phase. The grains hold their replies until it is renewed.
+PolledTask<> Membership::serve()
+{
+    phase_ = Serving{};
+    self_.begin_serving();
+    co_await until(
+        [this] { return is_over() || failover_.has_lost_claims() || goal_ == Goal::leave; });
+}
+
+// Prepares to rejoin. The grains end at once, but the member may still have duties.
+PolledTask<> Membership::step_down()
+{
+    if (failover_.has_lost_claims() || !failover_.is_recovered()) {
+        lease_.pass_to(0);
+        notify_listeners([](MembershipListener& listener) { listener.on_grains_lost(); });
+    }
+    if (!is_over() && failover_.has_lost_claims()) {
+        // A joining node has no vote and must reach every member. If all survivors rejoined at
+        // once, a member that died with the former primary would block them for its grace period.
+        context_.metrics().store_rollbacks.increment();
+        context_.log_once(
+            LogLevel::error,
+            fmt::format("{}; this node drops its grains and joins again", lost_writes));
+        phase_ = Voting{};
+        BootTime const start = context_.now();
+        auto const can_rejoin = [&] {
+            return failover_.is_recovered() && failover_.is_adopted() &&
+                   detector_->have_all_replied_since(start);
+        };
+        auto const has_timed_out = [&] {
+            return context_.now() - start > grace_period_.to_record();
+        };
+        co_await until(
+            [&] { return can_rejoin() || has_timed_out() || is_over() || goal_ == Goal::leave; });
+    }
+    if (!failover_.is_recovered()) {
+        phase_ = WritingBack{};
+        co_await until([this] { return failover_.is_recovered(); });
+    }
+}
+
+PolledTask<> Membership::leave(char const* reason)
+{
+    lease_.revoke();
+    phase_ = Leaving{reason};
+    co_await until([this] { return is_over(); });
+}
+
+// -- Driving the coroutine
+
+void Membership::start()
+{
+    context_.peers.reply_to_probe = [this](NodeId prober, ProbeFrame const& probe) {
+        return detector_->reply_to(prober, probe);
+    };
+    poll();
+    tick();
 }
 
 void Membership::begin_draining()
 {
-    is_draining_ = true;
-    exchange();
+    goal_ = std::max(goal_, Goal::drain);
+    poll();
 }
 
-void Membership::leave()
+void Membership::begin_leaving()
 {
-    is_leaving_ = true;
-    reconsider();
+    goal_ = Goal::leave;
+    poll();
 }
 
 void Membership::tick()
 {
-    if (listed_ != Probes::never && !membership_.is_live(self_) && !is_leaving_) {
-        begin_as_new_member();
+    detector_->tick();
+    poll();
+    is_cut_off_from_store_ = table_.time_since_contact() > Heartbeats::overdue_after &&
+                             detector_->does_peer_reach_store();
+    if (Metrics& metrics = context_.metrics(); metrics.lease_grants_missing.is_enabled()) {
+        Duration const age = table_.has_read() ? table_.time_since_contact() : Duration();
+        metrics.store_contact_age.set(static_cast<double>(age.millis()) / 1e3);
+        metrics.lease_grants_missing.set(static_cast<double>(detector_->missing_grants().len()));
     }
-    if (knows_revived_ && !is_leaving_) {
-        rejoin_after_loss();
-    }
-    probes_->tick();
-    reconsider();
-    exchange();
-    if (Metrics& metrics = peers_.runtime().metrics; metrics.lease_grants_missing.is_enabled()) {
-        metrics.lease_grants_missing.set(static_cast<double>(probes_->missing().len()));
-        metrics.store_contact_age.set(
-            contact_ == Probes::never ? 0 : static_cast<double>(now() - contact_) / 1e3);
-    }
-    bool const is_joining = !membership_.is_active(self_) && now() >= next_attempt_;
-    peers_.net().after(is_joining ? 20 : 250, [this] { tick(); });
+    Applying const* const applying = std::get_if<Applying>(&phase_);
+    bool const is_joining = applying != nullptr ? context_.now() >= applying->not_before
+                                                : std::holds_alternative<Joining>(phase_);
+    context_.peers.net().after((is_joining ? joining_tick_interval : tick_interval).millis(),
+                               [this] { tick(); });
 }
 
-void Membership::learn(MembershipView membership)
+// The order matters: the grains whose claims were lost must be dropped before a heartbeat reports
+// the write-back, and the phase must be current before the lease is extended.
+void Membership::poll()
 {
-    if (membership.view <= membership_.view) {
+    failover_.poll();
+    life_.poll();
+    update_lease();
+    send_heartbeat();
+}
+
+void Membership::update_lease()
+{
+    if (!std::holds_alternative<Serving>(phase_) || is_over()) {
+        lease_.revoke();
         return;
     }
-    // Probes may have reported a death that a failover has since undone.
-    knows_revived_ =
-        knows_revived_ || std::ranges::any_of(membership_.members, [&](Member const& one) {
-            return !one.is_live() && membership.is_live(one.id);
-        });
-    membership_ = std::move(membership);
-    if (listed_ == Probes::never && membership_.find(self_) != nullptr) {
-        listed_ = now();
+    JANUS_ASSERT(view_.is_active(self_.id()) && lease_.holder() == self_.id());
+    BootTime const granted_until = context_.should_inject(PlantedBug::serves_alone)
+                                       ? BootTime::forever()
+                                       : detector_->lease_granted_until();
+    lease_.last_until(std::min(granted_until, table_.state().contact + grace_period_.for_lease()));
+}
+
+// -- The membership table
+
+// Sends a request if a heartbeat is due, or if there is something to write or to read.
+void Membership::send_heartbeat()
+{
+    if (!table_.can_send()) {
+        return;
     }
-    probes_->tick();
-    listener_.on_membership_changed(membership_, self_);
-    reconsider();
+    bool const is_behind = is_view_valid_ && table_.view().view < view_.view;
+    bool const can_propose =
+        table_.has_read() && is_view_valid_ && !is_behind && failover_.is_recovered();
+    TableRequest request = can_propose ? propose() : TableRequest();
+    if (request.document.empty() && !table_.is_heartbeat_due() && !is_behind) {
+        return;
+    }
+    NodeReport report = report_();
+    report.unreachable = detector_->missing_grants();
+    report.timeline = failover_.recovered_timeline();
+    request.heartbeat_node = self_.id();
+    request.report = report.bytes();
+    table_.send(std::move(request),
+                view_.is_active(self_.id()) ? heartbeat_interval : joining_heartbeat_interval,
+                [this, known_version = view_.view](TableClient::Outcome const& outcome) {
+                    on_heartbeat(outcome, known_version);
+                    poll();
+                });
+}
+
+TableRequest Membership::propose()
+{
+    Proposal proposal(context_, self_, table_, failover_);
+    bool const is_adopted = proposal.adopt_timeline();
+    // Any other change was decided for the stored view, so it must not be combined with a removal.
+    if (proposal.remove_the_dead()) {
+        return proposal.request();
+    }
+    if (Leaving const* const leaving = std::get_if<Leaving>(&phase_)) {
+        proposal.leave(leaving->reason);
+    } else if (!is_adopted) {
+        // No node joins or votes on a timeline that the table has not adopted.
+    } else if (Applying const* const applying = std::get_if<Applying>(&phase_)) {
+        if (context_.now() >= applying->not_before) {
+            if (auto const why = proposal.apply_to_join(grace_period_.to_record()); !why.empty()) {
+                notify_listeners([&](auto& listener) { listener.on_join_refused(why); });
+            }
+        }
+    } else if (std::holds_alternative<Joining>(phase_)) {
+        if (detector_->is_confirmed()) {
+            proposal.activate();
+        }
+    } else {
+        if (table_.time_since_contact() < max_contact_age_for_vote) {
+            detector_->begin_votes();
+        }
+        proposal.update_own_entry(grace_period_.to_record(), goal_ == Goal::drain);
+        proposal.vote(*detector_);
+    }
+    return proposal.request();
+}
+
+// `known_version` is the version of the view that this node knew when it sent the request.
+void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t known_version)
+{
+    if (outcome.kind == TableClient::Outcome::unreadable) {
+        notify_listeners([](MembershipListener& listener) {
+            listener.on_join_refused(
+                "its membership table is damaged, or was written by a newer Janus\n"
+                "Build the program with the same Janus version as the other nodes.");
+        });
+    }
+    if (!outcome.has_succeeded()) {
+        return;
+    }
+    MembershipView const& stored = table_.view();
+    Member const* const entry = stored.find(self_.id());
+    grace_period_.update(table_.state().replication,
+                         entry != nullptr ? std::optional(entry->grace_period) : std::nullopt,
+                         context_.now());
+    if (table_.state().timeline != outcome.previous.timeline) {
+        on_new_timeline(outcome.previous);
+    } else if (outcome.kind == TableClient::Outcome::rolled_back ||
+               stored.view < std::min(known_version, view_.view)) {
+        invalidate_view(LogLevel::error, lost_writes); // such as after restoring a backup
+    } else if (outcome.kind == TableClient::Outcome::replaced) {
+        detector_->on_view_written(stored);
+        failover_.on_view_written();
+    }
+    failover_.on_heartbeat();
+    learn(stored);
+    auto const loads = table_.heartbeats().loads();
+    auto const overdue = table_.heartbeats().overdue();
+    notify_listeners([&](auto& listener) { listener.on_heartbeats(loads, overdue); });
+}
+
+// Decides whether this member keeps its vote after a failover, and when it may adopt the timeline.
+void Membership::on_new_timeline(TableState const& previous)
+{
+    MembershipView const& stored = table_.view();
+    bool const has_known_view = stored.view >= view_.view && stored.follows(view_);
+    // A node that has held its lease cannot have been evicted, and has confirmed every member.
+    bool const has_held_lease = lease_.was_held_since(previous.contact);
+    // A synchronous standby has forgotten nothing, unless this node has missed a whole timeline.
+    bool const was_synchronous = previous.replication == Replication::synchronous &&
+                                 (stored.settings.timeline == previous.timeline ||
+                                  stored.settings.timeline == table_.state().timeline);
+    bool const knows_all_members =
+        is_view_valid_ && has_known_view && (has_held_lease || was_synchronous);
+
+    if (!has_known_view) {
+        invalidate_view(LogLevel::error, lost_writes);
+    } else if (!knows_all_members && view_.is_active(self_.id()) && stored.is_active(self_.id())) {
+        // The former primary may have recorded this node's eviction (decision 91).
+        invalidate_view(LogLevel::warning, "a standby has taken over while this node had no lease");
+    }
+    Duration const wait = Heartbeats::time_to_outlast(longest_grace_period(stored, grace_period_));
+    failover_.begin_timeline(knows_all_members ? Duration() : wait, self_.last_serving_id());
+}
+
+// -- The view
+
+// Takes over a view from the table or from a probe, unless it is older than the known one.
+void Membership::learn(MembershipView view)
+{
+    if (!is_view_valid_ || view.view < view_.view) {
+        return;
+    }
+    if (view.revives_member_of(view_)) {
+        invalidate_view(LogLevel::error, lost_writes);
+    } else if (view.digest() == view_.digest()) {
+        view_ = std::move(view); // only votes and grace periods can differ
+    } else {
+        publish(std::move(view));
+    }
+}
+
+void Membership::publish(MembershipView view)
+{
+    MembershipView const before = std::exchange(view_, std::move(view));
+    detector_->tick();
+    update_lease();
+    ViewChange const change{before, view_, self_.id()};
+    notify_listeners([&](MembershipListener& listener) { listener.on_view_changed(change); });
+}
+
+// Ends this membership, because the store and this node may disagree about members and owners.
+void Membership::invalidate_view(LogLevel level, std::string_view why)
+{
+    if (!std::exchange(is_view_valid_, false)) {
+        return;
+    }
+    lease_.revoke();
+    if (level == LogLevel::error) {
+        context_.metrics().store_rollbacks.increment();
+    }
+    context_.log_once(level, fmt::format("{}; this node drops its grains and joins again", why));
+}
+
+// -- The failure detector's owner
+
+// An invalid view belongs to no timeline, so that no other node takes it over.
+std::uint64_t Membership::timeline_of_view() const
+{
+    return is_view_valid_ ? table_.state().timeline : UINT64_MAX;
+}
+
+bool Membership::reaches_store() const
+{
+    return table_.time_since_contact() < recent_contact;
 }
 
 bool Membership::may_grant_lease() const
 {
-    return !is_leaving_ && membership_.is_live(self_) &&
-           (lease_.is_held() || now() - contact_ < 1'500);
+    return view_.is_live(self_.id()) && is_view_valid_ &&
+           !std::holds_alternative<Leaving>(phase_) && (lease_.is_held() || reaches_store());
 }
 
-void Membership::reconsider()
+// The poll is deferred, because it may replace the detector that is calling.
+void Membership::on_newer_view(MembershipView view)
 {
-    lapsed_ = lease_.is_held() ? lapsed_ : now();
-    if (is_leaving_ || !membership_.is_active(self_)) {
-        lease_.revoke();
-        return exchange();
-    }
-    bool const ignores_grants = peers_.runtime().should_inject(PlantedBug::serves_alone);
-    lease_.last_until(std::min(contact_ + settings_.grace_period,
-                               ignores_grants ? INT64_MAX : probes_->lease_granted_until()));
+    learn(std::move(view));
+    context_.peers.net().after(0, [this] { poll(); });
 }
 
-void Membership::heartbeat_soon()
+void Membership::on_connection_lost()
 {
-    next_heartbeat_ = now();
-    exchange();
-}
-
-void Membership::exchange()
-{
-    bool const is_due = now() >= next_heartbeat_;
-    if (is_exchanging_ || (has_failed_ && !is_due)) {
-        return;
-    }
-    TableRequest request{.heartbeat_node = self_, .version = version_, .timeline = timeline_};
-    bool const is_behind = stored_.view != membership_.view;
-    if (!is_behind && contact_ != Probes::never && recovered_ == timeline_) {
-        propose(request);
-    }
-    if (request.document.empty() && !is_due && !is_behind) {
-        return;
-    }
-    NodeReport report = listener_.report();
-    report.unreachable = probes_->missing();
-    report.timeline = recovered_;
-    request.report = report.bytes();
-    request.forgotten = heartbeats_.obsolete(stored_);
-    is_exchanging_ = true;
-    // A node that is waiting to join polls more often.
-    next_heartbeat_ =
-        now() + (membership_.is_active(self_) ? heartbeat_period - 50 : heartbeat_period / 5);
-    table_->exchange(std::move(request),
-                     [this, sent = now(), view = membership_.view](TableResult result) {
-                         peers_.net().after(0, [=, this, result = std::move(result)]() mutable {
-                             exchanged(std::move(result), sent, view);
-                             is_exchanging_ = false;
-                             reconsider();
-                             exchange();
-                         });
-                     });
-}
-
-// `view` is the version that this node knew when it sent the request.
-void Membership::exchanged(TableResult result, std::int64_t sent, std::uint64_t view)
-{
-    std::optional<MembershipView> found =
-        result.document == document_ ? stored_ : MembershipView::read(result.document);
-    if (!found) {
-        listener_.cannot_join("its membership table is damaged, or was written by a newer Janus\n"
-                              "Build the program with the same Janus version as the other nodes.");
-        result.failure = "the membership table cannot be read";
-    }
-    if (std::exchange(has_failed_, !result.failure.empty()) && !has_failed_) {
-        log_once(LogLevel::warning, "the store is reachable again");
-    }
-    if (has_failed_) {
-        peers_.runtime().metrics.store_errors.increment("members");
-        return log_once(LogLevel::error, "no heartbeat: " + result.failure);
-    }
-    if (contact_ == Probes::never && !result.warning.empty()) {
-        log_once(LogLevel::warning, result.warning);
-    }
-    std::uint64_t const counter = heartbeats_.counter_of(self_);
-    // A failover may restore a member whose heartbeat is then deleted. That member must still count
-    // as silent.
-    for (Member const& member : found->members) {
-        if (member.is_live() &&
-            std::ranges::count(result.heartbeats, member.id, &Heartbeat::node) == 0) {
-            result.heartbeats.push_back({.node = member.id});
-        }
-    }
-    heartbeats_.observe(std::move(result.heartbeats), now(),
-                        sent - contact_ > 3 * heartbeat_period);
-    bool const has_forgotten =
-        result.version < version_ ||
-        (result.timeline != timeline_ && !found->follows(membership_)) || found->view < view ||
-        (found->is_active(self_) && heartbeats_.counter_of(self_) <= counter);
-    bool const is_in_doubt = found->is_active(self_) && may_have_died(result.timeline);
-    version_ = result.version;
-    stored_ = *found;
-    document_ = std::move(result.document);
-    contact_ = sent;
-    follow_timeline(result.timeline);
-    if (has_forgotten) {
-        membership_ = stored_;
-        return rejoin_after_loss();
-    }
-    if (is_in_doubt) {
-        log_once(LogLevel::warning,
-                 "a standby has taken over while this node had no lease; it drops "
-                 "its grains and joins again");
-        membership_ = stored_;
-        return begin_as_new_member();
-    }
-    if (result.was_replaced) {
-        probes_->retracted(stored_);
-    }
-    learn(*std::move(found));
-    listener_.loads_changed(heartbeats_.loads());
-}
-
-void Membership::log_once(LogLevel level, std::string line)
-{
-    if (std::exchange(last_logged_, line) != line) {
-        peers_.runtime().log().write(level, "cluster: " + line);
-    }
+    table_.make_heartbeat_due();
+    send_heartbeat();
 }
 
 } // namespace janus::detail

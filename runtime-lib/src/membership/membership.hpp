@@ -1,113 +1,110 @@
 #pragma once
-// Membership keeps this node in its cluster. Every second it writes a heartbeat and reads the
-// membership table. When the stored view lacks something that this node knows (a death, a vote, its
-// own joining or leaving), it proposes a new view by compare-and-swap. If the node is declared
-// dead, it rejoins as a new member. It runs on the network thread, so that busy workers do not make
-// the node look dead.
+// Membership keeps this node in its cluster. The coroutine `run` takes the node through its phases:
+// it joins, serves, rejoins as a new member if it must, and leaves. In every phase the node sends a
+// heartbeat each second, together with the change to the view that the phase calls for.
+// docs/internals/membership.md describes the protocol. It runs on the network thread.
 
-#include "membership/heartbeats.hpp"
+#include <atomic>
+#include <variant>
+
+#include "membership/grace_period.hpp"
 #include "membership/lease.hpp"
-#include "membership/probes.hpp"
-#include "store/recovering_store.hpp"
+#include "membership/membership_listener.hpp"
+#include "membership/proposal.hpp"
 
 namespace janus::detail {
 
-class Membership final : Probes::Owner {
+class Membership final : FailureDetector::Owner {
 public:
     struct Settings {
-        Member self;               // the id and status are filled in later
-        bool numbers_its_name;     // append the first free number to the name
-        std::int64_t grace_period; // milliseconds
-    };
-
-    class Listener {
-    public:
-        // Also called when this node has rejoined with a new id.
-        virtual void on_membership_changed(MembershipView const& membership, NodeId self) = 0;
-        virtual void loads_changed(std::map<NodeId, std::int64_t> loads) = 0;
-        virtual NodeReport report() = 0;
-        // `why` has one line with the reason and one with a hint. The node keeps trying to join.
-        virtual void cannot_join(std::string const& why) = 0;
-
-    protected:
-        ~Listener() = default;
+        Identity identity;
+        Duration grace_period; // zero chooses it by how the store is replicated
+        // Returns what other layers report with a heartbeat. Membership adds its own fields.
+        std::function<NodeReport()> report;
     };
 
     // The references must outlive this object. It may be constructed on any thread. Throws
     // StoreError.
-    Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock, Lease& lease,
-               Listener& listener);
+    Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock, Lease& lease);
 
+    // Adds a listener before `start`. Listeners are notified in the order in which they were added.
+    void add_listener(MembershipListener& listener) { listeners_.push_back(&listener); }
     void start();
     // Announces that no more grains should be placed on this node.
     void begin_draining();
     // Gives up the lease and announces that this node has left.
-    void leave();
+    void begin_leaving();
+
+    // Returns whether this node's heartbeat is overdue although another member reaches the store.
+    // Any thread may call it.
+    bool is_cut_off_from_store() const noexcept { return is_cut_off_from_store_; }
 
 private:
-    MembershipView const& membership() const override { return membership_; }
-    void learn(MembershipView membership) override;
-    bool may_grant_lease() const override;
-    void reconsider() override;
-    void heartbeat_soon() override;
+    // The node is not listed in the view, and applies to join when `not_before` has passed.
+    struct Applying {
+        BootTime not_before;
+    };
+    // The node is listed as joining, and waits for every member to confirm it.
+    struct Joining {};
+    // The node is active. Only in this phase can it hold a lease.
+    struct Serving {};
+    // The node is active and votes, but has dropped its grains.
+    struct Voting {};
+    // The node only replies to probes, so that it is not evicted before it has written back.
+    struct WritingBack {};
+    // The node removes itself from the view.
+    struct Leaving {
+        char const* reason;
+    };
+    using Phase = std::variant<Applying, Joining, Serving, Voting, WritingBack, Leaving>;
+    // What the node has been asked to do.
+    enum class Goal : std::uint8_t { serve, drain, leave };
 
-    std::int64_t now() const { return clock_.boot_nanoseconds() / 1'000'000; }
-    std::int64_t wall_time() const { return clock_.wall_nanoseconds() / 1'000'000; }
-    void tick();
+    PolledTask<> run();
+    PolledTask<> join();
+    PolledTask<> withdraw();
+    PolledTask<> serve();
+    PolledTask<> step_down();
+    PolledTask<> leave(char const* reason);
     void begin_as_new_member();
-    void exchange();
-    void exchanged(TableResult result, std::int64_t sent, std::uint64_t view);
-    void log_once(LogLevel level, std::string line);
+    bool is_over() const;
 
-    // -- failover.cpp
-    void follow_timeline(std::uint64_t timeline);
-    void recovered(std::uint64_t timeline, RecoveringStore::Recovery const& recovery);
-    bool may_have_died(std::uint64_t timeline) const;
-    void rejoin_after_loss();
+    void tick();
+    void poll();
+    void update_lease();
+    void send_heartbeat();
+    TableRequest propose();
+    void on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t known_version);
+    void on_new_timeline(TableState const& previous);
+    void learn(MembershipView view);
+    void publish(MembershipView view);
+    void invalidate_view(LogLevel level, std::string_view why);
+    template <class Call> void notify_listeners(Call const& call);
 
-    // -- proposals.cpp
-    void propose(TableRequest& request);
-    void update_own_entry(MembershipView& next);
-    void remove_the_dead(MembershipView& next, TableRequest& request) const;
-    void vote(MembershipView& next);
-    void apply_to_join(MembershipView& next);
-    bool can_join(MembershipView const& membership);
-    void finish_joining(MembershipView& next);
+    MembershipView const& view() const override { return view_; }
+    std::uint64_t timeline_of_view() const override;
+    bool reaches_store() const override;
+    bool may_grant_lease() const override;
+    void on_newer_view(MembershipView view) override;
+    void on_grants_changed() override { update_lease(); }
+    void on_connection_lost() override;
 
-    Settings const settings_;
-    RecoveringStore& store_;
-    Peers& peers_;
-    Clock& clock_;
+    MembershipContext context_;
     Lease& lease_;
-    Listener& listener_;
+    Identity self_;
+    std::function<NodeReport()> const report_;
+    std::vector<MembershipListener*> listeners_;
+    GracePeriod grace_period_;
+    TableClient table_;
+    Failover failover_;
+    std::unique_ptr<FailureDetector> detector_; // replaced with each member id
 
-    NodeId self_ = 0;
-    std::vector<NodeId> former_selves_; // a failover may restore several former ids
-    std::unique_ptr<Probes> probes_;
-    MembershipView membership_; // the newest view that this node has seen
-    MembershipView stored_;     // the view that the table last returned
-    std::string document_;      // the encoding of `stored_`
-    std::uint64_t version_ = 0;
-    std::uint64_t timeline_ = 0;  // the timeline that the table last returned
-    std::uint64_t recovered_ = 0; // the timeline that has all writes of this node
-    bool is_recovering_ = false;
-    std::int64_t unlisted_until_ = Probes::never; // deadline for members lost in a failover
-    std::int64_t aged_ = 0;                       // when the store last aged its recent writes
-    Heartbeats heartbeats_;
-
-    bool is_draining_ = false;
-    bool is_leaving_ = false;
-    bool knows_revived_ = false; // a member that this node saw die is listed as live
-    bool is_exchanging_ = false;
-    bool has_failed_ = false; // the last exchange with the membership table failed
-    std::int64_t next_heartbeat_ = Probes::never;
-    std::int64_t contact_ = Probes::never; // when the last successful heartbeat was sent
-    std::int64_t lapsed_ = Probes::never;  // when this node was last without a lease
-    std::int64_t listed_ = Probes::never;  // when this node first appeared in the view
-    std::int64_t next_attempt_ = Probes::never;
-    std::string last_logged_;
-
-    std::unique_ptr<MemberTable> const table_; // last, because its thread calls back
+    MembershipView view_;       // the newest view that this node has seen in the table or a probe
+    bool is_view_valid_ = true; // false once the store may have lost a part of that view's history
+    Phase phase_;
+    Goal goal_ = Goal::serve;
+    std::atomic<bool> is_cut_off_from_store_{false};
+    PolledTask<> life_ = run();
 };
 
 } // namespace janus::detail

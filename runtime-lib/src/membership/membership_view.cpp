@@ -8,7 +8,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::uint32_t view_format = 1;
+constexpr std::uint32_t view_format = 2;
 using Document = std::tuple<std::uint32_t, std::uint64_t, ClusterSettings, List<Member>>;
 
 } // namespace
@@ -90,6 +90,29 @@ bool MembershipView::follows(MembershipView const& earlier) const
         Member const* const now = find(member.id);
         return now != nullptr ? now->status >= member.status : !member.is_live();
     });
+}
+
+bool MembershipView::revives_member_of(MembershipView const& earlier) const
+{
+    return std::ranges::any_of(members, [&](Member const& member) {
+        return member.is_live() && earlier.find(member.id) != nullptr &&
+               !earlier.is_live(member.id);
+    });
+}
+
+// This is FNV-1a over 64-bit words.
+std::uint64_t MembershipView::digest() const
+{
+    std::uint64_t hash = 0xCBF2'9CE4'8422'2325;
+    auto const add = [&hash](std::uint64_t word) { hash = (hash ^ word) * 0x100'0000'01B3; };
+    add(view);
+    for (Member const& member : members) {
+        if (member.is_live()) {
+            add(member.id);
+            add(member.status);
+        }
+    }
+    return hash;
 }
 
 void MembershipView::remove(NodeId id, Member::Status status, String reason, std::int64_t now)

@@ -12,6 +12,7 @@
 #include <janus/bytes.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
+#include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"
 
@@ -28,6 +29,8 @@ struct Member {
     List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
     std::uint8_t status = joining;
     bool is_draining = false;
+    // How long it may serve after a heartbeat. The default applies to documents of format 1.
+    Duration grace_period = minutes(2);
     List<NodeId> votes;         // the members that vote to evict it
     String reason;              // one word that explains why it ended
     std::int64_t joined_at = 0; // milliseconds since 1970, for display
@@ -52,6 +55,7 @@ struct Member {
         archive& boost::serialization::make_nvp("types", types);
         archive& boost::serialization::make_nvp("status", status);
         archive& boost::serialization::make_nvp("is_draining", is_draining);
+        archive& boost::serialization::make_nvp("grace_period", grace_period);
         archive& boost::serialization::make_nvp("votes", votes);
         archive& boost::serialization::make_nvp("reason", reason);
         archive& boost::serialization::make_nvp("joined_at", joined_at);
@@ -62,7 +66,9 @@ struct Member {
 // The settings that all members share.
 struct ClusterSettings {
     String name;
-    std::int64_t grace_period = 0; // milliseconds that a node serves without the store
+    // The store timeline that the table has adopted. A server's first timeline is 1, and needs no
+    // adoption because no failover has preceded it.
+    std::uint64_t timeline = 1;
     bool is_rebalancing_paused = false;
     // The last migration that an operator requested: its number, type, key and target.
     std::tuple<std::uint64_t, String, Bytes, NodeId> move;
@@ -71,7 +77,7 @@ struct ClusterSettings {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("name", name);
-        archive& boost::serialization::make_nvp("patience", grace_period);
+        archive& boost::serialization::make_nvp("timeline", timeline);
         archive& boost::serialization::make_nvp("is_frozen", is_rebalancing_paused);
         archive& boost::serialization::make_nvp("move", move);
     }
@@ -80,7 +86,8 @@ struct ClusterSettings {
 struct MembershipView {
     static constexpr std::size_t max_members = 64;
 
-    std::uint64_t view = 0; // the version; every change except a vote increments it
+    // The version. Votes, grace periods and the adopted timeline change without incrementing it.
+    std::uint64_t view = 0;
     ClusterSettings settings;
     std::vector<Member> members; // the oldest first
 
@@ -100,6 +107,11 @@ struct MembershipView {
     // Returns whether this view can succeed `earlier`: no live member is missing, and no status has
     // moved backwards.
     bool follows(MembershipView const& earlier) const;
+    // Returns whether a member that is gone in `earlier` is live in this view.
+    bool revives_member_of(MembershipView const& earlier) const;
+    // Returns a hash of the version and the live members. It distinguishes two views to which
+    // different timelines have given the same version.
+    std::uint64_t digest() const;
 
     // Ends a membership and removes the member's votes. Invalidates all pointers to members.
     void remove(NodeId id, Member::Status status, String reason, std::int64_t now);

@@ -7,11 +7,14 @@
 #include <janus/options.hpp>
 
 #include "membership/membership.hpp"
+#include "node/cluster_network.hpp"
+#include "node/cluster_watchers.hpp"
+#include "node/membership_log.hpp"
 #include "placement/balancer.hpp"
 
 namespace janus::detail {
 
-class ClusterMember final : public NodeDirectory, Membership::Listener {
+class ClusterMember final : public NodeDirectory, MembershipListener {
 public:
     // Uses real TCP if `net` is null. Leases are measured on `clock`. Throws ClusterError.
     ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host);
@@ -32,10 +35,10 @@ public:
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
     void disconnect();
 
-    bool is_member() { return placement_.membership()->is_live(lease_.holder()); }
+    bool is_member() { return placement_.membership()->is_live(peers_.self()); }
     // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
-    String name();
+    String name() { return log_.own_name(); }
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     Peers& peers() noexcept { return peers_; }
     Placement& placement() noexcept { return placement_; }
@@ -46,33 +49,27 @@ public:
     void request_abandoned(Cell& peer) noexcept override;
 
 private:
-    void on_membership_changed(MembershipView const& membership, NodeId self) override;
-    void loads_changed(std::map<NodeId, std::int64_t> loads) override;
-    NodeReport report() override;
-    void cannot_join(std::string const& why) override;
-
-    Member describe_self();
-    void announce(Member const& member, bool is_first_sight);
-    void notify_watchers_of(Member const& member, bool was_active);
+    void on_view_changed(ViewChange const& change) override;
+    void on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
+                       std::set<NodeId> const& overdue) override;
+    void on_grains_lost() override { placement_.host.wake_all(); }
+    void update_peers(ViewChange const& change);
+    NodeReport report();
 
     Options const& options_;
     Runtime& runtime_;
     Clock& clock_;
-    std::unique_ptr<Net> const tcp_; // null if the constructor was given a net
-    std::unique_ptr<Net> const tls_;
-    Net& net_;
+    ClusterNetwork network_;
     Lease lease_;
     Peers peers_;
     Placement placement_;
     Balancer balancer_;
+    MembershipLog log_;
+    ClusterWatchers watchers_;
     std::unique_ptr<Membership> membership_;
-    std::vector<ActorRef<ClusterEvent>> watchers_; // used only on the network thread
 
     std::atomic<bool> is_ending_{false};
     std::atomic<bool> has_drained_{false};
-    Lock lock_;
-    String name_;
-    std::string refusal_;
 };
 
 } // namespace janus::detail

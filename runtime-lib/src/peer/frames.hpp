@@ -191,7 +191,7 @@ struct MailboxFrame {
     }
 };
 
-// A probe or its reply; see Probes.
+// A probe or its reply; see FailureDetector.
 struct ProbeFrame {
     static constexpr FrameKind kind = FrameKind::probe;
     std::uint64_t view = 0;
@@ -199,6 +199,9 @@ struct ProbeFrame {
     std::int64_t sent = 0; // nanoseconds on the prober's clock
     bool grants_lease = false;
     bool confirms = false;
+    std::uint64_t view_digest = 0;
+    std::uint64_t timeline = 0; // the store timeline that the view belongs to
+    bool reaches_store = false;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -207,6 +210,9 @@ struct ProbeFrame {
         archive& boost::serialization::make_nvp("sent", sent);
         archive& boost::serialization::make_nvp("promises", grants_lease);
         archive& boost::serialization::make_nvp("confirms", confirms);
+        archive& boost::serialization::make_nvp("view_digest", view_digest);
+        archive& boost::serialization::make_nvp("timeline", timeline);
+        archive& boost::serialization::make_nvp("reaches_store", reaches_store);
     }
 };
 

@@ -150,7 +150,8 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     add_duration(app, "--drain-delay", cluster.drain_delay,
                  "how long to keep serving after /readyz starts to fail");
     add_duration(app, "--store-grace-period", cluster.store_grace_period,
-                 "how long to serve while the store is unreachable");
+                 "how long to serve without the store (60s with asynchronous standbys)")
+        ->default_str("10s");
     app.option_defaults()->group("Options");
 }
 
@@ -182,7 +183,7 @@ void check_together(CLI::App const& app, ClusterOptions const& cluster)
     if (cluster.drain_delay > cluster.drain) {
         throw CLI::ValidationError("--drain-delay", "is part of --drain, and must be shorter");
     }
-    if (cluster.store_grace_period < seconds(5)) {
+    if (app.count("--store-grace-period") != 0 && cluster.store_grace_period < seconds(5)) {
         throw CLI::ValidationError("--store-grace-period",
                                    "must be at least 5s, because heartbeats are one second apart");
     }

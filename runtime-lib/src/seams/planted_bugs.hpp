@@ -19,6 +19,10 @@ enum class PlantedBug : std::uint8_t {
     // -- membership
     serves_alone,
     writes_nothing_back,
+    votes_during_lease_grant,
+    trusts_server_clock,
+    adopts_timeline_early,
+    counts_old_votes,
 
     // -- placement
     replies_without_lease,

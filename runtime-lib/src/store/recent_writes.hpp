@@ -8,6 +8,8 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include <janus/values/time_values.hpp>
+
 #include "store/key_hash.hpp"
 
 namespace janus::detail {
@@ -26,12 +28,13 @@ public:
         std::optional<StoreWrite> missing_in(StoreRow now) const;
     };
     using Rows = std::map<StoreKey, Row>;
+    static constexpr Duration aging_period = minutes(1);
     static constexpr std::size_t max_write_bytes = std::size_t{16} << 20;
 
     void written(StoreWrite write, std::uint64_t owner);
     void found(StoreKey const& key, StoreRow const& row);
     void mark_released(StoreKey const& key);
-    // Forgets the rows that were not used since the previous call. Call it once a minute.
+    // Forgets the rows that were not used since the previous call. Call it every `aging_period`.
     void age();
     Rows all() const;
 

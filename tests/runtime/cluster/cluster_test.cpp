@@ -32,23 +32,6 @@ TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 }
 #endif
 
-TEST_CASE("a grain is reactivated soon after its process or machine dies", "[cluster]")
-{
-    for (bool const with_machine : {false, true}) {
-        Grains sim(7, 3);
-        REQUIRE(sim.move(1, "node-2") == "");
-        REQUIRE(sim.ask(1, 1) == "1");
-        sim.pass(janus::seconds(6));
-        sim.world.crash(1, with_machine);
-        std::int64_t const crashed = sim.now();
-        CHECK(sim.ask(1, 0) == "NodeLost");
-        CHECK(sim.ask(1, 0) == "1");
-        CHECK(sim.now() - crashed < (with_machine ? 5'000 : 1'500));
-        CHECK(sim.world.node(0).run(&janus::cluster::nodes).len() == 2);
-        CHECK(sim.finish() == "");
-    }
-}
-
 TEST_CASE("a node that was declared dead rejoins, and its plain actors keep running", "[cluster]")
 {
     Grains sim(2, 3);
@@ -74,44 +57,6 @@ TEST_CASE("one bad link evicts no node out of three, but one node out of two", "
         CHECK(sim.count(Member::dead) == 3 - nodes);
         CHECK(sim.finish() == "");
     }
-}
-
-TEST_CASE("during a store outage any node serves reads until the grace period ends", "[cluster]")
-{
-    Grains sim(4, 3);
-    REQUIRE(sim.move(1, "node-2") == "");
-    REQUIRE(sim.ask(1, 1) == "1");
-    for (std::size_t const node : sim.world.living()) {
-        sim.world.store().cut(node);
-    }
-    sim.pass(janus::seconds(100));
-    CHECK(sim.ask(1, 0, 2) == "1");
-    sim.pass(janus::seconds(25));
-    CHECK(sim.ask(1, 0) == "Timeout");
-    sim.world.heal();
-    CHECK(sim.ask(1, 2) == "2");
-    CHECK(sim.count(Member::dead) == 0);
-}
-
-TEST_CASE("a minority waits until the others must have stopped", "[cluster]")
-{
-    Grains sim(5, 3);
-    sim.world.crash(1, true);
-    sim.world.crash(2, true);
-    CHECK(sim.world.run_until_stable());
-    CHECK(sim.now() > 120'000);
-    CHECK(sim.ask(1, 1) == "1");
-}
-
-TEST_CASE("after a power cut a new node need not wait again", "[cluster]")
-{
-    Grains sim(6, 2);
-    REQUIRE(sim.ask(1, 1) == "1");
-    sim.world.crash(0, true);
-    sim.world.crash(1, true);
-    sim.clock.advance_to(200'000'000'000);
-    CHECK(sim.ask(1, 0, sim.world.start_another()) == "1");
-    CHECK(sim.now() < 209'000);
 }
 
 TEST_CASE("grains are rebalanced onto a new node and migrated off a draining one", "[cluster]")

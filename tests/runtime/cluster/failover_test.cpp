@@ -68,6 +68,7 @@ TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
     sim.world.freeze(2, janus::seconds(4));
     fail_over();
     sim.pass(janus::seconds(2));
+    REQUIRE(sim.world.run_until_stable());
     CHECK(sim.ask(1, 2) == "2");
     CHECK(sim.finish() == "");
 }

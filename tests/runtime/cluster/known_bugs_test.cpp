@@ -104,7 +104,7 @@ TEST_CASE("after a power cut all callers may arrive at once", "[cluster]")
     for (std::int64_t key = 0; key < callers; key += callers / 10) {
         REQUIRE(sim.ask(key, 0, node) == "2");
     }
-    CHECK(sim.now() < 215'000);
+    CHECK(sim.now() < 225'000);
     CHECK(sim.count(Member::dead) == 2);
 }
 

@@ -1,0 +1,308 @@
+#include "membership/failure_detector.hpp"
+
+#include <algorithm>
+
+namespace janus::detail {
+
+namespace {
+
+// A little less than two ticks, so that a probe is sent at every second tick.
+constexpr Duration probe_interval = milliseconds(450);
+constexpr Duration redial_interval = milliseconds(200);
+// Five probes in a row may be lost before a grant expires.
+constexpr Duration grant_duration = seconds(3);
+// The receiver of a grant counts less, which allows each clock to drift by 1 %.
+constexpr Duration usable_grant_duration = milliseconds(2'900);
+// What a reply says is relied on for three probes.
+constexpr Duration reply_lifetime = milliseconds(1'500);
+// A removed member may grant leases until its own has lapsed, and such a grant lasts for 3 s more.
+constexpr Duration removed_member_counts = seconds(5);
+// If no tick has run for this long, this node was suspended.
+constexpr Duration max_tick_gap = seconds(1);
+// A vote is retracted only if the member replies this promptly, so that a slow member is evicted.
+constexpr Duration prompt_reply = seconds(1);
+
+// Returns the latest time that more than half of the given times reach.
+BootTime reached_by_majority(std::vector<BootTime> instants)
+{
+    std::ranges::sort(instants, std::greater());
+    return instants[instants.size() / 2];
+}
+
+} // namespace
+
+FailureDetector::Contact* FailureDetector::find(NodeId member)
+{
+    auto const found = contacts_.find(member);
+    return found == contacts_.end() ? nullptr : &found->second;
+}
+
+void FailureDetector::update_contacts()
+{
+    MembershipView const& view = owner_.view();
+    std::erase_if(removals_, [&](BootTime at) { return now() - at >= removed_member_counts; });
+    std::erase_if(contacts_, [&](auto const& known) {
+        bool const is_gone = !view.is_live(known.first);
+        if (is_gone && known.second.counts) {
+            removals_.push_back(now());
+        }
+        return is_gone;
+    });
+    if (view.find(self_) == nullptr) {
+        return;
+    }
+    for (Member const& member : view.members) {
+        if (member.is_live() && member.id != self_ && !contacts_.contains(member.id)) {
+            add_contact(member);
+        }
+        if (member.status == Member::active && member.id != self_) {
+            find(member.id)->counts = true;
+        }
+    }
+}
+
+void FailureDetector::add_contact(Member const& member)
+{
+    NodeId const id = member.id;
+    Contact& contact = contacts_[id];
+    contact.watched_since = contact.same_timeline_at = now();
+    contact.connection = std::make_shared<ProbeConnection>(
+        context_.peers.net(), member.address.to_std(),
+        Hello{.cluster = String(context_.peers.cluster()), .node = self_, .to = id, .probes = true},
+        ProbeConnection::Handlers{
+            .on_open = [this, id] { send_probe(contacts_.at(id)); },
+            .on_reply = [this, id](ProbeFrame const& reply) { on_reply(id, reply); },
+            .on_lost = [this, id] { on_lost(id); }});
+}
+
+void FailureDetector::tick()
+{
+    update_contacts();
+    bool const was_suspended = now() - std::exchange(ticked_at_, now()) > max_tick_gap;
+    std::uint64_t const digest = owner_.view().digest();
+    bool const has_new_view = std::exchange(view_digest_, digest) != digest;
+    bool const is_active = owner_.view().is_active(self_);
+    for (auto& [id, contact] : contacts_) {
+        if (was_suspended) {
+            contact.watched_since = now();
+        }
+        // Reconnect, because TCP backs off exponentially, whereas a new connection notices at once
+        // that the link has healed.
+        if (std::min(silence_of(contact), now() - contact.dialled_at) > grant_duration) {
+            contact.connection->close();
+        }
+        bool const needs_reply = !is_active || contact.received_grant_until < now();
+        bool const is_probe_due = has_new_view || now() - contact.probed_at >= probe_interval ||
+                                  (needs_reply && contact.heard_at >= contact.probed_at);
+        if (contact.connection->is_open() && is_probe_due) {
+            send_probe(contact);
+        } else if (contact.connection->is_closed() &&
+                   now() - contact.dialled_at >= redial_interval) {
+            contact.dialled_at = now();
+            contact.connection->dial();
+        }
+    }
+}
+
+ProbeFrame FailureDetector::frame_for(std::uint64_t their_view_version) const
+{
+    MembershipView const& view = owner_.view();
+    return {.view = view.view,
+            .membership = Bytes(their_view_version < view.view ? view.document() : ""),
+            .view_digest = view_digest_,
+            .timeline = owner_.timeline_of_view(),
+            .reaches_store = owner_.reaches_store()};
+}
+
+void FailureDetector::send_probe(Contact& contact)
+{
+    contact.probed_at = now();
+    ProbeFrame probe = frame_for(contact.view_version);
+    probe.sent = contact.probed_at.nanoseconds;
+    contact.connection->send(probe);
+}
+
+// The versions of two timelines are unrelated, so a view of another timeline is not newer. It is
+// passed on only if it lists this node as gone, because giving up a membership is always safe.
+void FailureDetector::pass_on_newer_view(ProbeFrame const& frame)
+{
+    if (frame.view <= owner_.view().view) {
+        return;
+    }
+    std::optional<MembershipView> newer = MembershipView::read(frame.membership.view());
+    if (newer && newer->find(self_) != nullptr &&
+        (frame.timeline == owner_.timeline_of_view() || !newer->is_live(self_))) {
+        owner_.on_newer_view(*std::move(newer));
+    }
+}
+
+ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
+{
+    pass_on_newer_view(probe);
+    ProbeFrame reply = frame_for(probe.view);
+    reply.sent = probe.sent;
+    Contact* const contact = find(prober);
+    if (contact == nullptr || probe.view_digest != view_digest_) {
+        return reply;
+    }
+    if (probe.timeline == reply.timeline) {
+        contact->same_timeline_at = now();
+    }
+    reply.grants_lease = may_grant_to(prober, *contact);
+    if (reply.grants_lease) {
+        contact->given_grant_until = now() + grant_duration;
+    }
+    // A joining node is confirmed once it has granted a lease, so that counting it costs no lease.
+    if (!contact->counts && contact->received_grant_until > now()) {
+        contact->counts = true;
+        owner_.on_grants_changed();
+    }
+    reply.confirms = contact->counts;
+    return reply;
+}
+
+// A member on another timeline may be writing its heartbeats to a former primary. It then looks
+// silent here without losing its lease, so its grants must end before it is removed for silence.
+bool FailureDetector::may_grant_to(NodeId member, Contact const& contact) const
+{
+    Duration const grace_period = owner_.view().find(member)->grace_period;
+    return owner_.may_grant_lease() && !contact.has_vote && silence_of(contact) < reply_lifetime &&
+           now() - contact.same_timeline_at + grant_duration < grace_period;
+}
+
+// Times count from when the probe was sent, so a member that replies too late counts as silent.
+void FailureDetector::on_reply(NodeId member, ProbeFrame const& reply)
+{
+    pass_on_newer_view(reply);
+    Contact* const contact = find(member);
+    if (contact == nullptr) {
+        return;
+    }
+    BootTime const sent_at{std::clamp<std::int64_t>(reply.sent, 0, now().nanoseconds)};
+    context_.metrics().probe_duration.observe(now() - sent_at);
+    contact->heard_at = std::max(contact->heard_at, sent_at);
+    contact->view_version = reply.view;
+    contact->reached_store_at = reply.reaches_store ? sent_at : BootTime::never();
+    if (reply.view_digest == view_digest_ && reply.confirms) {
+        contact->confirmed_at = now();
+    }
+    if (reply.view_digest == view_digest_ && reply.grants_lease) {
+        contact->received_grant_until = sent_at + usable_grant_duration;
+        owner_.on_grants_changed();
+    }
+}
+
+// A lost connection is no reason to vote, because a proxy or a firewall can refuse connections for
+// a node that is still serving.
+void FailureDetector::on_lost(NodeId member)
+{
+    Contact* const contact = find(member);
+    if (contact == nullptr || now() - contact->heard_at > grant_duration) {
+        return;
+    }
+    if (context_.should_inject(PlantedBug::votes_during_lease_grant)) {
+        contact->heard_at = contact->watched_since = contact->given_grant_until = BootTime::never();
+    }
+    owner_.on_connection_lost();
+}
+
+// Requires a majority both with and without a confirmed joining node, because that node may already
+// be active or may never become so.
+BootTime FailureDetector::lease_granted_until() const
+{
+    std::vector<BootTime> active{BootTime::forever()};
+    std::vector<BootTime> all{BootTime::forever()};
+    for (auto const& [id, contact] : contacts_) {
+        if (owner_.view().is_active(id)) {
+            active.push_back(contact.received_grant_until);
+        }
+        if (contact.counts) {
+            all.push_back(contact.received_grant_until);
+        }
+    }
+    return std::min(reached_by_majority(std::move(active)), reached_by_majority(std::move(all)));
+}
+
+List<NodeId> FailureDetector::missing_grants() const
+{
+    List<NodeId> found;
+    for (auto const& [id, contact] : contacts_) {
+        if (contact.counts && contact.received_grant_until <= now()) {
+            found.push(id);
+        }
+    }
+    return found;
+}
+
+bool FailureDetector::is_confirmed() const
+{
+    return std::ranges::all_of(contacts_, [&](auto const& known) {
+        return now() - known.second.confirmed_at < reply_lifetime;
+    });
+}
+
+bool FailureDetector::have_all_replied_since(BootTime start) const
+{
+    return std::ranges::all_of(contacts_,
+                               [&](auto const& known) { return known.second.heard_at >= start; });
+}
+
+bool FailureDetector::does_peer_reach_store() const
+{
+    return std::ranges::any_of(contacts_, [&](auto const& known) {
+        return now() - known.second.reached_store_at < reply_lifetime;
+    });
+}
+
+Duration FailureDetector::silence_of(Contact const& contact) const
+{
+    return now() - std::max(contact.heard_at, contact.watched_since);
+}
+
+bool FailureDetector::is_back(Contact const& contact) const
+{
+    return silence_of(contact) < prompt_reply;
+}
+
+// A joining node that has not been confirmed needs no vote. It withdraws and logs the reason.
+void FailureDetector::begin_votes()
+{
+    if (now() - ticked_at_ > max_tick_gap) {
+        return;
+    }
+    for (auto& [id, contact] : contacts_) {
+        if (contact.counts && silence_of(contact) > grant_duration &&
+            now() > contact.given_grant_until) {
+            contact.has_vote = true;
+        }
+    }
+}
+
+bool FailureDetector::votes_against(NodeId member) const
+{
+    auto const known = contacts_.find(member);
+    return known != contacts_.end() && known->second.has_vote && !is_back(known->second);
+}
+
+bool FailureDetector::must_retract() const
+{
+    return std::ranges::any_of(contacts_, [&](auto const& known) {
+        return known.second.has_vote && is_back(known.second);
+    });
+}
+
+void FailureDetector::on_view_written(MembershipView const& written)
+{
+    for (auto& [id, contact] : contacts_) {
+        if (written.is_live(id) && !written.find(id)->votes.contains(self_)) {
+            contact.has_vote = false;
+        }
+    }
+}
+
+std::size_t FailureDetector::electorate() const
+{
+    return owner_.view().count(Member::active) + removals_.size();
+}
+
+} // namespace janus::detail

@@ -1,0 +1,109 @@
+#pragma once
+// FailureDetector probes every other member twice a second on behalf of one member. A reply may
+// carry a lease grant, which means "I will not vote against you for 3 s". A member serves only
+// while it has grants from a majority, and evicting it takes the votes of half the members, so an
+// evicted member has already stopped serving (docs/internals/membership.md).
+
+#include <map>
+#include <memory>
+
+#include "membership/membership_context.hpp"
+#include "membership/membership_view.hpp"
+#include "membership/probe_connection.hpp"
+
+namespace janus::detail {
+
+class FailureDetector {
+public:
+    // The member on whose behalf the probes are sent. It must not destroy the detector in a call.
+    class Owner {
+    public:
+        virtual MembershipView const& view() const = 0;
+        // Returns the store timeline that the view belongs to.
+        virtual std::uint64_t timeline_of_view() const = 0;
+        // Returns whether a heartbeat has just succeeded.
+        virtual bool reaches_store() const = 0;
+        // Returns whether this node is sure that it is still a member.
+        virtual bool may_grant_lease() const = 0;
+
+        // Called with a newer view that another node has sent.
+        virtual void on_newer_view(MembershipView view) = 0;
+        // Called when `lease_granted_until` may have changed.
+        virtual void on_grants_changed() = 0;
+        // Called when a member may just have died, of which the store may have proof.
+        virtual void on_connection_lost() = 0;
+
+    protected:
+        ~Owner() = default;
+    };
+
+    FailureDetector(Owner& owner, MembershipContext& context, NodeId self)
+        : owner_(owner), context_(context), self_(self)
+    {}
+
+    // Call it at least four times a second, and whenever the view has changed.
+    void tick();
+    ProbeFrame reply_to(NodeId prober, ProbeFrame const& probe);
+
+    // Returns the time until which a majority of the members will not vote against this node.
+    BootTime lease_granted_until() const;
+    // Returns the members from which this node has no valid lease grant.
+    List<NodeId> missing_grants() const;
+    // Returns whether all other members have recently confirmed this joining node.
+    bool is_confirmed() const;
+    // Returns whether every other member has replied to a probe that was sent after `start`.
+    bool have_all_replied_since(BootTime start) const;
+    // Returns whether another member has recently reported that it reaches the store.
+    bool does_peer_reach_store() const;
+
+    // Decides to vote against the members that are silent, which ends their lease grants.
+    void begin_votes();
+    // Returns whether the view should hold this node's vote against the member.
+    bool votes_against(NodeId member) const;
+    // Returns whether a member that this node has voted against replies again.
+    bool must_retract() const;
+    // Resumes the lease grants for the members against which `written` has no vote of this node.
+    void on_view_written(MembershipView const& written);
+    // Returns the number of active members, plus removed members whose grants may still be valid.
+    std::size_t electorate() const;
+
+private:
+    struct Contact {
+        std::shared_ptr<ProbeConnection> connection;
+        bool counts = false;            // it counts for majorities: it is active, or confirmed
+        bool has_vote = false;          // the table may hold this node's vote against it
+        std::uint64_t view_version = 0; // as it last reported
+        BootTime dialled_at;
+        BootTime probed_at;
+        BootTime heard_at;         // when the last probe that it replied to was sent
+        BootTime watched_since;    // its silence before this instant proves nothing
+        BootTime confirmed_at;     // when it last confirmed this node
+        BootTime reached_store_at; // when it last reported that it reaches the store
+        BootTime same_timeline_at; // when it was last known to be on this node's timeline
+        BootTime received_grant_until;
+        BootTime given_grant_until;
+    };
+
+    BootTime now() const { return context_.now(); }
+    Contact* find(NodeId member);
+    void update_contacts();
+    void add_contact(Member const& member);
+    void send_probe(Contact& contact);
+    void on_reply(NodeId member, ProbeFrame const& reply);
+    void on_lost(NodeId member);
+    ProbeFrame frame_for(std::uint64_t their_view_version) const;
+    void pass_on_newer_view(ProbeFrame const& frame);
+    bool may_grant_to(NodeId member, Contact const& contact) const;
+    Duration silence_of(Contact const& contact) const;
+    bool is_back(Contact const& contact) const;
+
+    Owner& owner_;
+    MembershipContext& context_;
+    NodeId const self_;
+    std::map<NodeId, Contact> contacts_;
+    std::vector<BootTime> removals_; // when members that counted were removed
+    BootTime ticked_at_;
+    std::uint64_t view_digest_ = 0; // as of the last tick
+};
+
+} // namespace janus::detail

@@ -1,0 +1,52 @@
+#pragma once
+// Proposal is a change to the stored membership view, which this node writes by compare-and-swap.
+// It starts as a copy of the view that the table last returned.
+
+#include <string>
+
+#include "membership/failover.hpp"
+#include "membership/failure_detector.hpp"
+#include "membership/identity.hpp"
+
+namespace janus::detail {
+
+class Proposal {
+public:
+    Proposal(MembershipContext& context, Identity const& self, TableClient const& table,
+             Failover const& failover);
+
+    // Adopts the present timeline if that is needed and allowed. Returns whether the proposed view
+    // has adopted it.
+    bool adopt_timeline();
+    // Removes the members that are provably dead or silent, and returns whether there were any. Any
+    // node may do so, even one that is not a member.
+    bool remove_the_dead();
+
+    // Lists this node as joining, unless it must wait. Returns the reason and a hint if a running
+    // member conflicts with this node, and an empty string otherwise.
+    std::string apply_to_join(Duration grace_period);
+    // These three do nothing unless this node is joining, active or live, respectively.
+    void activate();
+    void update_own_entry(Duration grace_period, bool is_draining);
+    void leave(String reason);
+    // Casts and retracts this node's votes, and removes a member that has enough votes.
+    void vote(FailureDetector const& detector);
+
+    // Returns the request that writes the proposal. It is only a heartbeat if nothing has changed.
+    TableRequest request() const;
+
+private:
+    bool is_silent(Member const& member) const;
+    std::string conflict_with(Member const& member) const;
+    String free_name() const;
+
+    MembershipContext& context_;
+    Identity const& self_;
+    TableClient const& table_;
+    Failover const& failover_;
+    MembershipView next_;
+    NodeId silent_member_ = 0; // its removal requires that its counter is still the same
+    bool must_write_ = false;  // the view is written even if it is unchanged
+};
+
+} // namespace janus::detail

@@ -1,0 +1,85 @@
+#include "membership/table_client.hpp"
+
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// After a longer gap between two successful heartbeats, the other nodes may not have reached the
+// store either, so their silence during the gap is not held against them.
+constexpr Duration max_heartbeat_gap = seconds(3);
+
+} // namespace
+
+TableClient::TableClient(MembershipContext& context)
+    : context_(context), table_(context.store.open_members())
+{}
+
+void TableClient::send(TableRequest request, Duration interval, Done done)
+{
+    JANUS_ASSERT(!is_sending_ && request.heartbeat_node != 0);
+    request.version = state_.version;
+    request.timeline = state_.timeline;
+    request.forgotten = heartbeats_.obsolete(view_);
+    is_sending_ = true;
+    next_heartbeat_ = context_.now() + interval;
+    auto finish = [this, self = request.heartbeat_node, sent_at = context_.now(),
+                   done = std::move(done)](TableResult result) {
+        TableState const previous = state_;
+        is_sending_ = false;
+        done({on_result(std::move(result), self, sent_at), previous});
+    };
+    table_->exchange(std::move(request), [&net = context_.peers.net(), finish](TableResult result) {
+        net.after(0, [finish, result = std::move(result)]() mutable { finish(std::move(result)); });
+    });
+}
+
+TableClient::Outcome::Kind TableClient::on_result(TableResult result, NodeId self, BootTime sent_at)
+{
+    if (!result.failure.empty()) {
+        on_failure(result.failure);
+        return Outcome::failed;
+    }
+    if (result.document != document_) {
+        std::optional<MembershipView> found = MembershipView::read(result.document);
+        if (!found) {
+            on_failure("the membership table cannot be read");
+            return Outcome::unreadable;
+        }
+        view_ = *std::move(found);
+        document_ = std::move(result.document);
+    }
+    if (std::exchange(has_failed_, false)) {
+        context_.log_once(LogLevel::warning, "the store is reachable again");
+    }
+    if (!has_read() && !result.warning.empty()) {
+        context_.log_once(LogLevel::warning, result.warning);
+    }
+
+    // Versions and counters repeat on a new timeline, so they cannot be compared with earlier ones.
+    bool const is_same_timeline = result.timeline == state_.timeline;
+    std::uint64_t const own_counter = heartbeats_.counter_of(self);
+    if (!is_same_timeline || sent_at - state_.contact > max_heartbeat_gap) {
+        heartbeats_.restart();
+    }
+    heartbeats_.observe(std::move(result.heartbeats), view_, context_.now());
+    bool const lacks_writes =
+        result.version < state_.version ||
+        (view_.is_active(self) && heartbeats_.counter_of(self) <= own_counter);
+    state_ = {result.version, result.timeline, result.replication, sent_at};
+    if (is_same_timeline && lacks_writes) {
+        heartbeats_.restart();
+        return Outcome::rolled_back;
+    }
+    return result.was_replaced ? Outcome::replaced : Outcome::read;
+}
+
+void TableClient::on_failure(std::string const& failure)
+{
+    has_failed_ = true;
+    context_.metrics().store_errors.increment("members");
+    context_.log_once(LogLevel::error, "no heartbeat: " + failure);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,69 @@
+#pragma once
+// TableClient sends this node's requests to the membership table, one at a time, and keeps what the
+// last successful request returned. Every request is also a heartbeat.
+
+#include <functional>
+#include <memory>
+
+#include "membership/heartbeats.hpp"
+#include "membership/membership_context.hpp"
+
+namespace janus::detail {
+
+// Describes the state of the table that a successful request returned.
+struct TableState {
+    std::uint64_t version = 0;
+    std::uint64_t timeline = 0;
+    Replication replication = Replication::none;
+    BootTime contact; // when the request was sent
+};
+
+class TableClient {
+public:
+    struct Outcome {
+        enum Kind : std::uint8_t {
+            failed,      // the request may still have been written
+            unreadable,  // the document is damaged or has a newer format
+            read,        // the request did not replace the document
+            replaced,    // the request replaced the document
+            rolled_back, // the table lacks earlier writes, although its timeline is the same
+        };
+        Kind kind = failed;
+        TableState previous; // the state before this request
+
+        bool has_succeeded() const noexcept { return kind >= read; }
+    };
+    using Done = std::function<void(Outcome const&)>;
+
+    // It may be constructed on any thread. Throws StoreError.
+    explicit TableClient(MembershipContext& context);
+
+    // Returns whether a request may be sent. After a failure, only a due heartbeat may be sent.
+    bool can_send() const { return !is_sending_ && (!has_failed_ || is_heartbeat_due()); }
+    bool is_heartbeat_due() const { return context_.now() >= next_heartbeat_; }
+    void make_heartbeat_due() { next_heartbeat_ = context_.now(); }
+    // Sends a request that was computed for `view()`. The next heartbeat is due after `interval`.
+    void send(TableRequest request, Duration interval, Done done);
+
+    bool has_read() const noexcept { return state_.contact != BootTime::never(); }
+    Duration time_since_contact() const { return context_.now() - state_.contact; }
+    TableState const& state() const noexcept { return state_; }
+    MembershipView const& view() const noexcept { return view_; }
+    Heartbeats const& heartbeats() const noexcept { return heartbeats_; }
+
+private:
+    Outcome::Kind on_result(TableResult result, NodeId self, BootTime sent_at);
+    void on_failure(std::string const& failure);
+
+    MembershipContext& context_;
+    TableState state_;
+    MembershipView view_;
+    std::string document_; // the encoding of `view_`
+    Heartbeats heartbeats_;
+    BootTime next_heartbeat_;
+    bool is_sending_ = false;
+    bool has_failed_ = false;
+    std::unique_ptr<MemberTable> const table_; // last, because its thread calls back
+};
+
+} // namespace janus::detail

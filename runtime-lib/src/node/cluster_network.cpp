@@ -1,0 +1,91 @@
+#include "node/cluster_network.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "platform/platform.hpp"
+#include "seams/machine.hpp"
+#include "transport/tcp_net.hpp"
+#include "transport/tls_net.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Returns the detected and the declared capabilities. A declared capability is refused only if the
+// platform can tell for certain that it is missing.
+std::set<std::string> verified_offers(List<String> const& said)
+{
+    auto const found = platform::found_capabilities();
+    std::set<std::string> offers = found.value_or(std::set<std::string>{});
+    for (String const& offer : said) {
+        if (offers.insert(offer.to_std()).second && found && (offer == "ssd" || offer == "gpu")) {
+            throw ClusterError(
+                fmt::format("this machine has no {}\nRemove it from --offers.", offer.view()));
+        }
+    }
+    return offers;
+}
+
+} // namespace
+
+ClusterNetwork::ClusterNetwork(Options const& options, Net* simulated,
+                               std::function<void(std::string const&)> on_rejected)
+    : options_(options), tcp_(simulated == nullptr ? open_tcp_net(PeerKind::nodes) : nullptr),
+      tls_(simulated != nullptr || options.cluster.tls.empty()
+               ? nullptr
+               : open_tls_net(*tcp_,
+                              {options.cluster.tls, options.cluster.name, std::move(on_rejected)})),
+      net_(tls_   ? *tls_
+           : tcp_ ? *tcp_
+                  : *simulated)
+{}
+
+Member ClusterNetwork::listen(Peers& peers, GrainHost& host) const
+{
+    ClusterOptions const& given = options_.cluster;
+    bool const is_on_one_machine = options_.store.find("://") == std::string::npos;
+    std::string const bound = peers.listen(!given.listen.empty() ? given.listen
+                                           : is_on_one_machine   ? "127.0.0.1:0"
+                                                                 : "[::]:7470");
+    Member self;
+    self.name = String(given.node.empty() ? host_name() : given.node);
+    self.zone = String(given.zone);
+    self.address = String(bound);
+    if (!is_simulated()) {
+        if (!is_loopback(bound) && tls_ == nullptr && !given.insecure) {
+            throw ClusterError(fmt::format(
+                "anyone who can reach {} could act as a node\n"
+                "Use --tls FOLDER (see `janusc cert`), --listen 127.0.0.1:0 for a single "
+                "machine, or --insecure.",
+                bound));
+        }
+        std::string const network = platform::network_identity();
+        self.socket = String(network.empty() ? "" : network + ' ' + bound);
+        self.address = String(given.advertise.empty() ? reachable_address(bound) : given.advertise);
+    }
+    self.types = hostable_types(host);
+    return self;
+}
+
+// A simulated node offers every capability unless its options list some.
+List<std::tuple<String, std::uint32_t>> ClusterNetwork::hostable_types(GrainHost& host) const
+{
+    List<String> const& declared = options_.cluster.offers;
+    auto const offers = is_simulated() ? std::set<std::string>() : verified_offers(declared);
+    auto const is_offered = [&](std::string_view capability) {
+        return is_simulated() ? declared.is_empty() || declared.contains(String(capability))
+                              : offers.contains(std::string(capability));
+    };
+    List<std::tuple<String, std::uint32_t>> types;
+    for (GrainType const* const type : host.types()) {
+        if (std::ranges::all_of(type->capabilities, is_offered)) {
+            types.push({String(type->name), type->revision});
+        }
+    }
+    return types;
+}
+
+} // namespace janus::detail
