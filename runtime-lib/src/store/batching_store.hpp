@@ -44,6 +44,8 @@ public:
         LoadResult load_result = {};
         CommitResult commit_result = {};
         ListResult list_result = {};
+
+        bool only_reads() const { return call == Call::read || call == Call::locate || listed; }
     };
     using Requests = std::span<Request>;
 
@@ -54,6 +56,7 @@ protected:
     {}
 
     // Fills in the result of each request, as if they ran in order. It runs on the store's thread.
+    // To defer a request, it takes the request and leaves one without a callback in its place.
     virtual void run(Requests requests) = 0;
     // A subclass calls `start` last in its constructor, and `stop` first in its destructor.
     void start();
@@ -62,13 +65,15 @@ protected:
     std::string const& name() const { return name_; }
     // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
+    // Passes the results to the callers. A subclass calls it only for requests that it has
+    // deferred.
+    void report(Requests requests) const;
 
-private:
     static constexpr std::size_t max_batch = 256;
 
+private:
     void enqueue(Request&& request);
     bool run_once();
-    void report(Requests requests) const;
 
     std::string const name_;
     std::size_t const max_value_;

@@ -109,6 +109,7 @@ TEST_CASE("a write that runs out of space does not fail the rest of its batch", 
             wait_for(std::move(results[static_cast<std::size_t>(i)]));
         CHECK((result.status == StoreStatus::done) == (i != 7));
         CHECK(result.failure.text.empty() == (i != 7));
+        CHECK_FALSE(result.failure.is_row_specific); // the write may succeed once there is space
     }
     sqlite3_close(other);
 }

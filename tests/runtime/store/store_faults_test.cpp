@@ -51,12 +51,13 @@ TEMPLATE_TEST_CASE("the write_id of a row resolves a commit with an unknown outc
 struct Outcome {
     StoreStatus status;
     std::string failure;
+    bool is_permanent;
 };
 
 template <class Result, class... Arguments> Outcome outcome_of(Store& store, Arguments... arguments)
 {
     Result const result = result_of<Result>(store, arguments...);
-    return {result.status, result.failure.text};
+    return {result.status, result.failure.text, result.failure.is_row_specific};
 }
 
 // Makes the store call `name`, with arguments that are valid for `row`.
@@ -99,6 +100,7 @@ TEMPLATE_TEST_CASE("an outage fails each call with a reason, changes nothing and
         CHECK((first.status == StoreStatus::unavailable ||
                (writes && first.status == StoreStatus::unknown)));
         CHECK(first.failure != "");
+        CHECK_FALSE(first.is_permanent);
         store->release(account);
         CHECK(call(*store, name, before).status == StoreStatus::unavailable);
         provider.end_outage();

@@ -39,7 +39,8 @@ Explanation explain(SqliteError const& error)
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
         return {"it is locked by another program",
-                "Stop that program, or choose another file with --store PATH."};
+                "Stop that program, or resume it if it is suspended, or choose another file with "
+                "--store PATH."};
     case SQLITE_READONLY:
     case SQLITE_PERM:
     case SQLITE_AUTH:

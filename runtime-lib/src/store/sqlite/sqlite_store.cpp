@@ -13,6 +13,18 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Any other error, such as a full or failing disk, a lock or a lack of memory, may pass.
+bool is_permanent(SqliteError const& error)
+{
+    int const code = error.code();
+    return code == SQLITE_CORRUPT || code == SQLITE_TOOBIG || code == SQLITE_CONSTRAINT ||
+           code == SQLITE_MISMATCH;
+}
+
+} // namespace
+
 SqliteStore::SqliteStore(std::string const& path)
     : BatchingStore(path, std::size_t{512} << 20), file_(path), rows_(file_)
 {
@@ -56,7 +68,7 @@ void SqliteStore::run(Requests requests)
     bool const is_outcome_unknown = stage == Stage::commit && !file_.connection().in_transaction();
     roll_back();
     if (stage == Stage::begin || requests.size() == 1) {
-        bool const is_row_specific = stage == Stage::requests && error->code() != SQLITE_FULL;
+        bool const is_row_specific = stage == Stage::requests && is_permanent(*error);
         return fail(requests, {log_line_for(name(), *error), is_row_specific}, is_outcome_unknown);
     }
     if (stage == Stage::commit) {
@@ -68,14 +80,18 @@ void SqliteStore::run(Requests requests)
 }
 
 // Retries the requests one by one after a failed COMMIT. If that COMMIT took effect anyway, each
-// write conflicts with its own first attempt. The status is then `unknown`, so that the caller
-// checks the `write_id`.
+// write or claim conflicts with its own first attempt. The status of a second attempt that fails is
+// therefore `unknown`, so that the caller reads the row.
 void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 {
     for (Request& request : requests) {
         run(Requests(&request, 1));
-        if (was_outcome_unknown && request.commit_result.status == StoreStatus::conflict) {
-            request.commit_result.status = StoreStatus::unknown;
+        StoreStatus& status =
+            request.committed ? request.commit_result.status : request.load_result.status;
+        bool const changes_row = request.committed || request.call == Call::claim;
+        if (was_outcome_unknown && changes_row &&
+            (status == StoreStatus::conflict || status == StoreStatus::unavailable)) {
+            status = StoreStatus::unknown;
         }
     }
 }
@@ -92,9 +108,7 @@ void SqliteStore::begin(Requests requests)
         syncs_ = syncs;
     }
     // A batch that only reads, as a backup does, must not block writers.
-    bool const is_read_only = std::all_of(requests.begin(), requests.end(), [](Request const& one) {
-        return one.call == Call::read || one.call == Call::locate || one.listed;
-    });
+    bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
     (is_read_only ? begin_reading_ : begin_writing_).run();
 }
 
