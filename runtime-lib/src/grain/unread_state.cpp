@@ -10,6 +10,7 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/grain/grain_activation.hpp>
+#include <janus/detail/grain/grain_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/values/text.hpp>
 
@@ -99,7 +100,7 @@ std::string hint_for(StoredType const& stored, GrainType const* now)
 std::string shown_key(std::string const& key)
 {
     if (auto const text = decode<std::tuple<String>>(key)) {
-        return fmt::format(" such as {}", to_text(*text).to_std());
+        return fmt::format(" such as {}", shorten_key_text(to_text(*text).to_std()));
     }
     auto const number = decode<std::tuple<std::int64_t>>(key);
     return number ? fmt::format(" such as {}", to_text(*number).to_std()) : std::string();

@@ -250,13 +250,16 @@ Body* make_grain_body(Cell& cell, GrainActivation& activation, std::string const
     return new GrainBody<T>(cell, activation, std::move(*decoded));
 }
 
+// Cuts the text of a long key short, and adds a checksum that tells such keys apart.
+std::string shorten_key_text(std::string text);
+
 // A key is valid only in its canonical encoding, because lookups compare bytes.
 template <class T> std::string key_text_of(std::string const& bytes)
 {
     using Key = typename actor_traits<T>::key;
     Option<Key> const key = decode<Key>(bytes);
     bool const fits = key.is_some() && encode_key(*key) == Option<std::string>(bytes);
-    return fits ? to_text(*key).to_std() : std::string();
+    return fits ? shorten_key_text(to_text(*key).to_std()) : std::string();
 }
 
 template <class T> constexpr std::int64_t idle_timeout_of()

@@ -1,0 +1,25 @@
+// Shortens the keys of grains for the log, because a key may have any length.
+
+#include <fmt/format.h>
+
+#include <janus/detail/grain/grain_body.hpp>
+
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+std::string shorten_key_text(std::string text)
+{
+    constexpr std::size_t max_shown = 200;
+    if (text.size() <= max_shown) {
+        return text;
+    }
+    std::size_t cut = max_shown;
+    while (cut > 0 && (static_cast<unsigned char>(text[cut]) & 0xC0) == 0x80) {
+        --cut; // do not split a UTF-8 character
+    }
+    return fmt::format("{}... {} more bytes, checksum {:08x})", text.substr(0, cut),
+                       text.size() - cut, static_cast<std::uint32_t>(checksum_of(text)));
+}
+
+} // namespace janus::detail
