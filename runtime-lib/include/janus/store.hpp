@@ -10,6 +10,8 @@
 
 namespace janus {
 
+class Log;
+
 namespace detail {
 class MemberTable;
 } // namespace detail
@@ -53,7 +55,9 @@ enum class StoreStatus : std::uint8_t {
 /// Explains why the store failed a request.
 struct StoreFailure {
     std::string text; ///< The cause and a hint, for the log; empty if the store did not fail.
-    bool is_row_specific = false; ///< True if requests for other rows may still succeed.
+    /// True if the failure is permanent, and concerns only this row. Any other failure is
+    /// transient, so the request may be repeated.
+    bool is_row_specific = false;
 };
 
 /// Holds the result of `read`, `locate`, `claim` or `load`.
@@ -171,7 +175,9 @@ public:
     /// `elsewhere` if another process owns the row and is alive. Taking a row over from a process
     /// that has ended raises its epoch.
     virtual void load(StoreKey key, Loaded done) = 0;
-    /// Writes a row that this process owns. Requests for one key are carried out in order.
+    /// Writes a row that this process owns. Requests for one key are carried out in order. While
+    /// another client locks the row, they wait, and requests for other rows overtake them. A write
+    /// that is repeated after it has succeeded changes nothing, and fails with `conflict`.
     virtual void commit(StoreWrite write, Committed done) = 0;
     /// Gives up the ownership of a row that was never written. Does nothing to other rows.
     virtual void release(StoreKey key) = 0;
@@ -188,6 +194,12 @@ public:
     /// Makes requests fail while the server is on another timeline than the given one. The timeline
     /// changes when a standby takes over.
     virtual void stay_on(std::uint64_t /* timeline */) {}
+    /// Makes the store log what delays requests without failing them, such as a lock that another
+    /// client holds. `log` must outlive the store and its table of members.
+    virtual void set_log(Log& /* log */) {}
+    /// Describes each other client that has kept a part of the store locked for a second. It may
+    /// block for that second. Throws StoreError.
+    virtual std::vector<std::string> find_lock_holders() { return {}; }
     /// Opens the table of cluster members. It has its own connection, so that commits cannot delay
     /// heartbeats. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;

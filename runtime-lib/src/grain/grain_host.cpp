@@ -204,6 +204,7 @@ Store& GrainHost::store()
     if (!store_) {
         store_ =
             stores_ != nullptr ? stores_->open(where_, program_) : open_store(where_, program_);
+        store_->set_log(runtime_.log());
         if (routes != nullptr) {
             store_.reset(recovering_ = new RecoveringStore(std::move(store_)));
         }

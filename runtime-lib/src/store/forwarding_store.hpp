@@ -31,6 +31,8 @@ public:
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }
     void stay_on(std::uint64_t timeline) override { store_->stay_on(timeline); }
+    void set_log(Log& log) override { store_->set_log(log); }
+    std::vector<std::string> find_lock_holders() override { return store_->find_lock_holders(); }
     std::unique_ptr<MemberTable> open_members() override { return store_->open_members(); }
 
 protected:

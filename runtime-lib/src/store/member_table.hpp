@@ -47,7 +47,7 @@ struct Heartbeat {
 enum class Replication : std::uint8_t {
     none,         // the server has no standby and no physical replication slot
     asynchronous, // a promoted standby may lack acknowledged writes
-    synchronous   // this transaction's commit has waited for a standby
+    synchronous   // commits wait for a standby, and so has this one if it wrote anything
 };
 
 // Holds the contents of the table after a transaction.
@@ -67,7 +67,9 @@ class MemberTable {
 public:
     using Done = std::function<void(TableResult)>;
     virtual ~MemberTable() = default;
-    // Runs one transaction. The previous one must have completed.
+    // Runs one transaction. The previous one must have completed. If another client locks the
+    // document, the engine may write only the heartbeat. A heartbeat fails while the store cannot
+    // open its session for rows, so that a node which cannot serve grains loses them.
     virtual void exchange(TableRequest request, Done done) = 0;
 };
 

@@ -12,7 +12,7 @@ namespace janus::detail {
 
 template <class Engine> class ThreadedMemberTable final : public MemberTable {
 public:
-    explicit ThreadedMemberTable(std::string const& where) : engine_(where) {}
+    template <class Where> explicit ThreadedMemberTable(Where const& where) : engine_(where) {}
 
     void exchange(TableRequest request, Done done) override
     {

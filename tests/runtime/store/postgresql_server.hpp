@@ -13,11 +13,13 @@
 
 class PostgresqlServer {
 public:
-    // Starts a server. If `original` is given, the server starts with a copy of its current data.
-    explicit PostgresqlServer(PostgresqlServer const* original = nullptr)
+    // Starts a server. If `original` is given, the server starts with a copy of its current data,
+    // and replicates it if `action` is "standby".
+    explicit PostgresqlServer(PostgresqlServer const* original = nullptr,
+                              char const* action = "copy")
     {
         if (original != nullptr) {
-            original->tell("copy", host());
+            original->tell(action, host());
         }
         tell("start");
     }

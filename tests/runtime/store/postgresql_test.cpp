@@ -5,6 +5,7 @@
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"
 #include "store/postgresql/schema.hpp"
+#include "store/postgresql/session.hpp"
 #include "store_calls.hpp"
 
 namespace postgresql_test {
@@ -144,13 +145,17 @@ TEST_CASE("a row that the server refuses fails alone", "[store]")
 TEST_CASE("batches look their keys up, also in tables that were nearly empty", "[store]")
 {
     PostgresqlServer server;
-    janus::detail::Pipeline session(server.url());
+    janus::detail::Session verified(std::make_shared<janus::detail::SessionGroup>(server.url()),
+                                    janus::seconds(60));
+    verified.open();
+    janus::detail::Pipeline& session = verified.server();
     janus::detail::create_tables(session);
     session.queue("INSERT INTO janus_grains (type, key, owner) VALUES ('t', 'k', 1)");
     session.queue("INSERT INTO janus_changes VALUES ('t', 'k', 1, '')");
     session.queue("ANALYZE janus_grains, janus_changes");
     session.run();
-    janus::detail::begin_session(session, 1);
+    janus::detail::prepare_statements(session);
+    session.run();
     for (auto const& [name, parameters] :
          {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 11}}) {
         std::string sql = std::string("EXPLAIN (FORMAT YAML) EXECUTE ") + name + "(NULL";
@@ -180,10 +185,11 @@ TEST_CASE("a server that cannot be used is refused with a hint", "[store]")
     server.tell("sql", "CREATE ROLE guest LOGIN");
     CHECK_THROWS_WITH(janus::open_store(server.url() + "&user=guest", ""),
                       ContainsSubstring("Let the user"));
-    server.tell("sql", "ALTER ROLE janus SET synchronous_commit = off");
-    CHECK_THROWS_WITH(server.open(), ContainsSubstring("loses acknowledged writes"));
+    server.open();
     server.tell("sql", "UPDATE janus_format SET version = 99");
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("newer Janus"));
+    server.tell("sql", "ALTER ROLE janus SET synchronous_commit = off");
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("loses acknowledged writes"));
     for (char const* const url : {"postgresql://ann:secret@/shop?host=/nowhere",
                                   "postgresql:///shop?host=/nowhere&password=secret"}) {
         CHECK_THROWS_WITH(janus::open_store(url, ""),

@@ -4,6 +4,7 @@
 
 #include <future>
 #include <memory>
+#include <random>
 #include <vector>
 
 #include <unistd.h>
@@ -262,6 +263,36 @@ TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[sto
     CHECK(due(0, 99, 1).keys == Keys{keys[4]});
     CHECK(due(20, 99, 2).keys == Keys{keys[3], keys[1]});
     CHECK(due(20, 99, 2).last_due == 30);
+}
+
+TEMPLATE_TEST_CASE("keys of any length are stored, and listed in their order", "[store]",
+                   SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    auto const store = provider.open();
+    std::mt19937 random(1);
+    std::string noise(100'000, '\0'); // cannot be compressed
+    std::ranges::generate(noise, [&] { return static_cast<char>(random()); });
+    std::vector<StoreKey> keys{{"s", noise}, {"u", "short"}};
+    for (std::size_t const size : {1U, 2'399U, 2'400U, 2'401U, 2'432U, 2'700U, 3'000U, 100'000U}) {
+        keys.push_back({"t", noise.substr(0, size)});
+        keys.push_back({"t", noise.substr(0, size) + "x"});
+    }
+    std::ranges::sort(keys);
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        StoreWrite write = write_of(keys[i], 0, load(*store, keys[i]).row.epoch, std::to_string(i));
+        write.next_reminder = static_cast<std::int64_t>(i + 1);
+        REQUIRE(commit(*store, write).status == StoreStatus::done);
+    }
+    StoreKey from;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        CHECK(load(*store, keys[i]).row.bytes == std::to_string(i));
+        from = result_of<janus::ListResult>(*store, &Store::list, from, 2U).keys.at(0);
+        CHECK((from == keys[i]));
+        from.key += '\0';
+    }
+    CHECK((result_of<janus::ListResult>(*store, &Store::due, 0, 99, 99U).keys == keys));
+    CHECK((store->types({}).at(0).keys.at(0) == noise));
 }
 
 TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store]", ModelProvider,

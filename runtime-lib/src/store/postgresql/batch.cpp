@@ -4,31 +4,13 @@
 #include <utility>
 
 #include "store/postgresql/schema.hpp"
+#include "store/postgresql/session.hpp"
 
 namespace janus::detail {
 
 namespace {
 
 using Array = Pipeline::Array;
-using KeyView = std::pair<std::string_view, std::string_view>;
-
-KeyView key_of(BatchingStore::Request const* request)
-{
-    return {request->write.key.type, request->write.key.key};
-}
-
-struct Keys {
-    explicit Keys(std::span<BatchingStore::Request* const> requests)
-    {
-        for (BatchingStore::Request const* const one : requests) {
-            types.add(one->write.key.type);
-            keys.add(one->write.key.key);
-        }
-    }
-
-    Array types{Array::text};
-    Array keys{Array::bytea};
-};
 
 StoreRow row_in(Pipeline::Rows const& found, int row)
 {
@@ -61,20 +43,29 @@ CommitResult result_of(StoreWrite const& write, bool is_written)
 
 } // namespace
 
+void Batch::expect_locks()
+{
+    queue_minimal_lock_timeout(server_);
+    result_handlers_.emplace_back();
+}
+
 void Batch::run(BatchingStore::Requests requests)
 {
     for (Request& request : requests) {
-        if (request.listed || gathered_.contains(key_of(&request))) {
+        if (keys_.queue_whole_key(server_, request)) {
+            result_handlers_.emplace_back();
+        }
+        if (request.listed || gathered_.contains(keys_.of(request))) {
             queue_gathered();
         }
         if (request.listed) {
             queue_alone(request);
         } else {
-            gathered_[key_of(&request)] = &request;
+            gathered_[keys_.of(request)] = &request;
         }
     }
     queue_gathered();
-    std::vector<Rows> const results = server_.run();
+    std::vector<Rows> const results = server_.commit();
     for (std::size_t i = 0; i < result_handlers_.size(); ++i) {
         if (result_handlers_[i]) {
             result_handlers_[i](results[i]);
@@ -121,7 +112,7 @@ void Batch::queue_claims(Group const& claims)
     if (claims.empty()) {
         return;
     }
-    Keys const rows(claims);
+    KeyArrays const rows(keys_, claims);
     Array new_owners, owners, epochs, spares;
     for (Request* const one : claims) {
         new_owners.add(one->to);
@@ -131,9 +122,10 @@ void Batch::queue_claims(Group const& claims)
         one->load_result.status = StoreStatus::conflict;
     }
     queue("claim", {rows.types, rows.keys, new_owners, owners, epochs, spares},
-          [claims](Rows const& got) {
+          [this, claims](Rows const& got) {
+              auto const key_of = [this](Request const* one) { return keys_.of(*one); };
               for (int row = 0; row < got.count(); ++row) {
-                  KeyView const key{got.bytes(0, row), got.bytes(1, row)};
+                  StoredKey const key{got.bytes(0, row), got.bytes(1, row)};
                   (*std::ranges::lower_bound(claims, key, {}, key_of))->load_result.status =
                       StoreStatus::done;
               }
@@ -143,7 +135,7 @@ void Batch::queue_claims(Group const& claims)
 void Batch::queue_loads(Group const& loads)
 {
     if (!loads.empty()) {
-        Keys const rows(loads);
+        KeyArrays const rows(keys_, loads);
         queue("adopt", {rows.types, rows.keys, owner_});
     }
 }
@@ -153,7 +145,7 @@ void Batch::queue_reads(Group const& reads)
     if (reads.empty()) {
         return;
     }
-    Keys const rows(reads);
+    KeyArrays const rows(keys_, reads);
     Array readers;
     for (Request const* const one : reads) {
         readers.add(one->call == Call::read ? 0 : owner_);
@@ -171,7 +163,7 @@ void Batch::queue_commits(Group const& commits)
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
         return;
     }
-    Keys const rows(commits);
+    KeyArrays const rows(keys_, commits);
     Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
     for (Request* const one : commits) {
         StoreWrite const& write = one->write;
@@ -199,7 +191,7 @@ void Batch::queue_commits(Group const& commits)
 void Batch::queue_alone(Request& request)
 {
     StoreWrite const& write = request.write;
-    auto const& [type, key] = write.key;
+    auto const [type, key] = keys_.of(request);
     auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
     if (request.call == Call::commit) {
         queue(write.restores  ? "restore"

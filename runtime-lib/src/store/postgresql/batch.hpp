@@ -9,13 +9,18 @@
 
 #include "store/batching_store.hpp"
 #include "store/postgresql/pipeline.hpp"
+#include "store/postgresql/stored_keys.hpp"
 
 namespace janus::detail {
 
 class Batch {
 public:
-    Batch(Pipeline& server, std::uint64_t owner) : server_(server), owner_(owner) {}
+    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys)
+        : server_(server), owner_(owner), keys_(keys)
+    {}
 
+    // Makes the transaction fail almost at once if it meets a lock. Call it before `run`.
+    void expect_locks();
     // Fills in the result of each request. Call it only once. Throws PostgresError.
     void run(BatchingStore::Requests requests);
 
@@ -39,7 +44,8 @@ private:
 
     Pipeline& server_;
     std::uint64_t const owner_;
-    std::map<std::pair<std::string_view, std::string_view>, Request*> gathered_; // by key
+    StoredKeys const& keys_;
+    std::map<StoredKey, Request*> gathered_;
     std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
 };
 

@@ -46,16 +46,19 @@ class Libpq {
     void* const library_ = load();
 
 public:
-    decltype(&PQconnectdbParams) const connectdbParams = find("PQconnectdbParams");
+    decltype(&PQconnectStartParams) const connectStartParams = find("PQconnectStartParams");
+    decltype(&PQconnectPoll) const connectPoll = find("PQconnectPoll");
+    decltype(&PQconninfo) const conninfo = find("PQconninfo");
     decltype(&PQconninfoParse) const conninfoParse = find("PQconninfoParse");
     decltype(&PQconninfoFree) const conninfoFree = find("PQconninfoFree");
     decltype(&PQfinish) const finish = find("PQfinish");
     decltype(&PQstatus) const status = find("PQstatus");
     decltype(&PQerrorMessage) const errorMessage = find("PQerrorMessage");
     decltype(&PQbackendPID) const backendPID = find("PQbackendPID");
+    decltype(&PQparameterStatus) const parameterStatus = find("PQparameterStatus");
     decltype(&PQsocket) const socket = find("PQsocket");
     decltype(&PQsetnonblocking) const setnonblocking = find("PQsetnonblocking");
-    decltype(&PQsetNoticeProcessor) const setNoticeProcessor = find("PQsetNoticeProcessor");
+    decltype(&PQsetNoticeReceiver) const setNoticeReceiver = find("PQsetNoticeReceiver");
     decltype(&PQenterPipelineMode) const enterPipelineMode = find("PQenterPipelineMode");
     decltype(&PQsendPrepare) const sendPrepare = find("PQsendPrepare");
     decltype(&PQsendQueryParams) const sendQueryParams = find("PQsendQueryParams");

@@ -1,11 +1,9 @@
 #include "store/postgresql/pipeline.hpp"
 
-#include <array>
-#include <optional>
-
-#include <poll.h>
+#include <utility>
 
 #include "store/postgresql/libpq.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -28,15 +26,6 @@ struct Parameters {
     std::vector<char const*> values;
     std::vector<int> lengths;
 };
-
-// The parameters before `dbname` are defaults that the URL can override.
-PGconn* connect_to(std::string const& url)
-{
-    std::array<char const*, 5> const keys{"connect_timeout", "target_session_attrs",
-                                          "fallback_application_name", "dbname", nullptr};
-    std::array<char const*, 5> const values{"5", "read-write", "janus", url.c_str(), nullptr};
-    return pq().connectdbParams(keys.data(), values.data(), 1);
-}
 
 void append_big_endian(std::string& bytes, std::uint64_t number, int bits)
 {
@@ -97,19 +86,54 @@ std::uint64_t Pipeline::Rows::number(int column, int row) const
     return value;
 }
 
-Pipeline::Pipeline(std::string const& url) : connection_(connect_to(url), pq().finish)
+Pipeline::Pipeline(std::string const& url, Endpoint const& endpoint, Limits limits)
+    : limits_(std::move(limits)), connection_(start_connecting(url, endpoint), pq().finish)
 {
-    PGconn* const made = connection_.get();
-    check(pq().status(made) == CONNECTION_OK && pq().setnonblocking(made, 1) == 0 &&
-          pq().enterPipelineMode(made) == 1);
-    pq().setNoticeProcessor(made, [](void*, char const*) {}, nullptr);
+    check(pq().status(connection_.get()) != CONNECTION_BAD);
+    pq().setNoticeReceiver(connection_.get(), &on_notice, this);
+}
+
+void Pipeline::on_notice(void* pipeline, pg_result const* notice)
+{
+    char const* const severity = pq().resultErrorField(notice, PG_DIAG_SEVERITY_NONLOCALIZED);
+    char const* const text = pq().resultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY);
+    if (severity != nullptr && std::string_view(severity) == "WARNING") {
+        static_cast<Pipeline*>(pipeline)->warning_ = text != nullptr ? text : "";
+    }
 }
 
 void Pipeline::check(bool succeeded) const
 {
     if (!succeeded) {
-        throw PostgresError(pq().errorMessage(connection_.get()));
+        throw PostgresError(pq().errorMessage(connection_.get()),
+                            PostgresError::Kind::disconnected);
     }
+}
+
+void Pipeline::connect()
+{
+    do {
+        wait();
+    } while (!continue_connecting());
+}
+
+bool Pipeline::continue_connecting()
+{
+    PGconn* const connection = connection_.get();
+    PostgresPollingStatusType const status = pq().connectPoll(connection);
+    check(status != PGRES_POLLING_FAILED);
+    awaited_ = status == PGRES_POLLING_WRITING ? POLLOUT : POLLIN;
+    if (status != PGRES_POLLING_OK) {
+        return false;
+    }
+    check(pq().setnonblocking(connection, 1) == 0 && pq().enterPipelineMode(connection) == 1);
+    return true;
+}
+
+std::string_view Pipeline::announced(char const* parameter) const
+{
+    char const* const value = pq().parameterStatus(connection_.get(), parameter);
+    return value != nullptr ? value : "";
 }
 
 std::uint64_t Pipeline::announced_backend() const
@@ -136,56 +160,112 @@ void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> val
                                  all.lengths.data(), all.formats.data(), binary) == 1);
 }
 
-// Sends and receives at the same time, because a server stops reading while its results are not
-// read.
-void Pipeline::wait_for_result()
+void Pipeline::send()
 {
-    constexpr int timeout_ms = 10'000;
-    PGconn* const connection = connection_.get();
-    for (;;) {
-        int const unsent = pq().flush(connection);
-        // On a broken connection, libpq would report the end of a statement's results forever.
-        check(unsent >= 0 && pq().status(connection) == CONNECTION_OK);
-        if (pq().isBusy(connection) == 0) {
-            return;
-        }
-        pollfd socket{pq().socket(connection),
-                      static_cast<short>(unsent ? POLLIN | POLLOUT : POLLIN), 0};
-        if (::poll(&socket, 1, timeout_ms) == 0) {
-            throw PostgresError("the server has not responded for 10 seconds");
-        }
-        check(pq().consumeInput(connection) == 1);
-    }
+    check(pq().pipelineSync(connection_.get()) == 1);
+    ++transactions_in_flight_;
+    awaited_ = POLLIN | POLLOUT;
 }
 
 std::vector<Pipeline::Rows> Pipeline::run()
 {
-    check(pq().pipelineSync(connection_.get()) == 1);
-    std::vector<Rows> results;
-    std::optional<PostgresError> error;
-    // One null ends the results of a statement. After two in a row, the result of the sync will
-    // never arrive.
-    for (int nulls = 0; nulls < 2;) {
-        wait_for_result();
-        PGresult* const result = pq().getResult(connection_.get());
-        nulls = result == nullptr ? nulls + 1 : 0;
-        if (result == nullptr) {
-            continue;
-        }
-        Rows const rows(result);
-        ExecStatusType const status = pq().resultStatus(result);
-        if (status == PGRES_PIPELINE_SYNC) {
-            return error ? throw *error : results;
-        }
-        if (status == PGRES_FATAL_ERROR && !error) {
-            char const* const text = pq().resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-            char const* const state = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
-            check(text != nullptr && state != nullptr);
-            error.emplace(text, state);
-        }
-        results.push_back(rows);
+    send();
+    std::optional<std::vector<Rows>> results = take_results();
+    while (!results) {
+        wait();
+        results = continue_receiving();
     }
-    throw PostgresError(error ? error->what() : "the connection is out of sync");
+    return *std::move(results);
+}
+
+std::vector<Pipeline::Rows> Pipeline::commit()
+{
+    warning_.reset();
+    std::vector<Rows> results = run();
+    if (warning_) {
+        throw PostgresError(fmt::format("the server warned during a commit: {}", *warning_),
+                            PostgresError::Kind::warned);
+    }
+    return results;
+}
+
+pollfd Pipeline::awaited_event() const
+{
+    return {pq().socket(connection_.get()), awaited_, 0};
+}
+
+void Pipeline::wait() const
+{
+    constexpr Duration slice = milliseconds(250); // how soon an obsolete wait ends
+    pollfd event = awaited_event();
+    for (Duration silence; silence < limits_.max_silence;) {
+        int const ready = ::poll(&event, 1, static_cast<int>(slice.millis()));
+        if (ready > 0) {
+            return;
+        }
+        if (limits_.is_obsolete && limits_.is_obsolete()) {
+            throw PostgresError("a standby has taken over", PostgresError::Kind::disconnected);
+        }
+        silence += ready == 0 ? slice : Duration(); // a signal may have cut the slice short
+    }
+    throw PostgresError(
+        fmt::format("the server has not responded for {} seconds", limits_.max_silence.seconds()),
+        PostgresError::Kind::timed_out);
+}
+
+std::optional<std::vector<Pipeline::Rows>> Pipeline::continue_receiving()
+{
+    check(pq().consumeInput(connection_.get()) == 1);
+    return take_results();
+}
+
+// Sends and receives at the same time, because a server stops reading while its results are not
+// read.
+std::optional<std::vector<Pipeline::Rows>> Pipeline::take_results()
+{
+    JANUS_ASSERT(transactions_in_flight_ > 0);
+    PGconn* const connection = connection_.get();
+    for (int nulls = 0; transactions_in_flight_ > 0;) {
+        int const unsent = pq().flush(connection);
+        // On a broken connection, libpq would report the end of a statement's results forever.
+        check(unsent >= 0 && pq().status(connection) == CONNECTION_OK);
+        if (pq().isBusy(connection) != 0) {
+            awaited_ = unsent != 0 ? POLLIN | POLLOUT : POLLIN;
+            return std::nullopt;
+        }
+        // One null ends the results of a statement. After two in a row, the end of the transaction
+        // will never arrive.
+        if (PGresult* const result = pq().getResult(connection)) {
+            nulls = 0;
+            add_result(result);
+        } else if (++nulls == 2) {
+            throw PostgresError(first_error_ ? first_error_->what()
+                                             : "the connection is out of sync",
+                                PostgresError::Kind::disconnected);
+        }
+    }
+    if (first_error_) {
+        results_.clear();
+        throw *std::exchange(first_error_, std::nullopt);
+    }
+    return std::exchange(results_, {});
+}
+
+void Pipeline::add_result(pg_result* result)
+{
+    Rows rows(result);
+    ExecStatusType const status = pq().resultStatus(result);
+    if (status == PGRES_PIPELINE_SYNC) {
+        --transactions_in_flight_;
+        return;
+    }
+    if (status == PGRES_FATAL_ERROR && !first_error_) {
+        char const* const text = pq().resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+        char const* const sqlstate = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
+        check(text != nullptr && sqlstate != nullptr);
+        first_error_.emplace(text, sqlstate);
+    }
+    results_.push_back(std::move(rows));
 }
 
 } // namespace janus::detail

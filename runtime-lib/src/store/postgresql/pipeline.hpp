@@ -3,27 +3,24 @@
 // run as one transaction in one round trip. Values are sent in binary form. Not thread-safe.
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <memory>
-#include <stdexcept>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-struct pg_conn;
+#include <poll.h>
+
+#include <janus/values/time_values.hpp>
+
+#include "store/postgresql/endpoint.hpp"
+#include "store/postgresql/postgres_error.hpp"
+
 struct pg_result;
 
 namespace janus::detail {
-
-struct PostgresError : std::runtime_error {
-    explicit PostgresError(std::string const& text, std::string code = {})
-        : std::runtime_error(text), state(std::move(code))
-    {}
-
-    // The SQLSTATE of a transaction that was rolled back. It is empty if the connection was lost,
-    // in which case the outcome is unknown.
-    std::string state;
-};
 
 class Pipeline {
 public:
@@ -34,6 +31,7 @@ public:
     public:
         Value(std::uint64_t number);
         Value(std::string const& bytes) : bytes_(bytes) {}
+        Value(std::string_view bytes) : bytes_(bytes) {}
         Value(std::nullptr_t) {}
         Value(Array const& array);
         std::string_view bytes() const { return encoded_.empty() ? bytes_ : encoded_; }
@@ -68,24 +66,59 @@ public:
         std::shared_ptr<pg_result> result_;
     };
 
-    // Connects to the first host of the URL that accepts writes. All methods throw PostgresError.
-    explicit Pipeline(std::string const& url);
+    /// Limits every wait for the server. No setting of the server can do that, because none ends a
+    /// commit that waits for a standby.
+    struct Limits {
+        Duration max_silence;
+        /// Ends a wait early if it returns true. It is called a few times a second during silence.
+        std::function<bool()> is_obsolete = {};
+    };
 
-    // Returns the backend's process id as the server announced it when the connection was made.
+    /// Begins to connect. Call `connect` or `continue_connecting` next. This constructor and the
+    /// methods throw PostgresError.
+    Pipeline(std::string const& url, Endpoint const& endpoint, Limits limits);
+    Pipeline(Pipeline const&) = delete;
+    Pipeline& operator=(Pipeline const&) = delete;
+
+    /// Blocks until the login has succeeded.
+    void connect();
+    /// Returns the backend's process id as it was announced at login.
     std::uint64_t announced_backend() const;
+    /// Returns a parameter that was announced at login, or an empty string.
+    std::string_view announced(char const* parameter) const;
 
     void prepare(char const* name, char const* sql);
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
-    // Commits the queued statements, and returns one result for each. A server that is silent for
-    // ten seconds counts as lost, because no server-side timeout ends a commit that waits for a
-    // standby.
+    /// Sends the queued statements as one transaction, and does not wait for their results.
+    void send();
+    /// Sends the queued statements, and returns one result for each statement since the last run.
     std::vector<Rows> run();
+    /// Does what `run` does, for statements whose writes must be durable. It also throws if the
+    /// server warns, because that is the only sign of a cancelled wait for the standby.
+    std::vector<Rows> commit();
+
+    /// Returns the event to wait for before the next call of one of the two methods below. They
+    /// never block, so that one thread can serve several connections.
+    pollfd awaited_event() const;
+    /// Returns true once the login has succeeded.
+    bool continue_connecting();
+    /// Returns the results of what was sent, once all of them have arrived.
+    std::optional<std::vector<Rows>> continue_receiving();
 
 private:
+    static void on_notice(void* pipeline, pg_result const* notice);
     void check(bool succeeded) const;
-    void wait_for_result();
+    void wait() const;
+    std::optional<std::vector<Rows>> take_results();
+    void add_result(pg_result* result);
 
+    Limits const limits_;
+    short awaited_ = POLLOUT;
+    int transactions_in_flight_ = 0;
+    std::vector<Rows> results_;
+    std::optional<PostgresError> first_error_;
+    std::optional<std::string> warning_;
     std::unique_ptr<pg_conn, void (*)(pg_conn*)> connection_;
 };
 

@@ -5,10 +5,11 @@
 #include <memory>
 
 #include "store/member_table.hpp"
+#include "store/postgresql/session.hpp"
 
 namespace janus::detail {
 
 // Creates the tables if they are missing. Throws StoreError.
-std::unique_ptr<MemberTable> open_postgresql_members(std::string const& url);
+std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group);
 
 } // namespace janus::detail

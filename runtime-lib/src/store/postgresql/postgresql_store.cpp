@@ -1,5 +1,5 @@
-// The store in a PostgreSQL server. Each batch is one transaction. The store uses one connection,
-// and reconnects when it is lost.
+// The store in a PostgreSQL server. It runs each batch as one transaction in one session, and opens
+// a new session when that one is lost. docs/internals/postgresql.md explains how the parts fit.
 
 #include <optional>
 
@@ -9,61 +9,59 @@
 #include "store/batching_store.hpp"
 #include "store/postgresql/batch.hpp"
 #include "store/postgresql/connection_url.hpp"
-#include "store/postgresql/error_text.hpp"
+#include "store/postgresql/locked_rows.hpp"
 #include "store/postgresql/postgresql_members.hpp"
 #include "store/postgresql/schema.hpp"
+#include "store/postgresql/session.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// Returns true for the SQLSTATE classes after which other requests of the batch may still succeed:
-// a deadlock (40), a key that is too long (54), a violated constraint (23) or a damaged page (XX).
-bool concerns_one_row(PostgresError const& error)
-{
-    std::string const kind = error.state.substr(0, 2);
-    return kind == "40" || kind == "54" || kind == "23" || kind == "XX";
-}
+// A large batch may keep a slow disk busy for several seconds.
+constexpr Duration rows_timeout = seconds(10);
+// A process without a session counts as dead and sends no heartbeats, so even an idle store must
+// notice a lost session, and replace it quickly.
+constexpr Duration session_check_interval = seconds(1);
+constexpr Duration reopen_interval = milliseconds(250);
+// This leaves a margin below PostgreSQL's 1 GB per value, because appended changes can double the
+// size of a state.
+constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 
 class PostgresqlStore final : public BatchingStore {
 public:
-    // The size limit leaves a margin below PostgreSQL's 1 GB per value, because appended changes
-    // can double the size of a state.
     explicit PostgresqlStore(std::string const& url)
-        : BatchingStore(url_without_passwords(url), std::size_t{256} << 20), url_(url)
+        : BatchingStore(url_without_passwords(url), max_postgresql_value),
+          group_(std::make_shared<SessionGroup>(url)), session_(group_, rows_timeout)
     {
-        auto const refuse = [this](std::string const& why, std::string const& hint) {
-            throw StoreError(fmt::format("cannot use store '{}': {}\n{}", name(), why, hint));
-        };
         try {
-            reject_transaction_pooler(server_.emplace(url), url);
-            if (create_tables(*server_) > postgresql_format) {
-                refuse("it was written by a newer Janus",
-                       "It was not changed. Build the program with that Janus.");
+            session_.open();
+            if (create_tables(session_.server()) > postgresql_format) {
+                throw PostgresError("it was written by a newer Janus", PostgresError::Kind::refused,
+                                    "It was not changed. Build the program with that Janus.");
             }
-            renewed_owner_ = owner_ = new_owner(*server_);
-            begin_session(*server_, owner_);
+            renewed_owner_ = new_owner(session_.server());
+            become_owner();
         } catch (PostgresError const& error) {
-            refuse(cause_of(error), hint_for(error));
+            PostgresError const explained = session_.close_after(error);
+            throw StoreError(fmt::format("cannot use store '{}': {}\n{}", name(), explained.cause(),
+                                         explained.hint()));
         }
         start();
-        // A process without a session counts as dead, so even an idle store must notice a lost
-        // connection. The probe only reads, because a tool may lack the permission to write.
-        heartbeat_.emplace([this] {
-            read({}, [](LoadResult const&) {});
-            return std::int64_t{1'000'000};
-        });
+        wake_at(time_since_boot() + session_check_interval);
     }
+
     ~PostgresqlStore() override
     {
-        heartbeat_.reset();
+        alarm_.stop();
         stop();
+        fail_waiting("it was closed while the row was locked");
         // Unlock explicitly, because a successor may start before the server notices the closed
         // connection.
         try {
-            if (server_) {
-                server_->queue("SELECT pg_advisory_unlock_all()");
-                server_->run();
+            if (session_.is_usable()) {
+                session_.server().queue("SELECT pg_advisory_unlock_all()");
+                session_.server().run();
             }
         } catch (PostgresError const&) { // the lock has ended with the session
         }
@@ -71,15 +69,17 @@ public:
 
     std::vector<StoredType> types(StoreUser const&) override
     {
+        std::string const next_type =
+            fmt::format("SELECT type, {} FROM janus_grains g WHERE type > $1 AND bytes IS NOT NULL"
+                        " ORDER BY type, g.key LIMIT 1",
+                        whole_key_sql());
         std::vector<StoredType> found;
         try {
-            Pipeline server(url_);
+            Session session(group_, rows_timeout);
+            session.open();
             for (std::string last;; last = found.back().name) {
-                server.queue(
-                    "SELECT type, key FROM janus_grains WHERE type > $1 AND bytes IS NOT NULL"
-                    " ORDER BY type, key LIMIT 1",
-                    {last});
-                Pipeline::Rows const next = server.run()[0];
+                session.server().queue(next_type.c_str(), {last});
+                Pipeline::Rows const next = session.server().run()[0];
                 if (next.count() == 0) {
                     return found;
                 }
@@ -90,59 +90,173 @@ public:
         }
     }
 
+    std::vector<std::string> find_lock_holders() override
+    try {
+        Session session(group_, rows_timeout);
+        session.open();
+        return describe_lasting_holders(session.server());
+    } catch (PostgresError const& error) {
+        throw StoreError(log_line_for(group_->finder.url(), error));
+    }
+
     std::uint64_t owner() const override { return renewed_owner_; }
     void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
-    std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(url_); }
+    void set_log(Log& log) override { group_->log = &log; }
+    std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
 private:
-    void run(Requests requests) override { run(requests, 3); }
+    // Tells whether a transaction is likely to meet a lock, and should therefore not wait for it.
+    enum class Locks : std::uint8_t { unexpected, expected };
 
-    void run(Requests requests, int attempts)
+    void run(Requests requests) override
     {
-        bool is_sent = false;
-        try {
-            if (!server_ || owner_ != renewed_owner_) {
-                timeline_ = 0;
-                begin_session(server_.emplace(url_), owner_ = renewed_owner_);
-                wait_for_standbys(*server_, owner_);
-            }
-            if (wanted_timeline_ != 0 && timeline_ == 0) {
-                timeline_ = timeline_of(*server_);
-            }
-            if (timeline_ != 0 && timeline_ != wanted_timeline_) {
-                if (timeline_ < wanted_timeline_) {
-                    server_.reset();
-                }
-                return fail(requests,
-                            {fmt::format("store '{}': a standby has taken over.", name())}, false);
-            }
-            is_sent = true;
-            Batch(*server_, owner_).run(requests);
-        } catch (PostgresError const& error) {
-            bool const is_row_specific = is_sent && concerns_one_row(error);
-            if (is_row_specific && requests.size() > 1) {
-                run(requests.first(requests.size() / 2));
-                return run(requests.subspan(requests.size() / 2));
-            }
-            if (is_row_specific && error.state.starts_with("40") && attempts > 1) {
-                return run(requests, attempts - 1);
-            }
-            if (!is_row_specific) {
-                server_.reset(); // another host may have taken over
-            }
-            fail(requests, {log_line_for(url_, error), is_row_specific},
-                 is_sent && error.state.empty());
+        if (!session_.is_usable() || owner_ != renewed_owner_) {
+            reopen_session();
+        }
+        if (auto const due = locked_.next_retry(); due && time_since_boot() >= *due) {
+            retry_waiting();
+        }
+        execute(requests, Locks::unexpected);
+        if (!session_.is_usable()) {
+            wake_at(time_since_boot() + reopen_interval);
+        } else if (auto const due = locked_.next_retry()) {
+            wake_at(*due);
         }
     }
 
-    std::string const url_;
-    std::uint64_t owner_ = 0; // the owner number that the current session holds
+    // The waiting requests fail, because they were meant for the former server or owner number.
+    void reopen_session()
+    {
+        fail_waiting("the session ended while the row was locked");
+        try {
+            session_.open();
+            become_owner();
+            wait_for_standbys(session_.server(), owner_);
+            group_->set_rows_failure({});
+        } catch (PostgresError const& error) {
+            close_session(error);
+            group_->set_rows_failure(session_failure_);
+        }
+    }
+
+    void become_owner()
+    {
+        owner_ = renewed_owner_;
+        session_.queue_takeover(owner_);
+        prepare_statements(session_.server());
+        session_.server().run();
+        group_->rows_wait_for_standby = session_.waits_for_standby();
+    }
+
+    void close_session(PostgresError const& error)
+    {
+        session_failure_ = log_line_for(group_->finder.url(), session_.close_after(error));
+    }
+
+    // Gives each request its result, or leaves it with `locked_`.
+    void execute(Requests requests, Locks locks)
+    {
+        requests = locked_.hold_followers(requests);
+        if (requests.empty()) {
+            return;
+        }
+        if (!session_.is_open()) {
+            return fail(requests, {session_failure_}, false);
+        }
+        if (std::uint64_t const wanted = wanted_timeline_;
+            wanted != 0 && wanted != session_.timeline()) {
+            return fail(requests, {fmt::format("store '{}': a standby has taken over.", name())},
+                        false);
+        }
+        StoredKeys keys;
+        try {
+            keys.look_up(session_.server(), requests);
+            Batch batch(session_.server(), owner_, keys);
+            if (locks == Locks::expected) {
+                batch.expect_locks();
+            }
+            batch.run(requests);
+        } catch (PostgresError const& error) {
+            if (error.ends_session()) {
+                close_session(error);
+                fail(requests, {session_failure_}, error.may_have_committed());
+            } else if (error.kind() == PostgresError::Kind::locked) {
+                execute_around_locks(requests, keys, locks);
+            } else if (requests.size() > 1) {
+                execute_halves(requests, locks);
+            } else {
+                bool const is_permanent = error.kind() == PostgresError::Kind::bad_row;
+                fail(requests, {log_line_for(group_->finder.url(), error), is_permanent}, false);
+            }
+        }
+    }
+
+    void execute_around_locks(Requests requests, StoredKeys const& keys, Locks locks)
+    {
+        Requests others;
+        try {
+            others = locked_.hold_locked(session_.server(), keys, requests);
+        } catch (PostgresError const& error) {
+            close_session(error);
+            return fail(requests, {session_failure_}, false);
+        }
+        if (others.size() < requests.size()) {
+            execute(others, locks);
+        } else {
+            execute_halves(requests, Locks::expected);
+        }
+    }
+
+    // Narrows an error down to the requests that cause it.
+    void execute_halves(Requests requests, Locks locks)
+    {
+        execute(requests.first(requests.size() / 2), locks);
+        execute(requests.subspan(requests.size() / 2), locks);
+    }
+
+    void retry_waiting()
+    {
+        std::vector<Request> waiting = locked_.take_all();
+        for (Requests left = waiting; !left.empty();) {
+            Requests const batch = left.first(std::min(left.size(), max_batch));
+            left = left.subspan(batch.size());
+            execute(batch, Locks::expected);
+            report(batch);
+        }
+        try {
+            if (locked_.next_retry() && session_.is_usable() && !session_.end_stalled_sessions()) {
+                locked_.back_off();
+            }
+        } catch (PostgresError const& error) {
+            close_session(error);
+        }
+    }
+
+    void fail_waiting(std::string_view cause)
+    {
+        std::vector<Request> waiting = locked_.take_all();
+        fail(waiting, {fmt::format("store '{}': {}.", name(), cause)}, false);
+        report(waiting);
+    }
+
+    void wake_at(Duration instant) { alarm_.set(instant.millis() + 1); }
+
+    // Makes `run` run. The request only reads, because a tool may lack the permission to write.
+    void on_alarm()
+    {
+        read({},
+             [this](LoadResult const&) { wake_at(time_since_boot() + session_check_interval); });
+    }
+
+    std::shared_ptr<SessionGroup> const group_;
+    Session session_;
+    std::string session_failure_; // why the session was closed
+    std::uint64_t owner_ = 0;     // the owner number that the session holds
     std::atomic<std::uint64_t> renewed_owner_{0};
-    std::uint64_t timeline_ = 0; // the session's timeline, or 0 until it is needed
     std::atomic<std::uint64_t> wanted_timeline_{0};
-    std::optional<Pipeline> server_;
-    std::optional<WatchThread> heartbeat_;
+    LockedRows locked_;
+    AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { on_alarm(); }};
 };
 
 } // namespace

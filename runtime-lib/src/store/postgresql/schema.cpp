@@ -1,6 +1,9 @@
 #include "store/postgresql/schema.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
+
+#include "store/postgresql/stored_keys.hpp"
 
 namespace janus::detail {
 
@@ -10,7 +13,7 @@ constexpr int process_bits = 22; // Linux process ids fit into 22 bits
 
 // The joins use `= ANY`, which forces the planner to look up each key. With `=`, PostgreSQL 15
 // scans the whole index if the table was small when it was analysed, and keeps that plan.
-void prepare_statements(Pipeline& server)
+void prepare_lookups(Pipeline& server)
 {
     server.prepare("claim", R"(
         WITH c(type, key, new_owner, owner, epoch, spares) AS (
@@ -25,13 +28,6 @@ void prepare_statements(Pipeline& server)
                       AND (c.spares = 0 OR pg_try_advisory_xact_lock_shared(c.owner))
                   RETURNING g.type, g.key)
         SELECT * FROM made UNION ALL SELECT * FROM taken)");
-    server.prepare("list", R"(
-        SELECT type, key FROM janus_grains WHERE (type, key) >= ($1, $2) AND bytes IS NOT NULL
-        ORDER BY type, key LIMIT $3)");
-    server.prepare("due", R"(
-        SELECT type, key, next_reminder FROM janus_grains
-        WHERE next_reminder > 0 AND next_reminder BETWEEN $1 AND $2
-        ORDER BY next_reminder LIMIT $3)");
     server.prepare("adopt", R"(
         INSERT INTO janus_grains AS g (type, key, owner)
         SELECT *, $3::int8 FROM unnest($1::text[], $2::bytea[])
@@ -46,6 +42,33 @@ void prepare_statements(Pipeline& server)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key)");
     server.prepare("release", R"(
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 AND owner = $3 AND etag = 0)");
+}
+
+// The index orders long keys with a common prefix by their hashes. `list` therefore starts at the
+// prefix of its first key, and also considers all keys that share the prefix of its last one.
+void prepare_listings(Pipeline& server)
+{
+    std::string const list = fmt::format(R"(
+        WITH later AS NOT MATERIALIZED (
+            SELECT type, key, {0} AS whole FROM janus_grains g
+            WHERE bytes IS NOT NULL AND (type, {0}) >= ($1::text, $2::bytea)),
+        page AS (SELECT type, key, whole FROM later WHERE (type, key) >= ($1, substr($2, 1, {1}))
+                 ORDER BY type, key LIMIT $3),
+        edge AS (SELECT type, substr(key, 1, {1}) AS prefix FROM page
+                 ORDER BY type DESC, key DESC LIMIT 1)
+        SELECT type, whole FROM page
+        UNION SELECT l.type, l.whole FROM edge, LATERAL (
+            SELECT type, whole FROM later WHERE length(prefix) = {1} AND type = edge.type
+                AND key BETWEEN prefix AND prefix || decode(repeat('ff', 32), 'hex') OFFSET 0) l
+        ORDER BY 1, 2 LIMIT $3)",
+                                         whole_key_sql(), max_plain_key);
+    std::string const due = fmt::format(R"(
+        SELECT type, {}, next_reminder FROM janus_grains g
+        WHERE next_reminder > 0 AND next_reminder BETWEEN $1 AND $2
+        ORDER BY next_reminder LIMIT $3)",
+                                        whole_key_sql());
+    server.prepare("list", list.c_str());
+    server.prepare("due", due.c_str());
 }
 
 // The condition on owner, etag and epoch is what keeps a replaced owner from writing. It includes
@@ -67,14 +90,16 @@ void prepare_commits(Pipeline& server)
     std::string const replace = guarded(", bytes = $10", drop_changes);
     std::string const restore = R"(
         WITH written AS (
-            INSERT INTO janus_grains AS g
+            INSERT INTO janus_grains AS g (type, key, owner, epoch, etag, write_id, revision,
+                                           stored_at, checksum, bytes, next_reminder)
             VALUES ($1, $2, $3, $5, $4::bigint + 1, $6, $7, $8, $9, $10, $11)
             ON CONFLICT (type, key) DO UPDATE SET etag = $4 + 1, write_id = $6, revision = $7,
                 stored_at = $8, checksum = $9, bytes = $10, next_reminder = $11
             WHERE g.etag <= $4 AND (g.etag = 0 OR g.epoch <= $5) RETURNING etag))" +
                                 drop_changes;
     std::string const append = guarded("", R"(
-        INSERT INTO janus_changes SELECT $1, $2, etag, $10 FROM written RETURNING etag)");
+        INSERT INTO janus_changes (type, key, etag, bytes)
+        SELECT $1, $2, etag, $10 FROM written RETURNING etag)");
     server.prepare("replace", replace.c_str());
     server.prepare("restore", restore.c_str());
     server.prepare("append", append.c_str());
@@ -94,21 +119,17 @@ void prepare_commits(Pipeline& server)
 
 } // namespace
 
-// A pooler announces a made-up process id to its clients. In transaction mode it also hands an idle
-// server connection to the next client, or moves this client to another connection.
-void reject_transaction_pooler(Pipeline& server, std::string const& url)
+void prepare_statements(Pipeline& server)
 {
-    auto const backend_of = [](Pipeline& client) {
-        client.queue("SELECT pg_backend_pid()");
-        return client.run()[0].number(0);
-    };
-    std::uint64_t const own = backend_of(server);
-    if (own == server.announced_backend()) {
-        return;
-    }
-    if (Pipeline other(url); backend_of(other) == own || backend_of(server) != own) {
-        throw PostgresError("a session does not stay on one server connection", "26000");
-    }
+    prepare_lookups(server);
+    prepare_listings(server);
+    prepare_commits(server);
+}
+
+void queue_creation_lock(Pipeline& server)
+{
+    server.queue("SELECT set_config('lock_timeout', '0', true)");
+    server.queue("SELECT pg_advisory_xact_lock(hashtext('janus'), 0)");
 }
 
 std::uint64_t create_tables(Pipeline& server)
@@ -116,8 +137,7 @@ std::uint64_t create_tables(Pipeline& server)
     // Check first, so that a user of existing tables needs no permission to create any.
     server.queue("SELECT to_regclass('janus_format')");
     if (server.run()[0].is_null(0)) {
-        // IF NOT EXISTS alone fails for one of two programs that start together.
-        server.queue("SELECT pg_advisory_xact_lock(hashtext('janus'), 0)");
+        queue_creation_lock(server);
         server.queue(R"(
             CREATE TABLE IF NOT EXISTS janus_grains (
                 type text COLLATE "C", key bytea, owner bigint NOT NULL,
@@ -145,16 +165,7 @@ void wait_for_standbys(Pipeline& server, std::uint64_t owner)
     server.queue("INSERT INTO janus_grains (type, key, owner) VALUES ('', int8send($1), $1)",
                  {owner});
     server.queue("DELETE FROM janus_grains WHERE type = '' AND key = int8send($1)", {owner});
-    server.run();
-}
-
-// Reads the name of the WAL file, because pg_control_checkpoint() still shows the former timeline
-// for a while after a promotion.
-std::uint64_t timeline_of(Pipeline& server)
-{
-    server.queue(R"(
-        SELECT ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint)");
-    return server.run()[0].number(0);
+    server.commit();
 }
 
 // The number is random, because a counter could hand out a number twice after a failover.
@@ -172,37 +183,6 @@ std::uint64_t next_owner(std::uint64_t owner)
 std::int64_t process_of(std::uint64_t owner)
 {
     return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
-}
-
-void queue_session_takeover(Pipeline& server, std::uint64_t number)
-{
-    server.queue(R"(
-        SELECT pg_terminate_backend(pid) FROM pg_locks
-        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
-            AND (classid::bigint << 32 | objid::bigint) = $1)",
-                 {number});
-    server.queue("SELECT pg_advisory_lock($1)", {number});
-}
-
-void begin_session(Pipeline& server, std::uint64_t owner)
-{
-    server.queue("SHOW synchronous_commit");
-    // The planner settings force index lookups, because plans are cached and the tables may be
-    // empty now. The TCP settings free the grains of a dead machine within half a minute instead of
-    // two hours.
-    for (char const* const setting :
-         {"SET enable_seqscan = off", "SET enable_hashjoin = off", "SET enable_mergejoin = off",
-          "SET enable_material = off", "SET plan_cache_mode = force_generic_plan", "SET jit = off",
-          "SET tcp_keepalives_idle = 10", "SET tcp_keepalives_interval = 5",
-          "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"}) {
-        server.queue(setting);
-    }
-    queue_session_takeover(server, owner);
-    prepare_statements(server);
-    prepare_commits(server);
-    if (server.run()[0].bytes(0) == "off") {
-        throw PostgresError("with synchronous_commit = off it loses acknowledged writes", "F0000");
-    }
 }
 
 } // namespace janus::detail

@@ -1,0 +1,103 @@
+#pragma once
+// Other clients of a test's PostgreSQL server, and a log that a test can wait for.
+
+#include <condition_variable>
+#include <mutex>
+
+#include "postgresql_server.hpp"
+#include "store/member_table.hpp"
+#include "store/postgresql/session.hpp"
+
+namespace postgresql_clients {
+
+using janus::detail::Pipeline;
+using janus::detail::TableRequest;
+using janus::detail::TableResult;
+
+// A plain session, as a person has it in psql.
+class Person {
+public:
+    explicit Person(std::string const& url)
+        : connection_(url, janus::detail::endpoints_of(url).at(0), {janus::seconds(60)})
+    {
+        connection_.connect();
+    }
+
+    // Runs one statement, and returns the integer that it yields, or 0.
+    std::uint64_t sql(std::string const& statement)
+    {
+        connection_.queue(statement.c_str());
+        Pipeline::Rows const rows = connection_.run()[0];
+        return rows.count() == 0 ? 0 : rows.number(0);
+    }
+    void begin(std::string const& statement)
+    {
+        sql("BEGIN");
+        sql(statement);
+    }
+    void await(std::string const& condition)
+    {
+        for (int i = 0; i < 6'000 && sql("SELECT " + condition) == 0; ++i) {
+            sql("SELECT pg_sleep(0.01)");
+        }
+        REQUIRE(sql("SELECT " + condition) != 0);
+    }
+
+private:
+    Pipeline connection_;
+};
+
+class AwaitedLog final : public janus::Log {
+public:
+    void write(janus::LogLevel, std::string_view line) noexcept override
+    {
+        std::lock_guard const guard(mutex_);
+        text_ += line;
+        changed_.notify_all();
+    }
+    bool await(std::string const& part)
+    {
+        std::unique_lock lock(mutex_);
+        return changed_.wait_for(lock, std::chrono::seconds(30),
+                                 [&] { return text_.find(part) != std::string::npos; });
+    }
+
+private:
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    std::string text_;
+};
+
+inline std::future<janus::CommitResult> start_commit(janus::Store& store, janus::StoreWrite write)
+{
+    auto const promise = std::make_shared<std::promise<janus::CommitResult>>();
+    store.commit(std::move(write), [promise](auto result) { promise->set_value(result); });
+    return promise->get_future();
+}
+
+inline std::future<TableResult> start_exchange(janus::detail::MemberTable& table,
+                                               TableRequest request)
+{
+    auto const promise = std::make_shared<std::promise<TableResult>>();
+    table.exchange(std::move(request), [promise](auto result) { promise->set_value(result); });
+    return promise->get_future();
+}
+
+inline TableResult exchange_with(janus::detail::MemberTable& table, TableRequest request)
+{
+    return store_calls::wait_for(start_exchange(table, std::move(request)));
+}
+
+template <class T> bool is_pending(std::future<T> const& result)
+{
+    return result.wait_for(std::chrono::seconds(0)) == std::future_status::timeout;
+}
+
+// Creates a role without special rights, and returns a URL for it.
+inline std::string url_of_plain_role(PostgresqlServer const& server)
+{
+    server.tell("sql", "CREATE ROLE app LOGIN; GRANT CREATE ON SCHEMA public TO app");
+    return server.url() + "&user=app";
+}
+
+} // namespace postgresql_clients
