@@ -66,9 +66,9 @@ std::set<std::string> kept_out(detail::MembershipView const& membership)
     return names;
 }
 
-std::vector<std::string> problems_of(ClusterView const& view)
+std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
 {
-    std::vector<std::string> found;
+    std::vector<std::string> found = store.find_lock_holders();
     for (std::string const& name : kept_out(view.membership)) {
         found.push_back(
             fmt::format("node '{}' could not join. Check its --tls and --advertise", name));
@@ -115,7 +115,7 @@ int show_status(Command const& command)
                       {"nodes", view.membership.count(detail::Member::active)},
                       {"grains", grains},
                       {"rebalancing_paused", view.membership.settings.is_rebalancing_paused},
-                      {"problems", problems_of(view).size()}}});
+                      {"problems", problems_of(view, command.store).size()}}});
 }
 
 int show_nodes(Command const& command)
@@ -192,7 +192,8 @@ int show_events(Command const& command)
 
 int diagnose(Command const& command)
 {
-    std::vector<std::string> const problems = problems_of(ClusterView(command.store));
+    std::vector<std::string> const problems =
+        problems_of(ClusterView(command.store), command.store);
     for (std::string const& problem : problems) {
         std::cout << (command.as_json ? text_of(json::object{{"problem", problem}}) : problem)
                   << '\n';

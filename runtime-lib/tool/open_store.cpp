@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <future>
+#include <iostream>
 
 #include <fmt/format.h>
 
@@ -15,6 +16,11 @@
 namespace janus::tool {
 
 namespace {
+
+// Shows the user why a command is waiting.
+struct StandardErrorLog final : Log {
+    void write(LogLevel, std::string_view line) noexcept override { std::cerr << line << '\n'; }
+};
 
 // Starts `call(i, done)` for every i, and then waits for all results.
 template <class Result, class Call> std::vector<Result> all_at_once(std::size_t count, Call call)
@@ -55,6 +61,8 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
         throw Problem(fmt::format("there is no store '{}'", where));
     }
     store_ = open_store(where, "janusc");
+    static StandardErrorLog log;
+    store_->set_log(log);
     std::vector<StoreRow> rows;
     for_each_page(std::string(detail::schema_type), [&](Keys keys) {
         for (LoadResult& found : read(keys)) {

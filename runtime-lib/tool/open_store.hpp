@@ -30,6 +30,8 @@ public:
     void write(Keys keys, std::span<StoreRow const> rows);
 
     detail::TableResult exchange(detail::TableRequest request);
+    // Describes the other clients that keep a part of the store locked.
+    std::vector<std::string> find_lock_holders() { return store_->find_lock_holders(); }
 
     // Returns the newest schema of the type.
     Schema schema_of(std::string const& type);

@@ -1,25 +1,57 @@
 #!/usr/bin/env bash
-# Checks that a store works behind PgBouncer in session mode, and that a pooler which switches
-# connections is refused.
+# Checks that a store finds its primary behind PgBouncer in session mode, whatever the pooler says
+# at login, and that a pooler which switches connections is refused.
 source "$(dirname "$0")/setting.sh"
 PATH=$PATH:/usr/sbin
 command -v pgbouncer >/dev/null || { echo "skipped: needs pgbouncer" && exit 77; }
-server start
-cat >pooler.ini <<TEXT
+at() { bash "$root/tests/harness/postgresql.sh" "$2" "$work/$1" "${@:3}"; }
+trap 'kill_nodes; for name in a b; do at $name kill || true; done; rm -rf "$work"' EXIT
+chmod a+x "$work"
+mkdir a b
+at a start
+at a standby "$work/b"
+at b start
+
+start_pooler() { # PORT SERVER
+    cat >"$1.ini" <<TEXT
 [databases]
-keeps = host=$work dbname=postgres user=janus pool_mode=session
-swaps = host=$work dbname=postgres user=janus pool_mode=transaction
+keeps = host=$work/$2 dbname=postgres user=janus pool_mode=session
+swaps = host=$work/$2 dbname=postgres user=janus pool_mode=transaction
+both = host=$work/b,$work/a dbname=postgres user=janus pool_mode=session
 [pgbouncer]
-unix_socket_dir = $work
-listen_port = 6432
+unix_socket_dir = $work/$2
+listen_port = $1
 auth_type = any
 TEXT
-((EUID != 0)) || echo "user = nobody" >>pooler.ini
-start_node pooler pgbouncer pooler.ini
-await has_said pooler "process up"
+    ((EUID != 0)) || echo "user = nobody" >>"$1.ini"
+    start_node "pooler$1" pgbouncer "$1.ini"
+    await has_said "pooler$1" "process up"
+}
+start_pooler 6432 a
+start_pooler 6433 b
 export JANUS_LISTEN=127.0.0.1:0
+first="host=$work/a&port=6432"
+two="postgresql:///keeps?host=$work/a,$work/b&port=6432,6433"
 
-refused "use its session mode" shop --store "postgresql:///swaps?host=$work&port=6432"
-[[ $(server sql "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'") == 0 ]] ||
+refused "use its session mode" shop --store "postgresql:///swaps?$first"
+[[ $(at a sql "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'") == 0 ]] ||
     give_up "a lock was left on a connection that others get"
-expect "a>" shop --store "postgresql:///keeps?host=$work&port=6432" --node a
+expect "a>" shop --store "$two" --node a
+
+# This pool hands out the standby at every second connection.
+expect "a>" shop --store "postgresql:///both?$first" --node a
+
+# The first pooler still accepts logins, and the second one still announces a standby.
+at a kill
+at b sql "SELECT pg_promote()"
+expect "a>" shop --store "$two" --node a
+
+# The first pooler now announces a primary, although its server has become a standby.
+touch a/data/standby.signal
+at a start
+expect "a>" shop --store "$two" --node a
+
+# `doctor` names the session of a person who holds a lock.
+join_node a shop --serve --store "$two"
+start_node person at b sql "BEGIN; LOCK janus_grains IN ROW SHARE MODE; SELECT pg_sleep(600)"
+await prints "(user janus, application psql) holds a lock" janusc cluster doctor --store "$two"
