@@ -94,7 +94,7 @@ std::string signature_of(SimRun const& run, SimOutcome const& outcome)
 }
 
 // Returns the fewest faults with which the failed job still fails in the same way.
-FaultPlan fewest_faults(SimRun const& failed, SimOutcome const& outcome)
+FaultPlan shrink_failure(SimRun const& failed, SimOutcome const& outcome)
 {
     SimRun trial = failed;
     trial.jobs = {failed.jobs[outcome.failure->job]};
@@ -130,7 +130,7 @@ void report_failure(SimRun failed, SimOutcome const& outcome)
     std::string const& title = failed.jobs[outcome.failure->job].title;
     std::string const filter = failed.jobs.size() > 1 ? title : failed.settings->filter;
     SimRun shrunk = failed;
-    shrunk.plan = fewest_faults(failed, outcome);
+    shrunk.plan = shrink_failure(failed, outcome);
     shrunk.detail = SimRun::Detail::history;
     std::erase_if(shrunk.jobs,
                   [&](SimJob const& job) { return job.title.find(filter) == std::string::npos; });

@@ -30,6 +30,16 @@ World* current_world()
     return executor == nullptr ? nullptr : executor->world;
 }
 
+Task<> poll_until(std::function<bool()> condition)
+{
+    while (!condition()) {
+        auto sleeping = sleep(node_poll_interval);
+        co_await sleeping;
+    }
+}
+
+} // namespace
+
 // One call of a function of the `sim` module. It checks the call's arguments, and names the
 // function and its location when one of them is wrong.
 class SimCall {
@@ -110,14 +120,6 @@ private:
     World* const world_;
 };
 
-Task<> poll_until(std::function<bool()> condition)
-{
-    while (!condition()) {
-        auto sleeping = sleep(node_poll_interval);
-        co_await sleeping;
-    }
-}
-
 // Carries the outcome of a NodeFunction to its caller. The value is encoded and decoded like a
 // message, because a reference to an actor is only valid on the node that holds it.
 struct NodeFunctionRun {
@@ -154,6 +156,8 @@ struct NodeFunctionRun {
         }
     }
 };
+
+namespace {
 
 // If the node ends, this coroutine is destroyed, and `done` fails because it is dropped.
 Behaviour run_node_function(std::shared_ptr<NodeFunctionRun> run, Reply<void> done)
@@ -242,7 +246,7 @@ Task<> sim_partition(List<String> nodes, bool from_store, std::source_location w
     for (String const& node : nodes) {
         side.insert(call.number_of(node));
     }
-    auto const cut_off = [&world = call.world(), side, from_store] {
+    std::function<void()> const cut_off = [&world = call.world(), side, from_store] {
         for (std::size_t const inside : side) {
             for (std::size_t const other : world.living()) {
                 if (!side.contains(other)) {
