@@ -9,7 +9,7 @@
 #include <utility>
 
 #include <janus/actor_ref.hpp>
-#include <janus/detail/grain/grain_activation.hpp>
+#include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/grain/grain_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/message/address.hpp>
@@ -113,36 +113,20 @@ template <class M> void deactivate(ActorRef<M> const& grain)
 // The following functions act on the running grain, and panic outside a grain.
 
 /// Returns an awaitable that completes when all changes so far are stored and the messages sent so
-/// far have left. Assign it to a variable before you `co_await` it. The grain crashes with
-/// `StorageFailed` if the commit fails.
-inline detail::Saving save()
-{
-    detail::own_activation().request_save();
-    return detail::Saving(detail::own_activation());
-}
+/// far have left. Assign it to a variable before you `co_await` it. It waits through an outage of
+/// the store. The grain crashes with `StorageFailed` if the commit fails permanently.
+detail::Saving save();
 /// Discards all changes since the last commit. Does nothing in a grain that stores no state.
-inline void reload()
-{
-    detail::own_activation().reload();
-}
+void reload();
 /// Resets all fields and reminders. The next commit erases the stored state, unless the grain has
 /// changed its state again by then.
-inline void erase()
-{
-    detail::own_activation().erase();
-}
+void erase();
 /// Returns when the state was last written, or `none` if no state is stored.
-inline Option<Timestamp> stored_at()
-{
-    return detail::own_activation().stored_at();
-}
+Option<Timestamp> stored_at();
 
 /// Starts to store all changes so far, and returns without waiting. The changes survive a crash
 /// later in this turn. Messages sent so far leave when the commit is complete.
-inline void grain_save()
-{
-    detail::own_activation().save_now();
-}
+void grain_save();
 /// Calls `reload`. Used by generated code.
 inline void grain_reload()
 {
@@ -161,23 +145,14 @@ inline Option<Timestamp> grain_stored_at()
 
 /// Promises that the current message changes no stored field, so that the runtime need not encode
 /// and compare the state afterwards. Used by generated code.
-inline void state_unchanged()
-{
-    detail::own_activation().leave_unchanged();
-}
+void state_unchanged();
 
 /// Implements `self.remind(…)`. `on_reminder` is called at least once after `after`, and then every
 /// `every` unless that is zero. Both count as at least one second. A hook that fails is called
 /// again after a backoff. Call it from the grain's own turn.
-inline void grain_remind(String const& name, Duration after, Duration every = {})
-{
-    detail::own_activation().remind(name, after, every);
-}
+void grain_remind(String const& name, Duration after, Duration every = {});
 /// Cancels the reminder `name`, if there is one. Call it from the grain's own turn.
-inline void grain_forget(String const& name)
-{
-    detail::own_activation().forget(name);
-}
+void grain_forget(String const& name);
 
 /// Holds values that expire. It implements `with Caching[K, V]` as a field of the grain that is not
 /// stored. Use it only from the actor that owns it.

@@ -1,9 +1,9 @@
+#include "actor/activation.hpp"
 #include "actor/interleaved.hpp"
 
 #include <memory>
 #include <utility>
 
-#include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>

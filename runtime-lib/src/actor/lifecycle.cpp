@@ -3,7 +3,6 @@
 #include <string>
 #include <utility>
 
-#include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/message/behaviour.hpp>
@@ -11,6 +10,7 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/failure.hpp"
@@ -386,7 +386,14 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     if (!comes_back(cell) && (cell.inbox.load(std::memory_order_relaxed) & closed) == 0) {
         cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
     }
-    destroy_incarnation(cell, reason.is_abnormal() ? &actor_crashed : nullptr);
+    if (!reason.is_abnormal()) {
+        destroy_incarnation(cell, nullptr);
+    } else if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr) {
+        AskError const error = cell.cold_state->grain->error_for_callers();
+        destroy_incarnation(cell, &error);
+    } else {
+        destroy_incarnation(cell, &actor_crashed);
+    }
     ColdState* const cold_state = cell.cold_state;
     if (cold_state == nullptr) {
         return dispose(cell, reason);

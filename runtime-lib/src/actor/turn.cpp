@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/message/envelope.hpp>
@@ -11,6 +10,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/lifecycle.hpp"

@@ -1,14 +1,21 @@
 #include "grain/commit_queue.hpp"
 
-#include <janus/detail/message/cell.hpp>
+#include <algorithm>
 
+#include "grain/admission.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/write_retry.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-void merge(StoreWrite& earlier, StoreWrite later)
+// These bound the work that one failed commit undoes, and the memory of the effects that wait.
+constexpr std::uint32_t max_queued_turns = 256;
+constexpr std::size_t max_queued_bytes = std::size_t{1} << 20;
+
+template <class Write> void merge_write(Write& earlier, Write later)
 {
     if (later.appends) {
         later.bytes = std::move(earlier.bytes) + later.bytes;
@@ -17,11 +24,29 @@ void merge(StoreWrite& earlier, StoreWrite later)
     earlier = std::move(later);
 }
 
+void merge_commit(Commit& earlier, Commit later)
+{
+    if (earlier.row && later.row) {
+        merge_write(*earlier.row, *std::move(later.row));
+    } else if (later.row) {
+        earlier.row = std::move(later.row);
+    }
+    for (ReplicaWrite& write : later.replicas) {
+        auto const same =
+            std::ranges::find(earlier.replicas, write.replica, &ReplicaWrite::replica);
+        if (same != earlier.replicas.end()) {
+            merge_write(*same, std::move(write));
+        } else {
+            earlier.replicas.push_back(std::move(write));
+        }
+    }
+    earlier.continues_turn = earlier.continues_turn || later.continues_turn;
+    earlier.send = earlier.send != 0 ? earlier.send : later.send;
+}
+
 } // namespace
 
-// If the queue has failed, the effects stay with the turn, which drops them when it sees the
-// failure.
-void CommitQueue::add(StoreWrite write, EffectBuffer& effects)
+void CommitQueue::add(Commit commit, EffectBuffer& effects)
 {
     {
         LockGuard const guard(lock_);
@@ -31,18 +56,16 @@ void CommitQueue::add(StoreWrite write, EffectBuffer& effects)
         if (state() == State::open) {
             if (next_ == nullptr) {
                 next_ = std::make_unique<Waiting>();
-                next_->write.appends = true;
             }
-            merge(next_->write, std::move(write));
+            merge_commit(next_->commit, std::move(commit));
             ++turns_;
             return next_->effects.append(effects);
         }
         state_.store(State::open, std::memory_order_relaxed);
         effects_.append(effects);
     }
-    key_ = write.key;
-    cell_.runtime->begin_pending();
-    send(std::move(write));
+    grain_.runtime().begin_pending();
+    begin(std::move(commit));
 }
 
 void CommitQueue::add(EffectBuffer& effects)
@@ -62,71 +85,138 @@ void CommitQueue::add(EffectBuffer& effects)
     }
 }
 
+// During an outage, an ask that stays in the mailbox can still expire without having run.
 bool CommitQueue::is_full()
 {
-    constexpr std::uint32_t max_turns = 256;
-    constexpr std::size_t max_bytes = std::size_t{1} << 20;
     LockGuard const guard(lock_);
-    return turns_ >= max_turns || (next_ != nullptr && next_->write.bytes.size() >= max_bytes);
+    return is_retrying() || turns_ >= max_queued_turns ||
+           (next_ != nullptr && next_->commit.row &&
+            next_->commit.row->bytes.size() >= max_queued_bytes);
 }
 
-void CommitQueue::send(StoreWrite write)
+std::uint64_t CommitQueue::etag() const
 {
-    write.expect_etag = etag_;
-    write_id_ = write.write_id;
-    sent_ = cell_.runtime->metrics.commit_duration.is_enabled()
-                ? cell_.runtime->elapsed_nanoseconds()
-                : 0;
-    if (!completions_.is_worthwhile()) {
-        return store_.commit(std::move(write), [self = shared_from_this()](CommitResult result) {
-            self->committed(std::move(result));
+    JANUS_ASSERT(state() == State::stored);
+    return etag_;
+}
+
+CommitQueue::Failure const& CommitQueue::failure() const
+{
+    JANUS_ASSERT(state() == State::failed);
+    return *failure_;
+}
+
+void CommitQueue::begin(Commit commit)
+{
+    in_flight_ = std::move(commit);
+    if (in_flight_.row) {
+        write_row();
+    } else {
+        write_replicas(0);
+    }
+}
+
+// The store gets a copy of the write, because the original may have to be repeated.
+void CommitQueue::write_row()
+{
+    in_flight_.row->expect_etag = etag_;
+    if (Runtime& runtime = grain_.runtime(); runtime.metrics.commit_duration.is_enabled()) {
+        sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());
+    }
+    CompletionQueue& completions = grain_.host().completions();
+    if (!completions.is_worthwhile()) {
+        return store_.commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
+            if (result.status == StoreStatus::done) {
+                self->on_row_written();
+            } else {
+                self->on_row_failed(std::move(result));
+            }
         });
     }
     self_ = shared_from_this();
-    store_.commit(std::move(write), [this, &completions = completions_](CommitResult result) {
-        result.status == StoreStatus::done ? completions.add(*this) : complete(std::move(result));
+    store_.commit(*in_flight_.row, [this, &completions](CommitResult result) {
+        if (result.status == StoreStatus::done) {
+            completions.add(*this);
+        } else {
+            std::exchange(self_, nullptr)->on_row_failed(std::move(result));
+        }
     });
 }
 
-void CommitQueue::complete(CommitResult result)
+void CommitQueue::complete()
 {
-    std::exchange(self_, nullptr)->committed(std::move(result));
+    std::exchange(self_, nullptr)->on_row_written();
 }
 
-void CommitQueue::committed(CommitResult result)
+void CommitQueue::on_row_failed(CommitResult result)
 {
-    failure_ = std::move(result.failure);
-    if (sent_ != 0) {
-        cell_.runtime->metrics.commit_duration.observe(
-            nanoseconds(cell_.runtime->elapsed_nanoseconds() - sent_));
+    Cell& cell = grain_.cell();
+    retry_ = retry_write(grain_, store_, *in_flight_.row, std::move(result));
+    is_retrying_.store(true, std::memory_order_release);
+    wake(cell);
+}
+
+void CommitQueue::poll()
+{
+    if (!is_retrying() || !retry_->poll()) {
+        return;
     }
+    CommitResult result = retry_->take();
+    retry_.reset();
+    is_retrying_.store(false, std::memory_order_relaxed);
     if (result.status == StoreStatus::done) {
-        on_stored();
-    } else if (result.status == StoreStatus::unknown) {
-        store_.read(key_, [self = shared_from_this()](LoadResult row) { self->on_row_read(row); });
-    } else {
-        fail();
+        return on_row_written();
+    }
+    grain_.host().outage().report_permanent(grain_.text(), result.failure);
+    bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;
+    fail({AskError{AskError::StorageFailed{maybe_committed}}, std::move(result.failure)});
+}
+
+void CommitQueue::stop_retrying(AskError const& error)
+{
+    if (is_retrying()) {
+        retry_.reset();
+        is_retrying_.store(false, std::memory_order_relaxed);
+        fail({error, {}});
     }
 }
 
-// Resolves an unknown outcome. The row's `write_id` shows whether the write happened, unless a new
-// owner has overwritten it since.
-void CommitQueue::on_row_read(LoadResult const& result)
+void CommitQueue::on_row_written()
 {
-    bool const is_known = result.status == StoreStatus::done;
-    if (is_known && result.row.write_id == write_id_) {
-        return on_stored();
+    if (sent_at_) {
+        Runtime& runtime = grain_.runtime();
+        runtime.metrics.commit_duration.observe(nanoseconds(runtime.elapsed_nanoseconds()) -
+                                                *sent_at_);
     }
-    maybe_stored_ = !is_known || result.row.etag > etag_ + 1;
-    fail();
+    grain_.host().outage().note_success(StoreAccess::write);
+    ++etag_;
+    write_replicas(0);
+}
+
+// Writes to the replicas from the index `first` on, one after the other.
+void CommitQueue::write_replicas(std::size_t first)
+{
+    if (first == in_flight_.replicas.size()) {
+        return finish();
+    }
+    ReplicaWrite& write = in_flight_.replicas[first];
+    std::shared_ptr<Replica> const replica = write.replica;
+    replica->write(std::move(write),
+                   [self = shared_from_this(), first](std::optional<AskError> error) {
+                       if (error) {
+                           self->fail({*std::move(error), {}});
+                       } else {
+                           self->write_replicas(first + 1);
+                       }
+                   });
 }
 
 // The state stays `open` until the last effect is released, so that the effects of a later turn
 // cannot overtake it.
-void CommitQueue::on_stored()
+void CommitQueue::finish()
 {
-    outage_log_.end();
-    ++etag_;
+    Cell& cell = grain_.cell();
+    Runtime& runtime = grain_.runtime();
     std::unique_ptr<Waiting> next;
     for (EffectBuffer stored;; stored.release()) {
         LockGuard const guard(lock_);
@@ -141,31 +231,34 @@ void CommitQueue::on_stored()
             break;
         }
     }
-    if (next == nullptr) {
-        return close();
+    wake(cell);
+    if (next != nullptr) {
+        begin(std::move(next->commit));
+    } else {
+        runtime.end_pending();
     }
-    wake(cell_);
-    send(std::move(next->write));
 }
 
-void CommitQueue::fail()
+void CommitQueue::fail(Failure failure)
 {
-    cell_.runtime->metrics.store_errors.increment("commit");
+    Cell& cell = grain_.cell();
+    Runtime& runtime = grain_.runtime();
+    if (auto const name_of = grain_.type().kind->message_name; in_flight_.send != 0) {
+        log_dead_letter(grain_, name_of(in_flight_.send), failure.error);
+    }
+    failure_ = std::make_unique<Failure>(std::move(failure));
     {
         LockGuard const guard(lock_);
         state_.store(State::failed, std::memory_order_release);
     }
-    effects_.drop(AskError{AskError::StorageFailed{maybe_stored_}});
+    effects_.drop(failure_->error);
     if (next_ != nullptr) {
-        next_->effects.drop(AskError{AskError::StorageFailed{false}});
+        // The later turns have reached no destination.
+        next_->effects.drop(next_->commit.continues_turn
+                                ? failure_->error
+                                : AskError{AskError::StorageFailed{false}});
     }
-    close();
-}
-
-void CommitQueue::close()
-{
-    Runtime& runtime = *cell_.runtime;
-    wake(cell_);
+    wake(cell);
     runtime.end_pending();
 }
 

@@ -41,7 +41,7 @@ void CompletionQueue::add(CommitQueue& commits)
         }
         return;
     }
-    commits.complete({StoreStatus::done});
+    commits.complete();
 }
 
 void CompletionQueue::close()
@@ -70,7 +70,7 @@ void CompletionQueue::swap_with(std::vector<CommitQueue*>& empty)
 void CompletionQueue::complete(std::vector<CommitQueue*>& all)
 {
     for (CommitQueue* const commits : all) {
-        commits->complete({StoreStatus::done});
+        commits->complete();
     }
     all.clear();
 }

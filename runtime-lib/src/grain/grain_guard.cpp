@@ -1,7 +1,6 @@
 #include <memory>
 #include <utility>
 
-#include <janus/detail/grain/grain_activation.hpp>
 #include <janus/grain.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/registry.hpp>

@@ -10,6 +10,7 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
+#include "grain/hibernation.hpp"
 #include "grain/schemas.hpp"
 #include "grain/unread_state.hpp"
 #include "message/program_types.hpp"
@@ -60,7 +61,7 @@ bool program_has_durable_grains()
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
     : runtime_(runtime), stores_(stores), where_(std::move(where)), program_(std::move(program)),
-      outage_log_(runtime.log())
+      outage_(runtime)
 {
     for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
         shards_.emplace_back(archive_, shard);
@@ -74,7 +75,7 @@ GrainHost::~GrainHost()
     for (NameTable& shard : shards_) {
         for (NameRecord const* const name : shard.records()) {
             if (name->activation) {
-                name->activation->cell().generation.store(name->activation->former_generation,
+                name->activation->cell().generation.store(name->activation->former_generation(),
                                                           std::memory_order_release);
             }
         }
@@ -146,7 +147,6 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
         }
         made.number.store(name.number, std::memory_order_relaxed);
         name.activation = std::make_unique<GrainActivation>(*this, *name.type, name.key, made);
-        name.activation->former_generation = made.generation.load(std::memory_order_relaxed);
         made.generation.store(name.generation, std::memory_order_release);
         cold_state_of(made).grain = name.activation.get();
         if (name.hibernation) {
@@ -193,7 +193,7 @@ bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernatio
         }
     }
     cells_.fetch_sub(1, std::memory_order_relaxed);
-    cell.generation.store(activation->former_generation, std::memory_order_release);
+    cell.generation.store(activation->former_generation(), std::memory_order_release);
     dispose(cell, ExitReason{});
     return true;
 }
@@ -275,8 +275,9 @@ void GrainHost::wake_all()
 
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)
 {
-    auto const sweep = make_call(
-        [=](Cell& cell) { activation_of(cell).deactivate_if_idle(elapsed_milliseconds); });
+    auto const sweep = make_call([=](Cell& cell) {
+        activation_of(cell).deactivate_if_idle(milliseconds(elapsed_milliseconds));
+    });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
     for (std::uint32_t const generation : hibernating()) {
         post_call(find(generation, false), sweep);

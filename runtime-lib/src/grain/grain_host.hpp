@@ -12,14 +12,14 @@
 #include <string_view>
 #include <vector>
 
-#include <janus/detail/grain/grain_activation.hpp>
 #include <janus/detail/message/address.hpp>
+#include <janus/seams.hpp>
 #include <janus/store.hpp>
 
 #include "grain/completion_queue.hpp"
 #include "grain/grain_route.hpp"
 #include "grain/name_table.hpp"
-#include "grain/store_outage_log.hpp"
+#include "grain/store_outage.hpp"
 #include "message/grain_directory.hpp"
 #include "seams/lock.hpp"
 
@@ -56,7 +56,7 @@ public:
     RecoveringStore& shared_store();
     // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
-    StoreOutageLog& outage_log() noexcept { return outage_log_; }
+    StoreOutage& outage() noexcept { return outage_; }
     CompletionQueue& completions() noexcept { return completions_; }
     // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
     // clock.
@@ -102,6 +102,7 @@ private:
     std::string const program_;
     std::atomic<Stage> stage_{Stage::running};
     std::atomic<std::int64_t> cells_{0};
+    StoreOutage outage_; // declared before the grains, which use it until they are destroyed
     NameArchive archive_;
     std::deque<NameTable> shards_;
     Lock reported_lock_;
@@ -110,7 +111,6 @@ private:
     CompletionQueue completions_{runtime_};
     std::unique_ptr<Store> store_;
     RecoveringStore* recovering_ = nullptr; // points into store_
-    StoreOutageLog outage_log_;
 };
 
 GrainHost& host_of(Runtime& runtime) noexcept;

@@ -1,15 +1,11 @@
-// How a grain sets its reminders, fires them between messages, and hands them to its alarm when
-// the activation ends. A reminder stays in the state until its hook has completed (decision 100).
+#include "grain/grain_reminders.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include <janus/detail/grain/grain_activation.hpp>
-
+#include "grain/committer.hpp"
 #include "grain/grain_host.hpp"
-#include "grain/incarnation.hpp"
-#include "grain/reminder_alarm.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 
@@ -23,114 +19,118 @@ constexpr Duration min_reminder_time = seconds(1);
 } // namespace
 
 // A type without the hook has no alarm. Its reminders stay stored for a version that has one.
-ReminderAlarm* GrainActivation::ensure_alarm()
+ReminderAlarm* GrainReminders::ensure_alarm()
 {
-    if (!alarm_ && type_.has_reminder_hook) {
-        alarm_ = std::make_unique<ReminderAlarm>(cell_);
+    if (!alarm_ && grain_.type().has_reminder_hook) {
+        alarm_ = std::make_unique<ReminderAlarm>(grain_.cell());
     }
     return alarm_.get();
 }
 
-void GrainActivation::remind(String const& name, Duration after, Duration every)
+void GrainReminders::note_overdue_row()
 {
-    std::int64_t const now = wall_milliseconds(cell_);
-    std::int64_t const due = now + std::max(after, min_reminder_time).millis();
-    std::int64_t const period =
-        every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
-    incarnation_->reminders.set({name, due, period}, now);
-    incarnation_->reminders_changed = true;
-    ensure_alarm();
-}
-
-void GrainActivation::forget(String const& name)
-{
-    incarnation_->reminders_changed |= incarnation_->reminders.forget(name);
-}
-
-void GrainActivation::note_overdue_row()
-{
-    // An active grain looks at its reminders whenever its cell is woken, as it is now.
-    if (!incarnation_ && ensure_alarm() != nullptr) {
+    if (ensure_alarm() != nullptr) {
         alarm_->note_overdue_row();
     }
 }
 
-bool GrainActivation::delays_reminders() const
+// A grain that stores nothing has its reminders only in the alarm.
+void GrainReminders::restore(GrainState& state)
 {
-    return alarm_ && alarm_->is_backing_off();
+    if (alarm_ && grain_.type().persist == Persist::never) {
+        state.reminders = alarm_->stored;
+    } else if (alarm_ || (!state.reminders.is_empty() && ensure_alarm() != nullptr)) {
+        alarm_->stored = state.reminders;
+    }
+}
+
+void GrainReminders::remind(GrainState& state, String const& name, Duration after, Duration every)
+{
+    std::int64_t const now = wall_milliseconds(grain_.cell());
+    std::int64_t const due = now + std::max(after, min_reminder_time).millis();
+    std::int64_t const period =
+        every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
+    state.reminders.set({name, due, period}, now);
+    state.reminders_changed = true;
+    ensure_alarm();
+}
+
+void GrainReminders::note_written(GrainState const& state, bool is_erasure)
+{
+    if (alarm_) {
+        alarm_->stored = is_erasure ? Reminders() : state.reminders;
+    }
 }
 
 // Neither the turn before a hook nor the turn after it overlaps with the hook's commit, so that a
 // failed commit is blamed on the right one.
-GrainActivation::Step GrainActivation::step_for_reminders()
+Activation::Step GrainReminders::step(GrainState const& state, bool is_committing)
 {
-    if (!commit_is_open()) {
-        alarm_->confirm(incarnation_->reminders);
+    using Step = Activation::Step;
+    if (!is_committing) {
+        alarm_->confirm(state.reminders);
     } else if (alarm_->is_firing()) {
         return Step::wait;
     }
-    if (cell_.phase.load(std::memory_order_relaxed) != Phase::running || host_.is_stopping()) {
+    if (grain_.phase() != Phase::running || grain_.host().is_stopping()) {
         return Step::proceed;
     }
-    if (std::optional<Reminder> due = alarm_->next_to_fire(incarnation_->reminders)) {
-        if (commit_is_open()) {
+    if (std::optional<Reminder> due = alarm_->next_to_fire(state.reminders)) {
+        if (is_committing) {
             return Step::wait;
         }
         alarm_->begin_firing(*std::move(due));
         return Step::fire_reminder;
     }
-    alarm_->set_for(incarnation_->reminders);
-    if (incarnation_->reminders.is_empty() && alarm_->stored.is_empty() && !alarm_->is_firing() &&
-        !commits_) {
+    alarm_->set_for(state.reminders);
+    if (state.reminders.is_empty() && alarm_->stored.is_empty() && !alarm_->is_firing() &&
+        !is_committing) {
         alarm_.reset();
     }
     return Step::proceed;
 }
 
-Behaviour GrainActivation::fire_reminder()
+Behaviour GrainReminders::fire(GrainState& state)
 {
+    JANUS_ASSERT(alarm_ && alarm_->is_firing());
     Reminder const& reminder = alarm_->firing();
-    if (SimulationObserver* const sim_observer = cell_.runtime->sim_observer()) {
-        sim_observer->reminds(*this, reminder.due);
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+        sim_observer->reminds(activation_of(grain_.cell()), reminder.due);
     }
-    cell_.runtime->metrics.reminder_delay.observe(
-        milliseconds(wall_milliseconds(cell_) - reminder.due));
-    return incarnation_->grain->on_reminder(reminder.name,
-                                            Timestamp::from_milliseconds(reminder.due));
+    grain_.runtime().metrics.reminder_delay.observe(
+        milliseconds(wall_milliseconds(grain_.cell()) - reminder.due));
+    return state.object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
 }
 
-void GrainActivation::complete_reminder()
+void GrainReminders::complete(GrainState& state, Committer& committer)
 {
+    JANUS_ASSERT(alarm_ && alarm_->is_firing());
     // A `save()` in the hook comes too early to include the completion. If the program has left
     // nothing unsaved, the completion can be stored without storing anything else.
-    if (type_.persist == Persist::manual && !incarnation_->erased_state &&
-        !has_changed(Moment::mid_turn)) {
-        request_save();
+    if (grain_.type().persist == Persist::manual && !state.is_erased() &&
+        !state.has_changed(Moment::mid_turn)) {
+        committer.request_save();
     }
-    incarnation_->reminders_changed |=
-        incarnation_->reminders.complete(alarm_->firing(), wall_milliseconds(cell_));
+    state.reminders_changed |=
+        state.reminders.complete(alarm_->firing(), wall_milliseconds(grain_.cell()));
     alarm_->complete_firing();
 }
 
-void GrainActivation::hand_reminders_to_alarm(Phase phase)
+void GrainReminders::hand_to_alarm(GrainState const& state, ReminderAlarm::Ending ending)
 {
-    if (host_.is_stopping()) {
+    using Ending = ReminderAlarm::Ending;
+    if (!alarm_ || grain_.host().is_stopping()) {
         alarm_.reset();
         return;
     }
-    bool const has_started = phase != Phase::starting;
-    if (has_started && type_.persist == Persist::never) {
-        alarm_->stored = incarnation_->reminders;
+    if (ending != Ending::activation_failed && grain_.type().persist == Persist::never) {
+        alarm_->stored = state.reminders;
     }
-    using Ending = ReminderAlarm::Ending;
-    Ending const ending = !has_started           ? Ending::activation_failed
-                          : has_unstored_turns() ? Ending::commit_unknown
-                                                 : Ending::state_known;
     if (auto const retry = alarm_->activation_ended(ending)) {
-        cell_.runtime->log().write(
+        grain_.runtime().log().write(
             LogLevel::warning,
             fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
-                        retry->name.view(), text(), retry->delay.millis() / 1'000));
+                        retry->name.view(), grain_.text(), retry->delay.seconds()));
     }
     if (ending == Ending::state_known && alarm_->stored.is_empty()) {
         alarm_.reset();

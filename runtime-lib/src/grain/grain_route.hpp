@@ -3,15 +3,15 @@
 // cell for it, so references are always local. The grain runs in one of these cells, and the others
 // forward their messages (decision 79). Only the turns of the local cell may use the route.
 
-#include <janus/detail/grain/grain_activation.hpp>
 #include <janus/store.hpp>
 
+#include "grain/grain_activation.hpp"
 #include "message/grain_directory.hpp"
 #include "message/recent_receivers.hpp"
 
 namespace janus::detail {
 
-inline StoreKey row_of(GrainActivation const& grain)
+inline StoreKey row_of(GrainContext const& grain)
 {
     return {std::string(grain.type().name), grain.key()};
 }

@@ -3,8 +3,8 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/grain_host.hpp"
-#include "grain/incarnation.hpp"
 #include "message/runtime.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -32,55 +32,44 @@ bool is_unattached(ColdState const& cold_state)
 
 } // namespace
 
-bool GrainActivation::may_hibernate() const
+bool fits_hibernation(GrainContext const& grain, GrainState const& state)
 {
-    return type_.hibernates && !route_ && !alarm_ && !commits_ && deactivation_listeners_.empty() &&
-           !loading_.load(std::memory_order_acquire) && !incarnation_->reminders_changed &&
-           incarnation_->reminders.is_empty() && incarnation_->unknown.is_empty() &&
-           incarnation_->newer_revision == 0 && cell_.waiter->ready == nullptr &&
-           moment_in_receive() == Moment::at_rest && is_unattached(*cell_.cold_state);
+    return grain.type().hibernates && grain.route() == nullptr && !state.reminders_changed &&
+           state.reminders.is_empty() && state.unknown.is_empty() && state.newer_revision == 0 &&
+           grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state);
 }
 
-bool GrainActivation::hibernate()
+bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration timeout_at)
 {
+    Cell& cell = grain.cell();
     auto kept = std::make_unique<Hibernation>();
-    kept->generation = address_of(cell_).generation;
+    kept->generation = address_of(cell).generation;
     kept->action = &on_idle_timeout;
-    arm(*kept, cell_, incarnation_->idle_since + type_.idle_timeout_ms);
-    return host_.try_release(cell_, [&] {
+    kept->timeout_at = timeout_at;
+    arm(*kept, cell, timeout_at.millis());
+    return grain.host().try_release(cell, [&] {
+        JANUS_ASSERT(cell.body == state.object);
         current().effects = nullptr;
-        destroy_frames(cell_);
-        kept->grain.reset(static_cast<Grain*>(std::exchange(cell_.body, nullptr)));
+        destroy_frames(cell);
+        cell.body = nullptr;
+        kept->grain.reset(state.object);
         kept->grain->set_activation(nullptr);
-        kept->stored = std::move(incarnation_->stored);
-        kept->etag = incarnation_->etag;
-        kept->epoch = incarnation_->epoch;
-        kept->stored_at = incarnation_->stored_at;
-        kept->idle_since = incarnation_->idle_since;
+        kept->row = std::move(state.row);
         return std::move(kept);
     });
 }
 
-void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
+// The cell is set up as if it were waiting for a message, so that the first message also passes
+// through `before_wait`.
+void move_into_cell(Hibernation& kept, GrainActivation& activation)
 {
-    incarnation_ = std::make_unique<Incarnation>();
-    incarnation_->stored = std::move(kept->stored);
-    incarnation_->etag = kept->etag;
-    incarnation_->epoch = kept->epoch;
-    incarnation_->stored_at = kept->stored_at;
-    incarnation_->idle_since = kept->idle_since;
-    // Do not hibernate again at once, because the message that resumed the grain has yet to arrive.
-    incarnation_->hibernates_at = now_milliseconds(cell_) + 1'000;
-    incarnation_->untouched = true;
-    kept->grain->set_activation(this);
-    cell_.body = kept->grain.release();
-    incarnation_->resumed_from = std::move(kept);
-    // The cell is set up as if it were waiting for a message, so that the first message also passes
-    // through `before_wait`.
-    cell_.next = cell_.root = cell_.body->run().release();
+    Cell& cell = activation.cell();
+    kept.grain->set_activation(&activation);
+    cell.body = kept.grain.release();
+    cell.next = cell.root = cell.body->run().release();
     static constinit Waiter first{nullptr, true};
-    cell_.waiter = &first;
-    cell_.phase.store(Phase::running, std::memory_order_relaxed);
+    cell.waiter = &first;
+    cell.phase.store(Phase::running, std::memory_order_relaxed);
 }
 
 } // namespace janus::detail

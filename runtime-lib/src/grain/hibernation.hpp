@@ -4,21 +4,30 @@
 // GrainActivation. Any message restores those, without running a hook or reading the store
 // (decision 80).
 
-#include <janus/detail/grain/grain_activation.hpp>
+#include <memory>
+
 #include <janus/detail/message/timer.hpp>
 
-#include "grain/stored_state.hpp"
+#include "grain/grain_context.hpp"
+#include "grain/grain_state.hpp"
 
 namespace janus::detail {
 
 struct Hibernation : Pooled, Timer { // the timer fires at the idle timeout
     std::uint32_t generation = 0;
     std::unique_ptr<Grain> grain;
-    StoredState stored;
-    std::uint64_t etag = 0;
-    std::uint64_t epoch = 0;
-    Option<Timestamp> stored_at;
-    std::int64_t idle_since = 0;
+    KnownRow row;
+    Duration timeout_at;
 };
+
+/// Returns true if a Hibernation can hold all that the grain and its cell need to remember.
+bool fits_hibernation(GrainContext const& grain, GrainState const& state);
+
+/// Releases the grain's cell and keeps a Hibernation instead. If it returns true, the activation
+/// has been destroyed. It returns false if a message has just arrived.
+bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration timeout_at);
+
+/// Gives the object of a hibernating grain to its new cell. Call it before the cell's first turn.
+void move_into_cell(Hibernation& kept, GrainActivation& activation);
 
 } // namespace janus::detail

@@ -1,28 +1,327 @@
 #include "grain/incarnation.hpp"
 
+#include <utility>
+
 #include <janus/error.hpp>
+#include <janus/mailbox.hpp>
+
+#include "actor/cold_state.hpp"
+#include "actor/failure.hpp"
+#include "actor/turn.hpp"
+#include "grain/admission.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/state_restoring.hpp"
+#include "message/node_directory.hpp"
+#include "message/runtime.hpp"
 
 namespace janus::detail {
 
-std::string GrainActivation::Incarnation::encoded()
+Incarnation::Incarnation(GrainContext const& grain, GrainReminders& reminders,
+                         std::unique_ptr<Hibernation> resumed)
+    : grain_(grain), reminders_(reminders), resumed_from_(std::move(resumed))
 {
-    StateWriter writer(&unknown);
-    grain->encode(writer);
-    if (!reminders.is_empty()) {
-        writer.write_field(Reminders::tag, reminders.stored);
+    if (GrainRoute* const route = grain.route()) {
+        committer_.effects().receivers = &route->receivers();
     }
-    if (writer.failed()) {
-        throw EscapedError(Error("StorageFailed", "the state nests too deep to be stored"));
+    if (resumed_from_) {
+        state_.row = std::move(resumed_from_->row);
+        state_.is_untouched = true;
+        idle_.resume(resumed_from_->timeout_at);
     }
-    return writer.take();
 }
 
-void GrainActivation::Incarnation::show(StateParts& parts)
+void Incarnation::begin_load()
 {
-    grain->show(parts);
-    // The reminders get no journal, because it would count the runtime's accesses between messages
-    // as changes.
-    parts.show_whole(Reminders::tag, reminders.stored);
+    JANUS_ASSERT(!load_);
+    using Load = std::variant<LoadTask, LoadedRow>;
+    if (grain_.type().persist == Persist::never) {
+        load_ = std::make_unique<Load>(LoadedRow{{StoreStatus::done, {}}});
+    } else {
+        load_ = std::make_unique<Load>(load_row(grain_));
+        poll_store();
+    }
+}
+
+bool Incarnation::is_loaded() const
+{
+    return !load_ || std::holds_alternative<LoadedRow>(*load_);
+}
+
+void Incarnation::check_row()
+try {
+    check_lease(); // throws if the row has revealed that the lease is lost
+    LoadResult& result = std::get<LoadedRow>(*load_).result;
+    if (result.status == StoreStatus::elsewhere && reminders_.has_alarm()) {
+        // The other process fires the reminders. If it dies, the scan reports the row again.
+        reminders_.drop_alarm();
+        if (!has_message(grain_.cell())) {
+            AskError const error{AskError::ActiveElsewhere{result.owner_process}};
+            throw PropagatedExit{ExitReason{ExitReason::error{error.name()}}};
+        }
+    }
+    accept_row(grain_, result, state_);
+} catch (...) {
+    record_failure();
+    throw;
+}
+
+void Incarnation::restore()
+try {
+    restore_state(grain_, std::get<LoadedRow>(*load_), state_);
+    reminders_.restore(state_);
+} catch (...) {
+    record_failure();
+    throw;
+}
+
+// Later changes are compared with the state after `on_activate`, so that activating a grain writes
+// nothing.
+void Incarnation::finish_activation()
+try {
+    if (check_lease()) {
+        committer_.effects().release();
+    }
+    idle_.start();
+    StoreRow& row = std::get<LoadedRow>(*load_).result.row;
+    GrainType const& type = grain_.type();
+    if (row.bytes.size() >= StoredState::huge && row.revision == type.revision && !has_tasks()) {
+        state_.row.contents.adopt(state_, std::move(row.bytes));
+    } else if (type.persist != Persist::never) {
+        state_.row.contents.begin(state_, row.bytes);
+    }
+    load_.reset();
+} catch (...) {
+    record_failure();
+    throw;
+}
+
+Incarnation::Step Incarnation::before_wait(Activation::Wait wait, bool has_listeners)
+try {
+    resumed_from_.reset();
+    if (grain_.host().outage().has_retries()) [[unlikely]] {
+        admit_messages();
+    }
+    bool const has_lease = check_lease();
+    poll_store();
+    if (!has_lease) {
+        return Step::wait;
+    }
+    switch (wait) {
+    case Activation::Wait::message:
+        return between_messages(has_listeners);
+    case Activation::Wait::interleaved:
+        committer_.end_message(Moment::mid_turn);
+        committer_.collect();
+        return committer_.queue() ? Step::wait : Step::proceed;
+    case Activation::Wait::other:
+        break;
+    }
+    if (grain_.phase() == Phase::starting) {
+        committer_.effects().release();
+    } else {
+        committer_.settle_wait();
+    }
+    return Step::proceed;
+} catch (...) {
+    record_failure();
+    return Step::failed;
+}
+
+// Remembers the exception being handled, which ends the incarnation, and what it means for callers.
+void Incarnation::record_failure()
+{
+    AskError error{AskError::ActorCrashed{}};
+    try {
+        throw;
+    } catch (PropagatedExit const& exit) {
+        if (exit.reason == node_lost()) {
+            error = AskError{AskError::NodeLost{}};
+        }
+    } catch (EscapedError const& escaped) {
+        if (auto const* const ask_error = escaped.error().as<AskError>()) {
+            error = *ask_error;
+        } else if (escaped.error().name().view() == "StorageFailed") {
+            error = AskError{AskError::StorageFailed{committer_.has_committed_mid_turn()}};
+        }
+    } catch (...) { // any other exception is a crash
+    }
+    failure_ = std::make_unique<Failure>(Failure{std::current_exception(), std::move(error)});
+}
+
+std::exception_ptr Incarnation::failure() const
+{
+    JANUS_ASSERT(failure_ != nullptr);
+    return failure_->exception;
+}
+
+AskError Incarnation::error_for_callers() const
+{
+    return failure_ ? failure_->for_callers : AskError{AskError::ActorCrashed{}};
+}
+
+// Returns whether the grain may reply. A node whose lease has expired must stay silent, because
+// another node may have taken the grain over. Throws once the lease is known to be lost.
+bool Incarnation::check_lease()
+{
+    GrainRoute* const route = grain_.route();
+    GrainRoute::Permit const permit = route != nullptr ? route->permit() : GrainRoute::Permit::held;
+    if (permit == GrainRoute::Permit::lost) {
+        if (auto const& commits = committer_.queue()) {
+            commits->stop_retrying(AskError{AskError::NodeLost{}});
+        }
+        throw PropagatedExit{node_lost()};
+    }
+    bool const has_lapsed = permit == GrainRoute::Permit::lapsed;
+    if (!std::exchange(is_waiting_for_lease_, has_lapsed) && has_lapsed) {
+        grain_.runtime().metrics.held_turns.increment();
+    }
+    return !has_lapsed;
+}
+
+// Continues the load, or the repetition of a write.
+void Incarnation::poll_store()
+{
+    if (LoadTask* const task = std::get_if<LoadTask>(load_.get());
+        task != nullptr && task->poll()) {
+        *load_ = task->take();
+    }
+    auto const& commits = committer_.queue();
+    bool const is_retrying = commits && commits->is_retrying();
+    if (is_retrying) {
+        commits->poll();
+    }
+    // The time that a grain has for stopping does not pass while it waits for the store.
+    if (is_retrying || is_waiting_for_lease_) [[unlikely]] {
+        if (grain_.phase() == Phase::draining || grain_.phase() == Phase::stopping) {
+            Timer& limit = grain_.cell().cold_state->stop_limit;
+            disarm(limit);
+            arm(limit, grain_.cell(),
+                grain_.now().millis() + grain_.runtime().shutdown_milliseconds());
+        }
+    }
+}
+
+// A stalled grain can answer no ask at all, because even the reply to a read would be held back.
+void Incarnation::admit_messages()
+{
+    StoreOutage& outage = grain_.host().outage();
+    if (!is_loaded()) {
+        admit_while_stalled(grain_.cell(), outage.is_away(StoreAccess::read));
+    } else if (committer_.queue() && committer_.queue()->is_retrying()) {
+        admit_while_stalled(grain_.cell(), outage.is_away(StoreAccess::write));
+    } else {
+        refuse_new_writes(grain_);
+    }
+}
+
+// Tasks share the grain's state, and may outlive the handler that started them.
+bool Incarnation::has_tasks() const
+{
+    ColdState const& cold_state = *grain_.cell().cold_state;
+    return cold_state.scopes != nullptr || (cold_state.loose_tasks && cold_state.strand);
+}
+
+// Waiting for a message does not imply rest, because a handler may have its own `receive`.
+Moment Incarnation::moment_in_receive() const
+{
+    Cell const& cell = grain_.cell();
+    bool const is_alone = cell.next == cell.root && cell.cold_state->interrupted.empty();
+    return is_alone && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
+}
+
+Incarnation::Step Incarnation::between_messages(bool has_listeners)
+{
+    Moment const moment = moment_in_receive();
+    committer_.end_message(moment);
+    committer_.collect();
+    bool const is_committing = committer_.queue() != nullptr;
+    if (GrainRoute* const route = grain_.route()) {
+        if (moment == Moment::at_rest && !has_notices(*grain_.cell().cold_state) &&
+            grain_.phase() == Phase::running && route->must_leave()) {
+            idle_.set_reason(DeactivationReason::migrating);
+            return is_committing ? Step::wait : Step::sleep;
+        }
+        if (!is_committing) {
+            route->receivers().note_released();
+        }
+    }
+    if (reminders_.has_alarm()) {
+        if (Step const step = reminders_.step(state_, is_committing); step != Step::proceed) {
+            return step;
+        }
+    }
+    if (is_committing) {
+        if (Step const step = step_during_commit(moment); step != Step::proceed) {
+            return step;
+        }
+    }
+    return step_to_next_message(moment == Moment::at_rest && !is_committing && !has_listeners &&
+                                !reminders_.has_alarm());
+}
+
+// Only an ask may begin while earlier turns are being stored. If their commit fails permanently,
+// the caller learns of it, whereas a one-way message would be lost.
+Incarnation::Step Incarnation::step_during_commit(Moment moment)
+{
+    if (moment != Moment::at_rest || grain_.type().persist != Persist::turn) {
+        return Step::wait;
+    }
+    Cell& cell = grain_.cell();
+    Step step = Step::wait;
+    if (grain_.phase() == Phase::running) {
+        if (!has_message(cell)) {
+            step = Step::wait_for_message;
+        } else if (is_ask(*cell.queue) && !committer_.queue()->is_full()) {
+            return Step::proceed;
+        }
+    }
+    state_.is_untouched = true; // no code of the grain runs before the next check
+    return step;
+}
+
+Incarnation::Step Incarnation::step_to_next_message(bool may_hibernate)
+{
+    // The budget is one message, so that every message passes through here. After `turn_budget`
+    // messages the grain yields to other actors.
+    Cell& cell = grain_.cell();
+    bool const must_yield = ++messages_ % turn_budget == 0;
+    cell.messages_left.store(must_yield ? 0 : 1, std::memory_order_relaxed);
+    idle_.end_message();
+    if (has_message(cell)) {
+        idle_.begin_message();
+        committer_.begin_message(!is_ask(*cell.queue));
+        return Step::proceed;
+    }
+    if (grain_.phase() != Phase::running) {
+        return Step::proceed;
+    }
+    if (Step const step = idle_.step_for_deactivation(); step != Step::proceed) {
+        return step;
+    }
+    return idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
+                      fits_hibernation(grain_, state_));
+}
+
+bool Incarnation::begin_shutdown()
+{
+    if (std::exchange(is_shutting_down_, true)) {
+        return false;
+    }
+    idle_.request_deactivation(DeactivationReason::shutdown);
+    return true;
+}
+
+void Incarnation::end(Phase phase)
+{
+    committer_.effects().drop(error_for_callers());
+    using Ending = ReminderAlarm::Ending;
+    Ending const ending = phase == Phase::starting          ? Ending::activation_failed
+                          : committer_.has_unstored_turns() ? Ending::commit_unknown
+                                                            : Ending::state_known;
+    reminders_.hand_to_alarm(state_, ending);
+    auto const& commits = committer_.queue();
+    release_claims(grain_, state_.row.etag != 0 ||
+                               (commits && commits->state() != CommitQueue::State::failed));
 }
 
 } // namespace janus::detail

@@ -1,70 +1,87 @@
 #pragma once
-// The state of a grain between one activation and the following deactivation or crash. Only the
-// grain's own turns use it, except that the store's thread fills in GrainLoad.
+// An Incarnation is the life of a grain from one activation to the following deactivation or crash.
+// Before each wait of the grain it consults the lease, the commits, the reminders and the idle
+// timeout, in that order. Only the grain's own turns use it.
 
-#include <atomic>
 #include <cstdint>
 #include <exception>
 #include <memory>
-#include <string>
+#include <variant>
 
-#include <janus/detail/codec/unknown_fields.hpp>
-#include <janus/detail/grain/grain_activation.hpp>
-#include <janus/detail/message/timer.hpp>
-#include <janus/store.hpp>
-
-#include "grain/commit_queue.hpp"
+#include "actor/activation.hpp"
+#include "grain/committer.hpp"
+#include "grain/grain_reminders.hpp"
+#include "grain/grain_state.hpp"
 #include "grain/hibernation.hpp"
-#include "grain/reminders.hpp"
-#include "grain/stored_state.hpp"
-#include "message/effect_buffer.hpp"
+#include "grain/idle_tracker.hpp"
+#include "grain/row_loading.hpp"
 
 namespace janus::detail {
 
-struct GrainLoad {
-    LoadResult result;
-    bool is_found = false; // a row was found under the present name or a former one
-    std::string dropped;   // a field that the row's newer revision no longer has
-    std::atomic<bool> ready{false};
-};
+class Incarnation final : public Pooled {
+public:
+    using Step = Activation::Step;
 
-struct GrainActivation::Incarnation final : Pooled, LiveState {
-    std::string encoded() override;
-    void show(StateParts& parts) override;
-    UnknownFields& unknown_fields() override { return unknown; }
+    /// Begins a new incarnation, or continues the one of a grain that has hibernated.
+    Incarnation(GrainContext const& grain, GrainReminders& reminders,
+                std::unique_ptr<Hibernation> resumed = nullptr);
 
-    Grain* grain = nullptr;
-    EffectBuffer effects; // what the current turn has sent
-    std::shared_ptr<GrainLoad> load;
-    StoredState stored;
-    UnknownFields unknown;
-    Reminders reminders;
-    // The state as `erase()` left it, until the next commit erases or replaces the row.
-    std::unique_ptr<std::string> erased_state;
-    std::uint64_t etag = 0;
-    std::uint64_t epoch = 0;
-    // The revision of a state that a newer program has written, or 0. Writes keep it, because that
-    // program would otherwise migrate the state a second time.
-    std::uint32_t newer_revision = 0;
-    Option<Timestamp> stored_at;
-    std::exception_ptr failure;
-    bool reminders_changed = false; // since the last write, including during on_activate
-    bool save_wanted = false;
-    bool untouched = false; // the message being handled changes nothing
-    bool is_waiting_for_lease = false;
-    bool deactivation_requested = false;
-    bool is_shutting_down = false;
-    DeactivationReason reason = DeactivationReason::requested;
-    bool took_message = false;
-    std::uint32_t messages = 0;
-    std::int64_t idle_since = 0;
-    std::int64_t hibernates_at = 0; // applies only under memory pressure
+    // -- The steps of an activation, in order. Those that can fail throw.
+    void begin_load();
+    bool is_loaded() const;
+    void check_row();
+    void restore();
+    void finish_activation();
+
+    /// Implements `Activation::before_wait`. `has_listeners` prevents hibernation.
+    Step before_wait(Activation::Wait wait, bool has_listeners);
+    /// Returns the exception after the step `failed`.
+    std::exception_ptr failure() const;
+    /// Returns the error for the callers that an abnormal end leaves without a reply.
+    AskError error_for_callers() const;
+    /// Returns true while the node's lease has lapsed, so that the grain can store nothing.
+    bool is_waiting_for_lease() const { return is_waiting_for_lease_; }
+    /// Requests the deactivation for a shutdown. Returns false if that has been done before.
+    bool begin_shutdown();
+    /// Drops the held effects, and hands over the reminders and claims. `phase` is the phase in
+    /// which the incarnation has ended.
+    void end(Phase phase);
+
+    GrainState& state() { return state_; }
+    Committer& committer() { return committer_; }
+    IdleTracker& idle() { return idle_; }
+
+private:
+    using LoadTask = PolledTask<LoadedRow>;
+    struct Failure {
+        std::exception_ptr exception;
+        AskError for_callers;
+    };
+
+    void record_failure();
+    bool check_lease();
+    void poll_store();
+    void admit_messages();
+    bool has_tasks() const;
+    Moment moment_in_receive() const;
+    Step between_messages(bool has_listeners);
+    Step step_during_commit(Moment moment);
+    Step step_to_next_message(bool may_hibernate);
+
+    GrainContext const& grain_;
+    GrainReminders& reminders_;
+    GrainState state_;
+    Committer committer_{grain_, state_, reminders_};
+    IdleTracker idle_{grain_};
+    // This exists until `on_activate` has returned.
+    std::unique_ptr<std::variant<LoadTask, LoadedRow>> load_;
     // This is kept until the first turn, because the thread that resumes the grain may hold the
     // lock of the timer wheel, which destroying the timer needs.
-    std::unique_ptr<Hibernation> resumed_from;
-    Timer idle;
-    Timer interval; // fires when `@persist(.interval(…))` is due
-    bool interval_runs = false;
+    std::unique_ptr<Hibernation> resumed_from_;
+    std::unique_ptr<Failure> failure_; // null unless the runtime has failed the incarnation
+    std::uint32_t messages_ = 0;
+    bool is_waiting_for_lease_ = false;
+    bool is_shutting_down_ = false;
 };
 
 } // namespace janus::detail

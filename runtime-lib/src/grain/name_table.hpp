@@ -5,8 +5,7 @@
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
-#include <janus/detail/grain/grain_activation.hpp>
-
+#include "grain/grain_activation.hpp"
 #include "grain/hibernation.hpp"
 #include "store/name_archive.hpp"
 

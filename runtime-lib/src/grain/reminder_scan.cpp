@@ -60,7 +60,7 @@ private:
         } catch (StoreError const& error) {
             // A program that cannot open its store usually ends at once, with its own message.
             if (std::exchange(has_failed_to_open_, true)) {
-                host_.outage_log().begin("the scan for reminders", {error.what()});
+                host_.outage().report_permanent("the scan for reminders", {error.what()});
             }
             return nullptr;
         }

@@ -8,6 +8,7 @@
 
 #include "actor/stop_grace.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/incarnation.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -47,7 +48,7 @@ public:
     void run(Cell& cell) override
     {
         GrainActivation& grain = activation_of(cell);
-        if (grain.begin_shutdown()) {
+        if (grain.is_active() && grain.incarnation().begin_shutdown()) {
             result_->has_deactivated = true;
             if (!has_stop_deadline(&cell)) {
                 begin_stop_grace(cell, deadline_);

@@ -129,7 +129,7 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
         co_await adding;
     }
     if (query.failure) {
-        host.outage_log().begin(type.to_std() + ".all", *query.failure);
+        host.outage().report_permanent(type.to_std() + ".all", *query.failure);
         co_return AskError{AskError::StorageFailed{false}};
     }
     List<Bytes> keys;

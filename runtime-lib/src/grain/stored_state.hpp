@@ -1,8 +1,8 @@
 #pragma once
 // StoredState tracks what the store holds for a grain, and prepares the next write. A small state
 // is encoded, compared and written whole. A large state is written as changes, until these outweigh
-// the snapshot (decision 74). Every write is assumed to succeed, because a failed write ends the
-// incarnation. Only the grain's turns use it.
+// the snapshot (decision 74). Every write is assumed to succeed, because it is repeated until it
+// does, and a permanent failure ends the incarnation. Only the grain's turns use it.
 
 #include <cstdint>
 #include <memory>

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include <janus/codec.hpp>
-#include <janus/detail/grain/grain_activation.hpp>
 #include <janus/detail/grain/grain_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/values/text.hpp>

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include <janus/detail/actor/activation.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "net/flusher.hpp"

@@ -292,7 +292,7 @@ void Route::found(LoadResult result)
 void Route::store_failed(LoadResult const& result)
 {
     context_.runtime.metrics.store_errors.increment("lookup");
-    context_.placement.host.outage_log().begin(grain().text(), result.failure);
+    context_.placement.host.outage().report_permanent(grain().text(), result.failure);
     auto const membership = context_.placement.membership();
     if (result.failure.is_row_specific || context_.now() - used_ > seconds(10).millis()) {
         return refuse(AskError{AskError::StorageFailed{false}});

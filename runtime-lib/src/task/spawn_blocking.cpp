@@ -1,9 +1,9 @@
 #include <janus/detail/task/spawn_blocking.hpp>
 
-#include <janus/detail/actor/activation.hpp>
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 #include "seams/blocking_pool.hpp"

@@ -13,6 +13,8 @@ namespace commit_queue_test {
 using sample::AccountMsg;
 using Answers = std::vector<std::string>;
 
+janus::CommitResult const permanent_failure{janus::StoreStatus::unavailable, 0, {"too large", true}};
+
 // A store in which each commit takes ten virtual milliseconds.
 struct SlowDisk final : janus::Stores {
     struct Store final : janus::detail::ForwardingStore {
@@ -21,7 +23,7 @@ struct SlowDisk final : janus::Stores {
         void commit(janus::StoreWrite write, Committed done) override
         {
             disk.executor.timeline().at(disk.clock.boot_nanoseconds() + 10'000'000, 0, [=, this] {
-                ++disk.commits == disk.refused ? done({}) : store_->commit(write, done);
+                ++disk.commits == disk.refused ? done(permanent_failure) : store_->commit(write, done);
             });
         }
     };
@@ -64,7 +66,7 @@ struct SlowDisk final : janus::Stores {
     }
 
     int commits = 0;
-    int refused = 0; // the number of the commit that fails, counted from 1
+    int refused = 0; // the number of the commit that fails permanently, counted from 1
     janus::detail::ManualClock clock;
     janus::detail::SimExecutor executor{clock};
     janus::ActorSystem system{sample::options_with("memory"),
@@ -110,7 +112,7 @@ struct HeldDisk final : janus::Stores {
         {
             std::lock_guard const guard(disk.lock);
             disk.held.push_back(
-                [=, this](bool ok) { ok ? store_->commit(write, done) : done({}); });
+                [=, this](bool ok) { ok ? store_->commit(write, done) : done(permanent_failure); });
             if (disk.held.size() == grains) {
                 disk.all_wait.set_value();
             }

@@ -24,7 +24,7 @@ std::ptrdiff_t count(virtual_world::KeptLog const& log, std::string_view part)
 
 } // namespace
 
-TEST_CASE("a limit on file sizes fails messages, and the log says why once", "[grain][sqlite]")
+TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[grain][sqlite]")
 {
     TemporaryFolder const folder;
     virtual_world::KeptLog log;
@@ -38,12 +38,22 @@ TEST_CASE("a limit on file sizes fails messages, and the log says why once", "[g
     REQUIRE(deposit().is_ok());
     {
         FileSizeLimit const limit(4096);
-        for (int i = 0; i < 10; ++i) {
-            CHECK(deposit().is_error());
+        ann.tell(AccountMsg::Deposit{10});
+        // The ask waits behind the write until the store is known to be away.
+        auto const is_refused = [&] {
+            auto const balance = ann.ask_blocking(AccountMsg::Balance{}, janus::milliseconds(100));
+            REQUIRE(balance.is_error());
+            return balance.error().name() == janus::String("StorageFailed");
+        };
+        while (!is_refused()) {
         }
+        ann.tell(AccountMsg::Deposit{100});
     }
-    CHECK(deposit().unwrap() == 2);
-    CHECK(deposit().unwrap() == 3);
+    system.stop();
+    CHECK(system.exit_code() == 0);
+    ActorSystem next(sample::options_with(folder.file("store.db")));
+    auto const again = next.grain<Account>(janus::String("ann"));
+    CHECK(again.ask_blocking(AccountMsg::Balance{}, janus::seconds(60)).unwrap() == 111);
     CHECK(count(log, "limit on file sizes") == 1);
     CHECK(count(log, "Account(\"ann\")") == 1);
     CHECK(count(log, "works again") == 1);

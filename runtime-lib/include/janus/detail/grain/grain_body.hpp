@@ -1,7 +1,7 @@
 #pragma once
 // `GrainBody<T>` runs one incarnation of a grain of class `T`. It loads the row, constructs the
 // object, decodes the state into it and calls `on_activate`. At the end it calls `on_deactivate`
-// and waits for the last commit. Everything that does not depend on `T` is in GrainActivation.
+// and waits for the last commit. Everything that does not depend on `T` is in the runtime.
 
 #include <memory>
 #include <string>
@@ -13,7 +13,7 @@
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/codec/state_parts.hpp>
-#include <janus/detail/grain/grain_activation.hpp>
+#include <janus/detail/grain/grain_base.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/values/text.hpp>
 
@@ -77,7 +77,7 @@ public:
     Behaviour run_interleaved() override { return interleaved_.begin(inbox_.cell(), *actor_); }
     void end_interleaved() noexcept override { interleaved_.end(); }
     Behaviour on_start() override { return activate(); }
-    Behaviour on_stop(ExitReason const&) override { return deactivate(activation().end_reason()); }
+    Behaviour on_stop(ExitReason const&) override { return deactivate(deactivation_reason()); }
     Behaviour on_down([[maybe_unused]] Pid pid, [[maybe_unused]] ExitReason const& reason) override
     {
         if constexpr (requires { actor_->on_down(pid, reason); }) {
@@ -163,12 +163,12 @@ private:
 
     Behaviour activate()
     {
-        Loading loading(activation());
+        Loading loading = load();
         co_await loading;
         construct();
-        activation().restore(*this);
+        restore();
         if constexpr (requires { actor_->janus_session(); }) {
-            if (auto const kept = activation().session()) {
+            if (auto const kept = session()) {
                 actor_->janus_session() = *static_cast<SessionFields<T> const*>(kept.get());
             }
         }
@@ -180,7 +180,7 @@ private:
             Task<> hook = ended([this] { return actor_->on_activate(); });
             co_await hook;
         }
-        activation().activated();
+        finish_activation();
     }
 
     Behaviour remind([[maybe_unused]] String name, [[maybe_unused]] Timestamp at)
@@ -195,18 +195,18 @@ private:
             }
         });
         co_await hook;
-        activation().complete_reminder();
+        complete_reminder();
     }
 
     Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
     {
         if constexpr (requires { actor_->on_migrate(String()); }) {
-            if (Option<String> const node = activation().destination()) {
+            if (Option<String> const node = destination()) {
                 Task<> hook = ended([&] { return actor_->on_migrate(*node); });
                 co_await hook;
             }
         } else if constexpr (requires { actor_->on_migrate(); }) {
-            if (activation().destination()) {
+            if (destination()) {
                 Task<> hook = ended([this] { return actor_->on_migrate(); });
                 co_await hook;
             }
@@ -226,15 +226,11 @@ private:
             co_await hook;
         }
         if constexpr (requires { actor_->janus_session(); }) {
-            activation().keep_session(
-                std::make_shared<SessionFields<T> const>(actor_->janus_session()));
+            keep_session(std::make_shared<SessionFields<T> const>(actor_->janus_session()));
         }
-        if constexpr (persist_of<T>() != Persist::manual) {
-            activation().request_save();
-        }
-        Saving saving(activation());
+        Saving saving = save_last();
         co_await saving;
-        activation().deactivated();
+        finish_deactivation();
     }
 
     Mailbox<Message> inbox_;
@@ -262,12 +258,19 @@ template <class T> std::string key_text_of(std::string const& bytes)
     return fits ? shorten_key_text(to_text(*key).to_std()) : std::string();
 }
 
-template <class T> constexpr std::int64_t idle_timeout_of()
+// Limits a time to a century, so that adding it to the runtime's clock cannot overflow.
+constexpr Duration bounded_time(std::int64_t count_ms)
+{
+    constexpr Duration century = days(36'500);
+    return count_ms < century.millis() ? milliseconds(count_ms) : century;
+}
+
+template <class T> constexpr Duration idle_timeout_of()
 {
     if constexpr (requires { actor_traits<T>::idle_timeout_ms; }) {
-        return actor_traits<T>::idle_timeout_ms;
+        return bounded_time(actor_traits<T>::idle_timeout_ms);
     } else {
-        return 15 * 60 * 1'000;
+        return minutes(15);
     }
 }
 
@@ -280,12 +283,12 @@ template <class T> constexpr std::uint32_t revision_of()
     }
 }
 
-template <class T> constexpr std::int64_t persist_interval_of()
+template <class T> constexpr Duration persist_interval_of()
 {
     if constexpr (requires { actor_traits<T>::persist_interval_ms; }) {
-        return actor_traits<T>::persist_interval_ms;
+        return bounded_time(actor_traits<T>::persist_interval_ms);
     } else {
-        return 1'000;
+        return seconds(1);
     }
 }
 
@@ -316,6 +319,15 @@ template <class T> constexpr std::span<std::string_view const> capabilities_of()
     }
 }
 
+template <class T> constexpr std::span<std::string_view const> writing_messages_of()
+{
+    if constexpr (requires { actor_traits<T>::writing_messages; }) {
+        return actor_traits<T>::writing_messages;
+    } else {
+        return {};
+    }
+}
+
 template <class T>
 concept HasTransient = actor_traits<T>::has_transient;
 
@@ -340,8 +352,8 @@ template <class T>
 inline constexpr GrainType grain_type_of{
     actor_traits<T>::name,    revision_of<T>(), idle_timeout_of<T>(), persist_of<T>(),
     persist_interval_of<T>(), unknown_of<T>(),  former_names_of<T>(), &make_grain_body<T>,
-    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), can_migrate<T>(),
-    HasTransient<T>,          Hibernates<T>,    HasReminderHook<T>};
+    &key_text_of<T>,          &actor_kind<T>,   capabilities_of<T>(), writing_messages_of<T>(),
+    can_migrate<T>(),         HasTransient<T>,  Hibernates<T>,        HasReminderHook<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

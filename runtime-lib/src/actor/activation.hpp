@@ -7,9 +7,12 @@
 
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/cell.hpp>
+#include <janus/values/ask_error.hpp>
 #include <janus/values/exit_reason.hpp>
 
 namespace janus::detail {
+
+class GrainActivation;
 
 class Activation {
 public:
@@ -45,6 +48,8 @@ public:
     virtual bool has_unstored_turns() const noexcept = 0;
     // Returns the error after the step `failed`.
     virtual std::exception_ptr failure() const = 0;
+    // Returns the error for the requests in progress if the incarnation ends abnormally now.
+    virtual AskError error_for_callers() const = 0;
     /// After the step `fire_reminder`, returns the hook to run before the next message.
     virtual Behaviour fire_reminder() = 0;
     // These bracket a message that is handled in the middle of another message. In between, change
@@ -55,6 +60,8 @@ public:
     virtual void ended(Phase phase, ExitReason const& reason) = 0;
     // Returns the buffer that holds a turn's messages and replies back until its commit.
     virtual EffectBuffer* effects() = 0;
+    // Returns this object for the layers that know grains; see `activation_of`.
+    virtual GrainActivation& grain_activation() noexcept = 0;
 
 protected:
     Activation() = default;

@@ -1,0 +1,153 @@
+#pragma once
+// What `GrainBody<T>` and the runtime know of each other. GrainType describes a grain class, and
+// Grain is the base of the body. Use them only in the turns of the grain's own cell.
+
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <janus/detail/actor/actor_body.hpp>
+#include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/message/cell.hpp>
+#include <janus/option.hpp>
+#include <janus/values/time_values.hpp>
+
+namespace janus {
+
+class OldState;
+class StateReader;
+class StateWriter;
+enum class Unknown : std::uint8_t;
+
+/// Tells `on_deactivate` why the grain is being deactivated.
+enum class DeactivationReason : std::uint8_t { idle, memory, requested, shutdown, migrating };
+
+/// Selects when the state of a grain is stored (`@persist`).
+enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
+
+namespace detail {
+
+class GrainActivation;
+class StateParts;
+
+// The runtime's description of a grain class.
+struct GrainType {
+    std::string_view name;
+    std::uint32_t revision;
+    Duration idle_timeout;
+    Persist persist;
+    Duration persist_interval;
+    Unknown unknown; // what to do with stored fields that the program does not know
+    std::span<std::string_view const> former_names;
+    Body* (*make_body)(Cell&, GrainActivation&, std::string const& key);
+    // Formats an encoded key, as in `("ann")`. Returns an empty string if the bytes are not a key
+    // of this type.
+    std::string (*key_text)(std::string const& key);
+    ActorKind const* kind;
+    std::span<std::string_view const> capabilities; // what a node must offer to host the grain
+    // The messages, such as `AccountMsg.Deposit`, whose handlers may change stored fields.
+    std::span<std::string_view const> writing_messages;
+    bool can_migrate;   // the row holds everything that the grain must keep
+    bool has_transient; // some fields are reset at each activation
+    bool hibernates;    // between messages, all of its state is in its object
+    bool has_reminder_hook;
+};
+
+// Waits until the grain's row has been loaded. Throws if it cannot be loaded.
+class [[nodiscard]] Loading : Waiter {
+public:
+    explicit Loading(GrainActivation& activation)
+        : Waiter{&Loading::is_ready}, activation_(activation)
+    {}
+    Loading(Loading const&) = delete;
+    Loading& operator=(Loading const&) = delete;
+
+    bool await_ready();
+    void await_suspend(std::coroutine_handle<> caller) noexcept;
+    void await_resume();
+
+private:
+    static bool is_ready(Waiter const& waiter) noexcept;
+
+    GrainActivation& activation_;
+};
+
+/// Waits until the commits that were started or requested are stored.
+class [[nodiscard]] Saving : Waiter {
+public:
+    explicit Saving(GrainActivation& activation)
+        : Waiter{&Saving::is_ready}, activation_(activation)
+    {}
+    Saving(Saving const&) = delete;
+    Saving& operator=(Saving const&) = delete;
+
+    bool await_ready() const noexcept { return false; }
+    void await_suspend(std::coroutine_handle<> caller) noexcept;
+    void await_resume() const noexcept {}
+
+private:
+    static bool is_ready(Waiter const& waiter) noexcept;
+
+    GrainActivation& activation_;
+};
+
+// The type-erased interface through which the runtime reaches the user's grain object.
+class Grain : public Body {
+public:
+    explicit Grain(GrainActivation& activation);
+    ~Grain() override;
+    Grain(Grain const&) = delete;
+    Grain& operator=(Grain const&) = delete;
+
+    // Creates or replaces the object, with its initial state.
+    virtual void construct() = 0;
+    virtual void encode(StateWriter& writer) const = 0;
+    virtual void show(StateParts& parts) = 0;
+    virtual void decode(StateReader& reader) = 0;
+    /// Runs the hook and then `complete_reminder`. The type must have the hook.
+    virtual Behaviour on_reminder(String name, Timestamp at) = 0;
+    // Copies the fields of an older revision whose name and type are still compatible.
+    virtual void adopt(OldState const& old) = 0;
+    // Runs the schema migration step that starts at `revision`. Returns the resulting revision, or
+    // 0 if there is no such step.
+    virtual std::uint32_t migrate(std::uint32_t revision, OldState const& old) = 0;
+
+    // The activation is null while the grain hibernates.
+    void set_activation(GrainActivation* activation);
+
+protected:
+    // -- The steps of an activation, in order. The hooks run after `restore`.
+    Loading load() { return Loading(*activation_); }
+    void restore();
+    void finish_activation();
+
+    // Removes or advances the reminder whose hook has just returned.
+    void complete_reminder();
+
+    // -- The steps of a deactivation, in order. The hooks run before `save_last`.
+    DeactivationReason deactivation_reason() const;
+    // Returns the name of the node that the grain is migrating to, if it is migrating.
+    Option<String> destination() const;
+    Saving save_last();
+    void finish_deactivation();
+
+    // Keeps the fields tagged `Session.Replicated` for the next activation. `session` returns null
+    // once the grain has been inactive for half an hour.
+    void keep_session(std::shared_ptr<void const> fields);
+    std::shared_ptr<void const> session() const;
+
+private:
+    virtual void open_mailbox(Cell& cell) = 0;
+
+    GrainActivation* activation_;
+};
+
+// Creates the body of a supervised child that represents a grain. The child activates the grain,
+// forwards messages to it, and ends with the same reason when the grain crashes.
+Body* make_grain_guard(Cell& cell, GrainType const& type, std::string key);
+
+} // namespace detail
+
+} // namespace janus

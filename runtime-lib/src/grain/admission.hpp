@@ -1,0 +1,35 @@
+#pragma once
+// How a grain turns away messages that it has not begun to handle. Call these functions only in the
+// turns of the grain's cell.
+
+#include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
+
+#include "grain/grain_context.hpp"
+
+namespace janus::detail {
+
+/// Returns whether a caller waits for a reply to the message.
+inline bool is_ask(Envelope const& envelope) noexcept
+{
+    return envelope.slot != 0 && request_slot(envelope.slot)->operations->is_request;
+}
+
+/// Fails the asks that have arrived since the cell last looked at its inbox with `StorageFailed`.
+/// Sends and older asks stay in the mailbox.
+void refuse_new_asks(Cell& cell);
+
+/// Looks at the new messages of a grain that is stalled by a repeated request to the store. New
+/// asks are refused if the store is away, and are otherwise admitted for good.
+void admit_while_stalled(Cell& cell, bool is_store_away);
+
+/// Refuses the new asks whose handlers may write, if the store is away for writing.
+void refuse_new_writes(GrainContext const& grain);
+
+/// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
+void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);
+
+/// Empties the mailbox. Asks fail with `error`, and sends become dead letters.
+void refuse_all_messages(GrainContext const& grain, AskError const& error);
+
+} // namespace janus::detail

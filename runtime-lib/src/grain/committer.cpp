@@ -1,0 +1,144 @@
+#include "grain/committer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actor/failure.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/grain_reminders.hpp"
+#include "message/runtime.hpp"
+#include "message/simulation_observer.hpp"
+
+namespace janus::detail {
+
+void Committer::request_save()
+{
+    is_save_requested_ = grain_.type().persist != Persist::never;
+}
+
+void Committer::save_now()
+{
+    request_save();
+    if (is_save_requested_ && commit(Moment::mid_turn, true)) {
+        has_committed_mid_turn_ = true;
+    }
+}
+
+void Committer::begin_message(bool is_send)
+{
+    handling_ = is_send ? Handling::send : Handling::ask;
+}
+
+void Committer::end_message(Moment moment)
+{
+    if (grain_.type().persist != Persist::never) {
+        commit(moment, take_due_save());
+    }
+    state_.is_untouched = false;
+    is_save_requested_ = false;
+    handling_ = Handling::nothing;
+    has_committed_mid_turn_ = has_committed_mid_turn_ && moment == Moment::mid_turn;
+    if (queue_ && !grain_.runtime().should_inject(PlantedBug::sends_before_commit)) {
+        queue_->add(effects_);
+    } else {
+        effects_.release();
+    }
+}
+
+void Committer::settle_wait()
+{
+    Persist const persist = grain_.type().persist;
+    for (collect(); !queue_; collect()) {
+        bool const must_save =
+            is_save_requested_ || (persist == Persist::turn && effects_.holds_message());
+        if (persist == Persist::turn && !must_save) {
+            return; // replies stay held until the message ends
+        }
+        // The last wait of an incarnation must at least write an `erase`.
+        bool const may_commit =
+            persist != Persist::never && (must_save || grain_.phase() == Phase::stopping);
+        if (!may_commit || !commit(Moment::mid_turn, must_save)) {
+            is_save_requested_ = false;
+            effects_.release();
+            return;
+        }
+        has_committed_mid_turn_ = true;
+    }
+}
+
+void Committer::collect()
+{
+    if (!queue_) {
+        return;
+    }
+    switch (queue_->state()) {
+    case CommitQueue::State::open:
+        return;
+    case CommitQueue::State::stored:
+        state_.row.etag = std::exchange(queue_, nullptr)->etag();
+        return;
+    case CommitQueue::State::failed:
+        // A cause with a text is already in the log, so the crash needs no report of its own.
+        CommitQueue::Failure const& failure = queue_->failure();
+        if (failure.cause.text.empty()) {
+            throw EscapedError(failure.error);
+        }
+        throw ReportedError(failure.error);
+    }
+}
+
+bool Committer::has_unstored_turns() const noexcept
+{
+    return queue_ && queue_->state() != CommitQueue::State::stored;
+}
+
+// Returns whether the changes so far must be stored at the end of this message.
+bool Committer::take_due_save()
+{
+    Persist const persist = grain_.type().persist;
+    // A crash must not lose a reminder, so only `@persist(.manual)` may delay storing one.
+    if (persist == Persist::turn || (state_.reminders_changed && persist != Persist::manual)) {
+        return true;
+    }
+    if (interval_ && interval_->fired.load(std::memory_order_acquire)) {
+        interval_.reset();
+        return true;
+    }
+    if (persist == Persist::interval && !interval_ && handling_ != Handling::nothing) {
+        interval_ = std::make_unique<Interval>();
+        arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
+    }
+    return is_save_requested_;
+}
+
+// Returns whether a commit was started.
+bool Committer::commit(Moment moment, bool includes_changes)
+{
+    Commit commit{state_.take_write(moment, includes_changes)};
+    if (!commit.row) {
+        return false;
+    }
+    StoreWrite& write = *commit.row;
+    write.key = row_of(grain_);
+    write.epoch = state_.row.epoch;
+    write.write_id = grain_.runtime().random().next();
+    write.stored_at = wall_milliseconds(grain_.cell());
+    write.revision = std::max(grain_.type().revision, state_.newer_revision);
+    commit.continues_turn = has_committed_mid_turn_;
+    if (handling_ == Handling::send) {
+        commit.send = grain_.cell().handled.load(std::memory_order_relaxed);
+    }
+    state_.row.stored_at =
+        write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
+    reminders_.note_written(state_, write.erase);
+    if (!queue_) {
+        queue_ = std::make_shared<CommitQueue>(grain_, grain_.host().store(), state_.row.etag);
+    }
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+        sim_observer->writes(activation_of(grain_.cell()), write.write_id);
+    }
+    queue_->add(std::move(commit), effects_);
+    return true;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,68 @@
+#pragma once
+// Committer decides when the state of one incarnation is stored (`@persist`), and holds the effects
+// of its turns back until then. Only the grain's turns use it.
+
+#include <memory>
+
+#include <janus/detail/message/timer.hpp>
+
+#include "grain/commit_queue.hpp"
+#include "grain/grain_context.hpp"
+#include "grain/grain_state.hpp"
+#include "message/effect_buffer.hpp"
+
+namespace janus::detail {
+
+class GrainReminders;
+
+class Committer {
+public:
+    Committer(GrainContext const& grain, GrainState& state, GrainReminders& reminders)
+        : grain_(grain), state_(state), reminders_(reminders)
+    {}
+
+    /// Returns what the current turn has sent.
+    EffectBuffer& effects() { return effects_; }
+
+    /// Makes the next wait store the state, whatever `@persist` says.
+    void request_save();
+    /// Starts to store the state in the middle of a turn.
+    void save_now();
+    /// Returns true if every requested save is complete.
+    bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
+
+    /// Reports that the grain is about to take a message.
+    void begin_message(bool is_send);
+    /// Ends a message. Its changes are committed, and its effects are queued after that commit.
+    void end_message(Moment moment);
+    /// Handles a wait in the middle of a message. The state is stored only if a save was requested,
+    /// or if a held message must leave before the handler can continue.
+    void settle_wait();
+
+    /// Forgets the queue once its commits are complete. Throws if a commit has failed permanently.
+    void collect();
+    /// Returns the queue, which is null unless a commit was in flight at the last `collect`.
+    std::shared_ptr<CommitQueue> const& queue() const { return queue_; }
+    bool has_unstored_turns() const noexcept;
+    /// Returns whether the running handler has already started a commit.
+    bool has_committed_mid_turn() const { return has_committed_mid_turn_; }
+
+private:
+    // With `@persist(.interval(…))`, this exists from the first message after a commit.
+    struct Interval : Pooled, Timer {};
+
+    bool take_due_save();
+    bool commit(Moment moment, bool includes_changes);
+
+    GrainContext const& grain_;
+    GrainState& state_;
+    GrainReminders& reminders_;
+    EffectBuffer effects_;
+    std::shared_ptr<CommitQueue> queue_;
+    std::unique_ptr<Interval> interval_;
+    enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
+    bool is_save_requested_ = false;
+    bool has_committed_mid_turn_ = false;
+};
+
+} // namespace janus::detail

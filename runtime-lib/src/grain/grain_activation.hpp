@@ -1,0 +1,102 @@
+#pragma once
+// GrainActivation activates and deactivates one grain in this process. It exists as long as the
+// grain has a cell, and so spans several incarnations. It keeps what outlives an incarnation, and
+// leaves the rest to the Incarnation. Except for the constructor and `resume`, everything runs in
+// the turns of the grain's own cell.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "actor/activation.hpp"
+#include "grain/activation_listeners.hpp"
+#include "grain/grain_context.hpp"
+#include "grain/grain_reminders.hpp"
+
+namespace janus::detail {
+
+class CommitQueue;
+class Incarnation;
+struct Hibernation;
+
+/// The fields tagged `Session.Replicated`, which an inactive grain keeps for a while.
+struct KeptSession {
+    std::shared_ptr<void const> fields;
+    Duration expires_at;
+
+    /// Returns null if no fields are kept, or if they have expired.
+    std::shared_ptr<void const> at(Duration now) const
+    {
+        return now < expires_at ? fields : nullptr;
+    }
+};
+
+class GrainActivation final : public Pooled, public Activation, public GrainContext {
+public:
+    /// `key` must outlive the activation.
+    GrainActivation(GrainHost& host, GrainType const& type, std::string const& key, Cell& cell);
+    ~GrainActivation() override;
+
+    /// Restores a grain that has hibernated. Call it before the cell's first turn.
+    void resume(std::unique_ptr<Hibernation> kept);
+    /// Returns the generation that the cell had before the grain took it.
+    std::uint32_t former_generation() const { return former_generation_; }
+
+    // -- Called by the turn; see Activation
+    Step try_activate() override;
+    bool try_release() override;
+    bool hibernate() override;
+    Step before_wait(Wait wait) override;
+    bool begin_interleaved() noexcept override;
+    void end_interleaved(bool untouched) noexcept override;
+    bool has_unstored_turns() const noexcept override;
+    std::exception_ptr failure() const override;
+    AskError error_for_callers() const override;
+    Behaviour fire_reminder() override;
+    void ended(Phase phase, ExitReason const& reason) override;
+    EffectBuffer* effects() override;
+    GrainActivation& grain_activation() noexcept override { return *this; }
+
+    // -- Commands
+    /// Activates the grain even if it has no message.
+    void request_activation();
+    /// Deactivates the grain, if it is active, once its mailbox is empty.
+    void request_deactivation(DeactivationReason reason);
+    /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at
+    /// `time`, which is a time of `now()`.
+    void deactivate_if_idle(Duration time);
+    /// Runs `work` in the cell of `listener` once the grain is active, or has failed to activate.
+    void notify_when_active(Address listener, std::shared_ptr<Call> work);
+    /// Runs `work` in the cell of `listener` once the grain is inactive.
+    void notify_when_inactive(Address listener, std::shared_ptr<Call> work);
+    /// Reports that the reminder scan has found the grain's row overdue.
+    void note_overdue_row();
+    /// Empties the mailbox. Asks fail with `error`, and sends become logged dead letters.
+    void refuse_messages(AskError const& error);
+
+    bool is_active() const { return incarnation_ != nullptr; }
+    /// Returns true while a reminder is being delayed after a failure.
+    bool delays_reminders() const { return reminders.is_backing_off(); }
+    /// The grain must be active.
+    Incarnation& incarnation() const { return *incarnation_; }
+    /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
+    CommitQueue* commits() const;
+
+    GrainReminders reminders{*this};
+    ActivationListeners listeners;
+    KeptSession session;
+
+private:
+    bool settle_former_commits();
+    Step begin_incarnation();
+
+    std::unique_ptr<Incarnation> incarnation_;
+    std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
+    std::uint32_t const former_generation_;
+    bool is_activation_requested_ = false;
+};
+
+/// The cell must belong to a grain.
+GrainActivation& activation_of(Cell& cell) noexcept;
+
+} // namespace janus::detail

@@ -1,0 +1,198 @@
+// Connects the public headers, which know a GrainActivation only by name, to its parts.
+
+#include <janus/detail/grain/grain_base.hpp>
+
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/grain.hpp>
+#include <janus/values/panic.hpp>
+
+#include "actor/cold_state.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/incarnation.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The language promises that a session survives this long without use.
+constexpr Duration session_lifetime = minutes(30);
+
+GrainActivation& own_activation()
+{
+    Cell& cell = current_cell();
+    if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
+        panic("P004", "only a grain has stored state");
+    }
+    return activation_of(cell);
+}
+
+} // namespace
+
+bool Loading::await_ready()
+{
+    activation_.incarnation().begin_load();
+    return is_ready(*this);
+}
+
+void Loading::await_suspend(std::coroutine_handle<> caller) noexcept
+{
+    suspend(activation_.cell(), caller, *this);
+}
+
+void Loading::await_resume()
+{
+    activation_.incarnation().check_row();
+}
+
+bool Loading::is_ready(Waiter const& waiter) noexcept
+{
+    return static_cast<Loading const&>(waiter).activation_.incarnation().is_loaded();
+}
+
+void Saving::await_suspend(std::coroutine_handle<> caller) noexcept
+{
+    suspend(activation_.cell(), caller, *this);
+}
+
+bool Saving::is_ready(Waiter const& waiter) noexcept
+{
+    return static_cast<Saving const&>(waiter).activation_.incarnation().committer().is_saved();
+}
+
+Grain::Grain(GrainActivation& activation) : activation_(&activation)
+{
+    activation.incarnation().state().object = this;
+}
+
+// The object's destructor may still fail replies that it holds. They must not go into the effect
+// buffer, which is destroyed too.
+Grain::~Grain()
+{
+    if (activation_ != nullptr && current().effects == activation_->effects()) {
+        current().effects = nullptr;
+    }
+}
+
+void Grain::set_activation(GrainActivation* activation)
+{
+    activation_ = activation;
+    if (activation != nullptr) {
+        activation->incarnation().state().object = this;
+        open_mailbox(activation->cell());
+    }
+}
+
+void Grain::restore()
+{
+    activation_->incarnation().restore();
+}
+
+void Grain::finish_activation()
+{
+    activation_->runtime().metrics.activations.increment(activation_->type().name, "ok");
+    if (GrainRoute* const route = activation_->route()) {
+        route->activated();
+    }
+    activation_->incarnation().finish_activation();
+    activation_->listeners.notify(ActivationListeners::Event::activated);
+}
+
+void Grain::complete_reminder()
+{
+    Incarnation& incarnation = activation_->incarnation();
+    activation_->reminders.complete(incarnation.state(), incarnation.committer());
+}
+
+DeactivationReason Grain::deactivation_reason() const
+{
+    return activation_->host().is_stopping() ? DeactivationReason::shutdown
+                                             : activation_->incarnation().idle().reason();
+}
+
+Option<String> Grain::destination() const
+{
+    return activation_->route() != nullptr ? activation_->route()->destination() : none;
+}
+
+Saving Grain::save_last()
+{
+    if (activation_->type().persist != Persist::manual) {
+        activation_->incarnation().committer().request_save();
+    }
+    return Saving(*activation_);
+}
+
+void Grain::finish_deactivation()
+{
+    // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
+    current().effects = nullptr;
+    if (GrainRoute* const route = activation_->route()) {
+        route->deactivated();
+    }
+}
+
+void Grain::keep_session(std::shared_ptr<void const> fields)
+{
+    activation_->session = {std::move(fields), activation_->now() + session_lifetime};
+}
+
+std::shared_ptr<void const> Grain::session() const
+{
+    return activation_->session.at(activation_->now());
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+detail::Saving save()
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.incarnation().committer().request_save();
+    return detail::Saving(grain);
+}
+
+void reload()
+{
+    if (detail::GrainActivation& grain = detail::own_activation();
+        grain.type().persist != Persist::never) {
+        grain.incarnation().state().reload();
+    }
+}
+
+void erase()
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.incarnation().state().erase(grain.type().persist != Persist::never);
+}
+
+Option<Timestamp> stored_at()
+{
+    detail::GrainState const& state = detail::own_activation().incarnation().state();
+    return state.is_erased() ? none : state.row.stored_at;
+}
+
+void grain_save()
+{
+    detail::own_activation().incarnation().committer().save_now();
+}
+
+void state_unchanged()
+{
+    detail::own_activation().incarnation().state().is_untouched = true;
+}
+
+void grain_remind(String const& name, Duration after, Duration every)
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.reminders.remind(grain.incarnation().state(), name, after, every);
+}
+
+void grain_forget(String const& name)
+{
+    detail::GrainState& state = detail::own_activation().incarnation().state();
+    state.reminders_changed |= state.reminders.forget(name);
+}
+
+} // namespace janus

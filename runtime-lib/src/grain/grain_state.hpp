@@ -1,0 +1,61 @@
+#pragma once
+// GrainState is the durable state of an active grain: the fields of its object, its reminders, and
+// the stored fields that the program does not know. It tracks how that state differs from the row,
+// and prepares the next write. Only the grain's turns use it.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <janus/detail/codec/unknown_fields.hpp>
+#include <janus/detail/grain/grain_base.hpp>
+#include <janus/store.hpp>
+
+#include "grain/reminders.hpp"
+#include "grain/stored_state.hpp"
+
+namespace janus::detail {
+
+/// What a grain knows of its row.
+struct KnownRow {
+    StoredState contents;
+    std::uint64_t etag = 0;
+    std::uint64_t epoch = 0;
+    Option<Timestamp> stored_at;
+};
+
+class GrainState final : public LiveState {
+public:
+    std::string encoded() override;
+    void show(StateParts& parts) override;
+    UnknownFields& unknown_fields() override { return unknown; }
+
+    bool has_changed(Moment moment);
+    /// Returns true from `erase` until the next write.
+    bool is_erased() const { return erased_ != nullptr; }
+    /// Returns the write that brings the row up to date, if one is needed, and assumes that it will
+    /// succeed. Without `includes_changes`, only an `erase` is written.
+    std::optional<StoreWrite> take_write(Moment moment, bool includes_changes);
+    /// Discards all changes since the last write.
+    void reload();
+    /// Resets all fields and reminders. If `is_durable`, the next write removes the row, unless the
+    /// state has been changed again by then.
+    void erase(bool is_durable);
+
+    Grain* object = nullptr;
+    Reminders reminders;
+    UnknownFields unknown;
+    KnownRow row;
+    /// The revision of a state that a newer program has written, or 0. Writes keep it, because that
+    /// program would otherwise migrate the state a second time.
+    std::uint32_t newer_revision = 0;
+    bool reminders_changed = false; ///< since the last write, including during `on_activate`
+    /// True if the message being handled changes no field, which saves encoding and comparing them.
+    bool is_untouched = false;
+
+private:
+    std::unique_ptr<std::string> erased_; // the encoded state as `erase` left it
+};
+
+} // namespace janus::detail

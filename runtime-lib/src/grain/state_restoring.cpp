@@ -1,0 +1,125 @@
+#include "grain/state_restoring.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/codec.hpp>
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/error.hpp>
+
+#include "actor/failure.hpp"
+#include "grain/grain_host.hpp"
+#include "memory/prefault.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Returns why the decoded state cannot be used, or an empty string. A field that a newer revision
+// lacks must not get its default, because a schema migration has moved its value elsewhere.
+std::string decoding_problem(StateReader const& reader, LoadedRow const& loaded,
+                             GrainType const& type)
+{
+    std::uint32_t const revision = loaded.result.row.revision;
+    std::string const& lacking =
+        loaded.dropped_field.empty() ? reader.absent_field() : loaded.dropped_field;
+    if (reader.failed() || revision <= type.revision ||
+        (lacking.empty() && type.unknown != Unknown::refuse)) {
+        return reader.reason();
+    }
+    return fmt::format("it is of revision {}{}. Run the version that wrote it, or restore a backup "
+                       "from before that version",
+                       revision,
+                       lacking.empty() ? "" : fmt::format(", which has no `{}`", lacking));
+}
+
+// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
+void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
+{
+    std::string line = fmt::format(
+        "the stored state of {} has fields that the program does not know; they are kept",
+        grain.type().name);
+    if (reader.likely_rename().is_none()) {
+        grain.host().report_once(LogLevel::info, std::move(line));
+        return;
+    }
+    auto const& [place, name] = *reader.likely_rename();
+    line += fmt::format(". Nothing is stored for `{}{}{}`: if it had another name, write "
+                        "@was(\"that name\") before it",
+                        place, place.empty() ? "" : ".", name);
+    grain.host().report_once(LogLevel::warning, std::move(line));
+}
+
+// Runs the schema migration. Each step sees the result of the previous step, and fields that no
+// step carries over are dropped. Returns false if no step applies, in which case the state must be
+// compatible as it is.
+bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
+{
+    OldState old(row.bytes);
+    old.read("@reminders", state.reminders.stored);
+    bool has_stepped = false;
+    state.object->adopt(old);
+    for (std::uint32_t revision = row.revision; revision < type.revision;) {
+        std::uint32_t const next = state.object->migrate(revision, old);
+        revision = next == 0 ? revision + 1 : next;
+        if (next != 0) {
+            has_stepped = true;
+            old.overlay(state.encoded());
+        }
+    }
+    return has_stepped;
+}
+
+} // namespace
+
+void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state)
+{
+    if (result.status == StoreStatus::elsewhere) {
+        throw ActivationRefused(AskError{AskError::ActiveElsewhere{result.owner_process}});
+    }
+    if (result.status == StoreStatus::done) {
+        if (state.row.contents.load(result.row)) {
+            state.row.etag = result.row.etag;
+            state.row.epoch = result.row.epoch;
+            return;
+        }
+        result.failure = {"a stored state is damaged: it differs from what was written. Restore "
+                          "the store from a backup.",
+                          true};
+    }
+    AskError const error{AskError::StorageFailed{false}};
+    if (result.failure.text.empty()) {
+        throw EscapedError(error);
+    }
+    // The log explains the failure once, so the crash report for each message is suppressed.
+    grain.host().outage().report_permanent(grain.text(), result.failure);
+    throw ReportedError(error);
+}
+
+void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+{
+    GrainType const& type = grain.type();
+    StoreRow const& row = loaded.result.row;
+    if (!row.has_state) {
+        return;
+    }
+    state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
+    if (row.revision < type.revision && migrate_schema(type, row, state)) {
+        return;
+    }
+    PrefaultedHeap const heap(row.bytes.size());
+    StateReader reader(std::string_view(row.bytes), type.unknown);
+    reader.read_field(Reminders::tag, state.reminders.stored);
+    state.object->decode(reader);
+    state.newer_revision = row.revision > type.revision ? row.revision : 0;
+    if (std::string const problem = decoding_problem(reader, loaded, type); !problem.empty()) {
+        std::string const message =
+            fmt::format("the stored state of {} cannot be read: {}", type.name, problem);
+        throw EscapedError(Error("StorageFailed", String(message)));
+    }
+    if (reader.saw_unknown()) {
+        report_unknown_fields(grain, reader);
+    }
+    state.unknown = reader.take_unknown();
+}
+
+} // namespace janus::detail

@@ -1,0 +1,17 @@
+#pragma once
+// Turns a loaded row into the state of a grain's object, with a schema migration if necessary.
+
+#include "grain/grain_state.hpp"
+#include "grain/row_loading.hpp"
+
+namespace janus::detail {
+
+/// Checks the row and records its version in `state`. Throws an AskError as EscapedError if the row
+/// could not be loaded or is damaged, and as ActivationRefused if another process owns it.
+void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state);
+
+/// Decodes an accepted row into the newly constructed object. Throws `StorageFailed` if the
+/// program cannot read it.
+void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
+
+} // namespace janus::detail
