@@ -224,11 +224,11 @@ Turn start_incarnation(Cell& cell)
         return crash(cell, std::exchange(cold_state.construction_failure, nullptr));
     }
     try {
-        if (cell.body->handles_signals()) {
+        if (SignalBody* const body = signal_body_of(cell)) {
             set_phase(cell, Phase::running);
             // This body waits only for signals. Its scheduled work is counted as pending instead.
             cell.idleness.store(in_background, std::memory_order_relaxed);
-            return static_cast<SignalBody&>(*cell.body).begin();
+            return body->begin();
         }
         Behaviour hook = cell.body->on_start();
         if (hook) {

@@ -11,11 +11,15 @@
 
 namespace janus::detail {
 
+class SupervisorBody;
+
 class SignalBody : public Body {
 public:
     explicit SignalBody(Cell& cell) : cell_(cell) {}
 
-    bool handles_signals() const noexcept final { return true; }
+    SignalBody* as_signal_body() noexcept final { return this; }
+    // Returns this body if it is a supervisor, for the layer that knows that type.
+    virtual SupervisorBody* as_supervisor() noexcept { return nullptr; }
     Behaviour run() final { return {}; }
     // Runs once, in the cell's first turn.
     virtual Turn begin() = 0;
@@ -30,5 +34,11 @@ protected:
 private:
     Cell& cell_;
 };
+
+// Returns null if the cell has no body, or one that runs a coroutine.
+inline SignalBody* signal_body_of(Cell const& cell) noexcept
+{
+    return cell.body != nullptr ? cell.body->as_signal_body() : nullptr;
+}
 
 } // namespace janus::detail

@@ -210,9 +210,9 @@ Turn handle_signals(Cell& cell)
     }
     while (oldest != nullptr) {
         std::unique_ptr<Signal> signal(std::exchange(oldest, oldest->next));
-        bool const own = cell.body != nullptr && cell.body->handles_signals();
-        Turn const outcome = own ? static_cast<SignalBody&>(*cell.body).handle(std::move(signal))
-                                 : handle_common_signal(cell, std::move(signal));
+        SignalBody* const body = signal_body_of(cell);
+        Turn const outcome = body != nullptr ? body->handle(std::move(signal))
+                                             : handle_common_signal(cell, std::move(signal));
         if (outcome == Turn::over) {
             while (oldest != nullptr) {
                 std::unique_ptr<Signal> rest(std::exchange(oldest, oldest->next));

@@ -319,9 +319,8 @@ Turn step_inactive(Cell& cell, Activation& grain)
     if (phase == Phase::inactive) [[unlikely]] {
         return step_inactive(cell, *cell.cold_state->grain);
     }
-    if (cell.body != nullptr && cell.body->handles_signals()) {
-        auto& body = static_cast<SignalBody&>(*cell.body);
-        return body.has_work() ? body.work() : park_or_continue(cell, false);
+    if (SignalBody* const body = signal_body_of(cell)) {
+        return body->has_work() ? body->work() : park_or_continue(cell, false);
     }
     return park_or_continue(cell, false);
 }

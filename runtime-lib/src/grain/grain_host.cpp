@@ -72,6 +72,7 @@ GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::s
 GrainHost::~GrainHost()
 {
     runtime_.grains = nullptr;
+    runtime_.grain_host = nullptr;
     for (NameTable& shard : shards_) {
         for (NameRecord const* const name : shard.records()) {
             if (name->activation) {
@@ -305,7 +306,7 @@ void GrainHost::close()
 
 GrainHost& host_of(Runtime& runtime) noexcept
 {
-    return static_cast<GrainHost&>(*runtime.grains);
+    return *runtime.grain_host;
 }
 
 Address find_grain(Runtime& runtime, GrainType const& type, std::string key)

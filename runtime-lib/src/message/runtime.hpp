@@ -27,8 +27,11 @@
 namespace janus::detail {
 
 class ActorLife;
+class ClusterMember;
 class GrainDirectory;
+class GrainHost;
 class NameRegistry;
+class Network;
 class NodeDirectory;
 class NodeNetwork;
 class Observer;
@@ -114,6 +117,9 @@ public:
     RootSupervisors* root_supervisors = nullptr;
     NodeDirectory* nodes = nullptr;      // null unless the node is in a cluster
     ProgramTypes const* types = nullptr; // null if the node has all types of the process
+    // These are the same objects as `grains` and `nodes`, for the layers that know their types.
+    GrainHost* grain_host = nullptr;
+    ClusterMember* cluster_member = nullptr;
     List<String> arguments;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
     bool logs_json = false;
@@ -124,6 +130,7 @@ public:
     // The first user starts the network under the lock, because most programs need not even link
     // it.
     std::shared_ptr<NodeNetwork> network;
+    Network* typed_network = nullptr; // the same object, for the layers that know its type
     Lock network_lock;
     Net* const sockets; // null selects real sockets
 

@@ -46,9 +46,11 @@ Network& Network::of_this_node()
     Runtime& runtime = *current_cell().runtime;
     LockGuard const guard(runtime.network_lock);
     if (runtime.network == nullptr) {
-        runtime.network = std::make_shared<Network>(runtime);
+        auto const network = std::make_shared<Network>(runtime);
+        runtime.network = network;
+        runtime.typed_network = network.get();
     }
-    return static_cast<Network&>(*runtime.network);
+    return *runtime.typed_network;
 }
 
 Network::Network(Runtime& node_runtime) : runtime(node_runtime), net(net_of(runtime)) {}

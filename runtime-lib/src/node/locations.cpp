@@ -15,7 +15,7 @@ namespace {
 // Returns null if the node is not part of a cluster.
 ClusterMember* own_member()
 {
-    return static_cast<ClusterMember*>(current_runtime().nodes);
+    return current_runtime().cluster_member;
 }
 
 // Returns 0 if the host cannot be determined in time.

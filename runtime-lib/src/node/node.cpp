@@ -77,6 +77,7 @@ Node::Node(Options options, Seams seams)
     runtime_->types = seams.types;
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
+    runtime_->grain_host = grains_.get();
     runtime_->root_supervisors = roots_.get();
 }
 
@@ -104,6 +105,7 @@ ClusterMember& Node::join(Clock& clock)
 {
     cluster_ = std::make_unique<ClusterMember>(options_, net_, clock, *grains_);
     runtime_->nodes = cluster_.get();
+    runtime_->cluster_member = cluster_.get();
     grains_->routes = &cluster_->placement();
     if (options_.ends_on_signals) {
         end_on_signals();

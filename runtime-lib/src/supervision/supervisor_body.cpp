@@ -36,7 +36,7 @@ public:
         try {
             cell.body = factory_->make(cell);
             if (inner_ != nullptr) {
-                static_cast<SupervisorBody&>(*cell.body).use_table(inner_);
+                signal_body_of(cell)->as_supervisor()->use_table(inner_);
             }
         } catch (...) {
             cold_state_of(cell).construction_failure = std::current_exception();

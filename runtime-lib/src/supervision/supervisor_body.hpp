@@ -27,6 +27,7 @@ public:
     ~SupervisorBody() override;
 
     std::string_view name() const noexcept override { return name_; }
+    SupervisorBody* as_supervisor() noexcept override { return this; }
     Turn begin() override;
     Turn handle(std::unique_ptr<Signal> signal) override;
     bool has_work() noexcept override;

@@ -29,7 +29,7 @@ public:
             refuse(); // the supervisor is waiting for its restart
             return;
         }
-        action_(static_cast<SupervisorBody&>(*cell.body), std::move(waiter_));
+        action_(*signal_body_of(cell)->as_supervisor(), std::move(waiter_));
     }
     void refuse() noexcept override
     {

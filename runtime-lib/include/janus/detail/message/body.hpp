@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+class SignalBody;
+
 class Body : public Pooled {
 public:
     virtual ~Body() = default;
@@ -28,8 +30,8 @@ public:
     // while another message is still being handled.
     virtual Behaviour run_interleaved() { return {}; }
     virtual void end_interleaved() noexcept {}
-    // Returns true for a body, such as a supervisor, that handles signals and runs no coroutine.
-    virtual bool handles_signals() const noexcept { return false; }
+    // Returns this body if it handles signals itself and runs no coroutine, as a supervisor does.
+    virtual SignalBody* as_signal_body() noexcept { return nullptr; }
 };
 
 } // namespace janus::detail
