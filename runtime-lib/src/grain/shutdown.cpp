@@ -4,11 +4,14 @@
 #include <atomic>
 #include <memory>
 
+#include <fmt/format.h>
+
 #include <janus/mailbox.hpp>
 
 #include "actor/stop_grace.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -26,6 +29,8 @@ constexpr Duration last_round_time = seconds(1);
 constexpr int max_pauses = 1'000; // of one millisecond each
 // Resuming all hibernating grains at once would take five times their memory.
 constexpr std::int64_t max_resumed = 8'192;
+// Nothing notifies the stopping thread when an outage of the store begins or ends.
+constexpr Duration outage_check_interval = milliseconds(50);
 
 struct RoundResult {
     std::atomic<bool> is_over{false};
@@ -69,24 +74,51 @@ private:
     std::shared_ptr<RoundResult> const result_;
 };
 
+Duration time_since_start(Runtime& runtime)
+{
+    return milliseconds(runtime.elapsed_milliseconds());
+}
+
 void pause_briefly(Runtime& runtime)
 {
     runtime.block_until([] { return false; }, runtime.elapsed_milliseconds() + 1);
 }
 
-std::shared_ptr<RoundResult const> run_round(GrainHost& host, Duration time)
+struct ShutdownTimes {
+    Duration deadline;   // moves while grains wait for the store
+    Duration give_up_at; // ends the wait for the store
+};
+
+void await_round(GrainHost& host, RoundResult const& result, ShutdownTimes& times)
 {
     Runtime& runtime = host.runtime();
-    std::int64_t const deadline = runtime.elapsed_milliseconds() + time.millis();
+    for (;;) {
+        Duration const now = time_since_start(runtime);
+        bool const waits_for_store = host.outage().has_retries();
+        if (waits_for_store) {
+            Duration const extended = now + milliseconds(runtime.shutdown_milliseconds());
+            times.deadline = std::min(extended, times.give_up_at);
+        }
+        if (now >= times.deadline || (result.is_over && !waits_for_store)) {
+            return;
+        }
+        runtime.block_until([&] { return result.is_over && !waits_for_store; },
+                            std::min(now + outage_check_interval, times.deadline).millis());
+    }
+}
+
+std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& times)
+{
+    Runtime& runtime = host.runtime();
     auto const result = std::make_shared<RoundResult>();
-    auto round = std::make_shared<Round>(runtime, deadline, result);
+    auto round = std::make_shared<Round>(runtime, times.deadline.millis(), result);
     // They are listed first, so that a grain which resumes in between is not missed.
     std::vector<std::uint32_t> const hibernating = host.hibernating();
     host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), round); });
     std::int64_t const max_cells = host.cell_count() + max_resumed;
     for (std::uint32_t const generation : hibernating) {
         while (host.cell_count() > max_cells) {
-            if (runtime.elapsed_milliseconds() >= deadline) {
+            if (time_since_start(runtime) >= times.deadline) {
                 return result;
             }
             pause_briefly(runtime);
@@ -94,27 +126,39 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, Duration time)
         post_call(host.find(generation, false), round);
     }
     round.reset();
-    runtime.block_until([&] { return result->is_over.load(); }, deadline);
+    await_round(host, *result, times);
     return result;
+}
+
+std::size_t count_messages(Cell& cell)
+{
+    absorb(cell);
+    std::size_t count = 0;
+    for (Envelope const* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
+        ReplySlot const* const slot = request_slot(envelope->slot);
+        count += slot == nullptr || !slot->is_abandoned() ? 1 : 0;
+    }
+    return count;
 }
 
 } // namespace
 
-void deactivate_grains(std::span<GrainHost* const> hosts)
+void deactivate_grains(std::span<GrainHost* const> hosts, Duration give_up_at)
 {
     Runtime& runtime = hosts.front()->runtime();
-    std::int64_t const deadline = runtime.elapsed_milliseconds() + runtime.shutdown_milliseconds();
-    auto const time_left = [&] { return milliseconds(deadline - runtime.elapsed_milliseconds()); };
+    ShutdownTimes times{time_since_start(runtime) + milliseconds(runtime.shutdown_milliseconds()),
+                        give_up_at};
     for (GrainHost* const host : hosts) {
         host->begin_stopping();
     }
     int rounds = 0;
     int pauses = 0;
-    while (rounds < max_rounds && pauses < max_pauses && time_left() > Duration()) {
+    while (rounds < max_rounds && pauses < max_pauses &&
+           time_since_start(runtime) < times.deadline) {
         bool has_deactivated = false;
         bool expects_messages = false;
         for (GrainHost* const host : hosts) {
-            auto const result = run_round(*host, time_left());
+            auto const result = run_round(*host, times);
             has_deactivated |= result->has_deactivated;
             // In a cluster, pending work includes the messages on their way to another node.
             expects_messages |= result->expects_messages ||
@@ -134,7 +178,47 @@ void deactivate_grains(std::span<GrainHost* const> hosts)
 void close_grains(GrainHost& host)
 {
     host.refuse_activations();
-    run_round(host, last_round_time);
+    Duration const deadline = time_since_start(host.runtime()) + last_round_time;
+    ShutdownTimes times{deadline, deadline};
+    run_round(host, times);
+}
+
+bool abandon_unstored_work(GrainHost& host)
+{
+    if (host.runtime().has_lost_threads()) {
+        return false; // those threads may still be running grains
+    }
+    std::vector<Cell*> cells;
+    host.for_each_cell([&](Cell& cell) { cells.push_back(&cell); });
+    bool const has_retries = host.outage().has_retries();
+    std::size_t grains = 0;
+    std::size_t messages = 0;
+    std::string example;
+    for (Cell* const cell : cells) {
+        GrainActivation& grain = activation_of(*cell);
+        CommitQueue* const commits = grain.commits();
+        bool const is_retrying = commits != nullptr && commits->is_retrying();
+        bool const is_unstored =
+            is_retrying || (grain.is_active() && grain.incarnation().is_waiting_for_lease());
+        std::size_t const waiting = is_unstored || has_retries ? count_messages(*cell) : 0;
+        if (example.empty() && (is_unstored || waiting != 0)) {
+            example = grain.text();
+        }
+        grains += is_unstored ? 1 : 0;
+        messages += waiting;
+        if (is_retrying) {
+            commits->stop_retrying(AskError{AskError::StorageFailed{true}});
+        }
+    }
+    if (!example.empty()) {
+        host.runtime().log().write(
+            LogLevel::error,
+            fmt::format("the program ends while the store is away. Grains that could not store "
+                        "their state: {}; messages that were not handled: {}. {} is affected, for "
+                        "example. Increase --drain to wait longer",
+                        grains, messages, example));
+    }
+    return !example.empty();
 }
 
 } // namespace janus::detail

@@ -2,8 +2,9 @@
 // How the grains of a node are deactivated when the program ends. An `on_deactivate` hook may use
 // other grains, which are then activated once more, so this happens in rounds (decision 101).
 
-#include <cstdint>
 #include <span>
+
+#include <janus/values/time_values.hpp>
 
 namespace janus::detail {
 
@@ -12,9 +13,17 @@ class GrainHost;
 /// Deactivates grains in rounds until none is active, `--shutdown` has passed, or the hooks seem
 /// to activate each other in a circle. Grains can still be activated afterwards. The calling thread
 /// blocks and must not be a worker. Only a simulation passes the hosts of several nodes.
-void deactivate_grains(std::span<GrainHost* const> hosts);
+///
+/// While grains wait for the store, `--shutdown` does not pass. The wait then ends at `give_up_at`,
+/// which is a time since the runtime started.
+void deactivate_grains(std::span<GrainHost* const> hosts, Duration give_up_at);
 
 /// Refuses all further activations, and deactivates the grains that are still active.
 void close_grains(GrainHost& host);
+
+/// Fails the writes that the store has not accepted, and logs what is lost because the store was
+/// away. Returns whether anything is. Call it after the workers have stopped and the host is
+/// closed.
+bool abandon_unstored_work(GrainHost& host);
 
 } // namespace janus::detail

@@ -150,6 +150,13 @@ void Node::stop_all_actors()
     }
 }
 
+// Returns when a shutdown that begins now stops waiting for the store.
+Duration Node::end_of_drain() const
+{
+    return milliseconds(runtime_->elapsed_milliseconds()) + options_.cluster.drain -
+           options_.cluster.drain_delay;
+}
+
 void Node::stop_programs(std::span<Node* const> nodes)
 {
     std::vector<GrainHost*> hosts;
@@ -160,7 +167,7 @@ void Node::stop_programs(std::span<Node* const> nodes)
         }
     }
     if (!hosts.empty()) {
-        deactivate_grains(hosts);
+        deactivate_grains(hosts, nodes.front()->end_of_drain());
     }
     for (GrainHost* const host : hosts) {
         close_grains(*host);
@@ -172,6 +179,7 @@ void Node::stop()
     if (stopped_) {
         return;
     }
+    Duration const give_up_at = end_of_drain();
     bool const is_member = cluster_ && cluster_->is_member();
     if (is_member) {
         cluster_->begin_draining();
@@ -189,11 +197,11 @@ void Node::stop()
     }
     stop_all_actors();
     std::array const hosts{grains_.get()};
-    deactivate_grains(hosts);
+    deactivate_grains(hosts, give_up_at);
     if (is_member) {
         // Nodes that stop at the same time may still need the grains that live here.
         cluster_->placement().is_leaving = true;
-        deactivate_grains(hosts);
+        deactivate_grains(hosts, give_up_at);
     }
     close_grains(*grains_);
     if (is_member) {
@@ -208,6 +216,7 @@ void Node::stop()
     runtime_->stop_threads();
     finish_backtraces();
     grains_->close();
+    has_lost_work_ = abandon_unstored_work(*grains_);
 }
 
 void Node::end_on_signals()

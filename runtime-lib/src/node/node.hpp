@@ -36,6 +36,8 @@ public:
     /// calls it for a member of a cluster. Throws ClusterError.
     void open_admin_port();
     void stop();
+    // Returns whether `stop` had to discard changes or messages because the store was away.
+    bool has_lost_work() const { return has_lost_work_; }
     /// For simulations: ends the actors and grains of all these nodes, which stay members.
     static void stop_programs(std::span<Node* const> nodes);
     // For simulations: makes the destructor skip the orderly shutdown.
@@ -48,6 +50,7 @@ public:
     void print_tree();
 
 private:
+    Duration end_of_drain() const;
     void stop_all_actors();
     void wait_until(std::function<bool()> const& holds, std::int64_t milliseconds);
 
@@ -62,6 +65,7 @@ private:
     std::unique_ptr<Interrupts> interrupts_;
     std::unique_ptr<AdminServer> admin_; // null without --admin
     bool stopped_ = false;
+    bool has_lost_work_ = false;
 };
 
 } // namespace janus::detail

@@ -150,7 +150,7 @@ Option<ActorCounts> ActorSystem::counts(Pid actor) const
 
 int ActorSystem::exit_code() const
 {
-    return node_->runtime().has_root_failed() ? 1 : 0;
+    return node_->runtime().has_root_failed() || node_->has_lost_work() ? 1 : 0;
 }
 
 Options const& ActorSystem::options() const

@@ -146,7 +146,8 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     app.add_flag("--insecure", cluster.insecure, "allow other machines to connect without TLS");
     add_list(app, "--offers", cluster.offers, "comma-separated capabilities for @requires")
         ->type_name("NAMES");
-    add_duration(app, "--drain", cluster.drain, "time limit for migrating grains away at shutdown");
+    add_duration(app, "--drain", cluster.drain,
+                 "time limit at shutdown for migrations and the store");
     add_duration(app, "--drain-delay", cluster.drain_delay,
                  "how long to keep serving after /readyz starts to fail");
     add_duration(app, "--store-grace-period", cluster.store_grace_period,
