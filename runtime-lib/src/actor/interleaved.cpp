@@ -1,5 +1,5 @@
-#include "actor/activation.hpp"
 #include "actor/interleaved.hpp"
+#include "actor/activation.hpp"
 
 #include <memory>
 #include <utility>

@@ -168,11 +168,10 @@ void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration ti
     slot.listener = &runtime;
     post_external_request(slot, to, envelope, timeout);
     runtime.block_until([&] { return slot.has_reply(); }, slot.deadline);
-    // If another thread is replying right now, `fail` does nothing, so wait for that reply.
+    // A reply that a grain holds back for its commit may take arbitrarily long, so it is not
+    // awaited.
     if (!slot.has_reply()) {
         abandon(slot);
-        slot.operations->fail(slot, AskError{AskError::Timeout{}});
-        runtime.block_until([&] { return slot.has_reply(); }, TimerWheel::never);
     }
 }
 

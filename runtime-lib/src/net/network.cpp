@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"

@@ -13,7 +13,8 @@ namespace commit_queue_test {
 using sample::AccountMsg;
 using Answers = std::vector<std::string>;
 
-janus::CommitResult const permanent_failure{janus::StoreStatus::unavailable, 0, {"too large", true}};
+janus::CommitResult const permanent_failure{
+    janus::StoreStatus::unavailable, 0, {"too large", true}};
 
 // A store in which each commit takes ten virtual milliseconds.
 struct SlowDisk final : janus::Stores {
@@ -23,7 +24,8 @@ struct SlowDisk final : janus::Stores {
         void commit(janus::StoreWrite write, Committed done) override
         {
             disk.executor.timeline().at(disk.clock.boot_nanoseconds() + 10'000'000, 0, [=, this] {
-                ++disk.commits == disk.refused ? done(permanent_failure) : store_->commit(write, done);
+                ++disk.commits == disk.refused ? done(permanent_failure)
+                                               : store_->commit(write, done);
             });
         }
     };
