@@ -15,8 +15,8 @@ public:
 
     explicit StoreCall(Call call) : call_(std::move(call)) {}
 
-    // Only simulations call this. It needs no `self`, because their store calls back at once.
-    void run() noexcept override { start(nullptr); }
+    // Only simulations call this. Their store may be slow too, so the call is left to `start`.
+    void run() noexcept override {}
     void start(std::shared_ptr<BlockingJob> const& self) override
     {
         call_([this, self](Outcome found) {

@@ -52,7 +52,9 @@ bool BlockingWait::await_suspend(std::coroutine_handle<> caller)
     Cell& cell = current_cell();
     if (cell.runtime->executor() != nullptr) {
         job_->run();
-        return false;
+        if (job_->is_finished()) {
+            return false;
+        }
     }
     job_->wait_in(cell);
     suspend(cell, caller, *this);
