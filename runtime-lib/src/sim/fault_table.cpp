@@ -7,11 +7,14 @@
 
 #include "node/cluster_member.hpp"
 #include "placement/route.hpp"
+#include "sim/model_session.hpp"
 #include "sim/world.hpp"
 
 namespace janus::detail {
 
 namespace {
+
+using Nodes = std::set<std::size_t>;
 
 // A cut or a freeze of this length is too short for any node to be declared dead.
 constexpr Duration max_brief_fault = milliseconds(500);
@@ -28,6 +31,41 @@ std::size_t any_node(World& world, SeededRandom& random)
     return living[random.below(living.size())];
 }
 
+Nodes all_nodes(World const& world)
+{
+    std::vector<std::size_t> const living = world.living();
+    return {living.begin(), living.end()};
+}
+
+// Returns at least one node, and possibly all.
+Nodes some_nodes(World& world, SeededRandom& random)
+{
+    Nodes nodes{any_node(world, random)};
+    if (random.below(2) == 0) {
+        for (std::size_t const node : world.living()) {
+            if (random.below(2) == 0) {
+                nodes.insert(node);
+            }
+        }
+    }
+    return nodes;
+}
+
+std::string names_of(Nodes const& nodes)
+{
+    std::vector<std::string> names;
+    std::ranges::transform(nodes, std::back_inserter(names), World::name_of);
+    return fmt::format("{}", fmt::join(names, " and "));
+}
+
+// Most long faults outlast the usual grace period, and a few outlast even the longest timeout, the
+// removal of a silent member after 64 s.
+Duration long_time(SeededRandom& random)
+{
+    return random.below(16) == 0 ? seconds(70) + time_below(random, seconds(20))
+                                 : time_below(random, seconds(30));
+}
+
 std::string cut_briefly(World& world, SeededRandom& random)
 {
     if (random.below(4) == 0) {
@@ -40,8 +78,7 @@ std::string cut_briefly(World& world, SeededRandom& random)
         return {};
     }
     Duration const time = time_below(random, max_brief_fault);
-    world.cut(from, to);
-    world.after(time, [&world, from] { world.network().heal(from); });
+    world.cut(from, to, time);
     return fmt::format("the link from {} to {} is cut for {} ms", World::name_of(from),
                        World::name_of(to), time.millis());
 }
@@ -68,11 +105,20 @@ std::string migrate_grains(World& world, SeededRandom& random)
     return fmt::format("the grains of {} migrate to random nodes", World::name_of(from));
 }
 
-// Replaces one node at a time, as in a rolling upgrade.
+bool may_end(World const& world, std::size_t node)
+{
+    return node != 0 || world.settings().may_end_first_node;
+}
+
+// Replaces a node, as in a rolling upgrade. Another node must be able to take its grains.
 std::string drain_node(World& world, SeededRandom& random)
 {
+    auto const is_ready = [&](std::size_t one) {
+        return world.member(one).readiness_problem().empty();
+    };
     std::size_t const node = any_node(world, random);
-    if (node == 0 || !world.is_stable()) {
+    if (!may_end(world, node) || !is_ready(node) ||
+        std::ranges::count_if(world.living(), is_ready) < 2) {
         return {};
     }
     world.drain(node);
@@ -81,64 +127,140 @@ std::string drain_node(World& world, SeededRandom& random)
                        World::name_of(replacement));
 }
 
-std::string crash_node(World& world, SeededRandom& random)
+// Usually crashes one node, but sometimes several or all of them. Each gets a replacement with a
+// new address.
+std::string crash_nodes(World& world, SeededRandom& random)
 {
-    std::size_t const node = any_node(world, random);
-    if (node == 0 || !world.is_stable()) {
-        return {};
-    }
+    std::uint64_t const extent = random.below(12);
+    Nodes victims = extent == 0   ? all_nodes(world)
+                    : extent == 1 ? some_nodes(world, random)
+                                  : Nodes{any_node(world, random)};
+    std::erase_if(victims, [&](std::size_t node) { return !may_end(world, node); });
     bool const with_machine = random.below(2) == 0;
-    world.crash(node, with_machine);
-    std::size_t const replacement = world.start_another();
-    return fmt::format("the {} of {} crashes, and {} starts", with_machine ? "machine" : "process",
-                       World::name_of(node), World::name_of(replacement));
+    Nodes replacements;
+    for (std::size_t const node : victims) {
+        world.crash(node, with_machine);
+        replacements.insert(world.start_another());
+    }
+    return victims.empty() ? ""
+                           : fmt::format("the {} of {} crashes, and is replaced by {}",
+                                         with_machine ? "machine" : "process", names_of(victims),
+                                         names_of(replacements));
+}
+
+std::string fail_over_asynchronously(World& world, SeededRandom& random)
+{
+    // This is how long a failover manager such as Patroni takes to demote an isolated primary.
+    constexpr Duration max_isolation = seconds(30);
+    Duration const lag = time_below(random, milliseconds(2'000 >> random.below(6)));
+    Nodes const isolated = random.below(3) == 0 ? some_nodes(world, random) : Nodes();
+    Duration const isolation = time_below(random, max_isolation);
+    world.after(lag, world.store().copy_to_standby(isolated, isolation));
+    std::string const failover =
+        fmt::format("the store's standby falls behind, and takes over {} ms later", lag.millis());
+    return isolated.empty() ? failover
+                            : fmt::format("{}; {} can still write to the old primary for {} ms",
+                                          failover, names_of(isolated), isolation.millis());
 }
 
 std::string fail_over(World& world, SeededRandom& random)
 {
-    if (!world.is_stable()) {
-        return {};
+    if (world.store().replication != Replication::synchronous) {
+        return fail_over_asynchronously(world, random);
     }
-    Duration const lag = time_below(random, milliseconds(2'000 >> random.below(6)));
-    world.after(lag, world.store().copy_to_standby());
-    return fmt::format("the store's standby falls behind, and takes over {} ms later",
-                       lag.millis());
+    Duration const time = time_below(random, milliseconds(20'000 >> random.below(8)));
+    bool const takes_over = random.below(4) != 0;
+    world.store().lose_standby(time, takes_over);
+    return fmt::format("the store's synchronous standby is away for {} ms, and then {}",
+                       time.millis(), takes_over ? "takes over" : "catches up");
 }
 
-// Cuts a random set of nodes off from the others (in one or both directions) or from the store, or
-// freezes them.
+ModelStore::Reach any_failure_of_store(SeededRandom& random)
+{
+    return random.below(2) == 0 ? ModelStore::Reach::refused : ModelStore::Reach::ignored;
+}
+
+// Separates a random set of nodes from the other nodes or from the store in one of several ways.
 std::string partition_nodes(World& world, SeededRandom& random)
 {
-    enum How { one_way, both_ways, both_ways_and_store, store_only, frozen, ways };
-    constexpr std::string_view described[ways] = {
-        "cannot send to the other nodes", "cannot reach the other nodes",
-        "cannot reach the other nodes or the store", "cannot reach the store", "cannot run"};
-    std::uint64_t const side = random.next();
+    enum How { one_way, both_ways, one_link, refusing, frozen, store_only, ways };
+    constexpr std::string_view described[ways] = {"cannot send to the other nodes",
+                                                  "cannot reach the other nodes",
+                                                  "cannot reach ",
+                                                  "cannot accept connections from the other nodes",
+                                                  "cannot run",
+                                                  "cannot reach the store"};
     auto const how = static_cast<How>(random.below(ways));
-    Duration const time = time_below(random, seconds(30));
-    std::vector<std::string> names;
-    for (std::size_t const from : world.living()) {
-        if ((side >> from % 64 & 1) == 0) {
-            continue;
-        }
-        names.push_back(World::name_of(from));
-        for (std::size_t const to : world.living()) {
-            if (how <= both_ways_and_store && (side >> to % 64 & 1) == 0) {
-                world.cut(from, to);
-                world.cut(to, how == one_way ? to : from);
-            }
-        }
-        if (how == both_ways_and_store || how == store_only) {
-            world.store().cut(from);
-        } else if (how == frozen) {
-            world.freeze(from, time);
-        }
-    }
-    if (names.empty()) {
+    Nodes const side = how == one_link ? Nodes{any_node(world, random)} : some_nodes(world, random);
+    Nodes others = how == one_link ? Nodes{any_node(world, random)} : all_nodes(world);
+    std::erase_if(others, [&](std::size_t node) { return side.contains(node); });
+    if (others.empty() && how < frozen) {
         return {};
     }
-    world.after(time, [&world] { world.heal(); });
-    return fmt::format("{} {} for {} ms", fmt::join(names, " and "), described[how], time.millis());
+    Duration const time = long_time(random);
+    bool const also_loses_store = how < frozen && how != one_link && random.below(3) == 0;
+    for (std::size_t const node : side) {
+        for (std::size_t const other : how < frozen ? others : Nodes()) {
+            if (how == refusing) {
+                world.network().refuse(other, node, time);
+            } else {
+                world.cut(node, other, time);
+            }
+            if (how == both_ways || how == one_link) {
+                world.cut(other, node, time);
+            }
+        }
+        if (how == frozen) {
+            world.freeze(node, time);
+        } else if (how == store_only || also_loses_store) {
+            world.store().cut(node, time, any_failure_of_store(random));
+        }
+    }
+    return fmt::format("{} {}{}{} for {} ms", names_of(side), described[how],
+                       how == one_link ? names_of(others) : "",
+                       also_loses_store ? " or use the store" : "", time.millis());
+}
+
+std::string interrupt_store(World& world, SeededRandom& random)
+{
+    if (random.below(2) == 0) {
+        Duration const time = long_time(random);
+        world.store().cut(ModelStore::all_nodes, time, any_failure_of_store(random));
+        return fmt::format("the store is away for {} ms", time.millis());
+    }
+    Nodes const victims = some_nodes(world, random);
+    for (std::size_t const node : victims) {
+        world.store().session(node).break_at_next_write();
+    }
+    return fmt::format("the next write of {} loses its session", names_of(victims));
+}
+
+std::string lock_row(World& world, SeededRandom& random)
+{
+    Duration const time = long_time(random);
+    if (auto const& rows = world.store().rows(); !rows.empty() && random.below(2) == 0) {
+        auto const row = std::next(rows.begin(), static_cast<int>(random.below(rows.size())));
+        world.store().lock_row(row->first, time);
+        return fmt::format("a person locks a row of {} for {} ms", row->first.type, time.millis());
+    }
+    using Connection = ModelSession::Connection;
+    std::size_t const node = any_node(world, random);
+    Connection const connection = random.below(3) == 0 ? Connection::members : Connection::rows;
+    world.store().session(node).stall_at_next_write(connection, [&world, node, time] {
+        if (all_nodes(world).contains(node)) {
+            world.freeze(node, time);
+        }
+    });
+    return fmt::format("{} is suspended for {} ms in the middle of its next {}",
+                       World::name_of(node), time.millis(),
+                       connection == Connection::rows ? "write" : "heartbeat");
+}
+
+std::string step_clock(World& world, SeededRandom& random)
+{
+    Duration const step = time_below(random, minutes(20)) - minutes(5);
+    world.store().step_clock(step);
+    return fmt::format("the store's clock steps by {} s", step.seconds());
 }
 
 constexpr FaultKind all_fault_kinds[] = {
@@ -149,13 +271,16 @@ constexpr FaultKind all_fault_kinds[] = {
     {"store", FaultKind::mild, "the store is slow, and may not report whether a write succeeded"},
     {"refuse", FaultKind::harsh, "the store rejects writes"},
     {"net", FaultKind::mild, "links are cut briefly, and sockets stall", cut_briefly, 15},
-    {"crash", FaultKind::harsh, "nodes crash and are replaced", crash_node, 15},
+    {"crash", FaultKind::harsh, "nodes crash and are replaced", crash_nodes, 6},
     {"freeze", FaultKind::mild, "nodes are suspended briefly", freeze_briefly, 15},
     {"migrate", FaultKind::mild, "grains migrate to other nodes", migrate_grains, 15},
-    {"drain", FaultKind::harsh, "nodes drain and are replaced", drain_node, 15},
-    {"partition", FaultKind::harsh, "nodes are cut off for up to 30 s", partition_nodes, 3},
-    {"failover", FaultKind::harsh, "the store fails over and loses writes", fail_over, 2},
+    {"drain", FaultKind::harsh, "nodes drain and are replaced", drain_node, 6},
+    {"partition", FaultKind::harsh, "nodes are cut off for up to 90 s", partition_nodes, 3},
+    {"failover", FaultKind::harsh, "the store fails over, and may lose writes", fail_over, 2},
     {"hangup", FaultKind::harsh, "the program's sockets are reset"},
+    {"outage", FaultKind::harsh, "the store is away, or ends sessions", interrupt_store, 3},
+    {"lock", FaultKind::harsh, "a person or a suspended node keeps a row locked", lock_row, 3},
+    {"clock", FaultKind::mild, "the store's clock steps forwards or backwards", step_clock, 6},
 };
 
 } // namespace

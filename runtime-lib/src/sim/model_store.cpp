@@ -1,194 +1,168 @@
 #include "sim/model_store.hpp"
 
-#include "store/forwarding_store.hpp"
+#include "sim/model_session.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
-namespace {
-
-constexpr char const* no_response = "the simulated store does not answer.";
-
-} // namespace
-
-class ModelStore::Table final : public MemberTable {
-public:
-    Table(ModelStore& model, std::size_t node) : model_(model), node_(node) {}
-
-    // The request is executed even if its node freezes or crashes in the meantime.
-    void exchange(TableRequest request, Done done) override
-    {
-        model_.timeline_.at(
-            later(model_), Timeline::no_node,
-            [&model = model_, node = node_, request = std::move(request), done] {
-                bool const is_cut = model.cut_.contains(node);
-                TableResult result =
-                    is_cut ? TableResult() : model.run(request.on_timeline(model.server_));
-                if (!is_cut && model.is_behind(node) &&
-                    NodeReport::read(request.report).timeline == model.server_) {
-                    model.recovered_.insert(node);
-                }
-                bool const is_lost = is_cut || ++model.exchanges == model.failing_exchange;
-                model.timeline_.at(later(model), node, [=, &model, result = std::move(result)] {
-                    done(is_lost || model.cut_.contains(node) ? TableResult{no_response} : result);
-                });
-            });
-    }
-
-private:
-    static std::int64_t later(ModelStore& model)
-    {
-        std::uint64_t const max_delay = model.random_.next() % 64 == 0 ? 200'000'000 : 2'000'000;
-        return model.timeline_.now() + static_cast<std::int64_t>(model.random_.next() % max_delay);
-    }
-
-    ModelStore& model_;
-    std::size_t const node_;
-};
-
-class ModelStore::Rows final : public ForwardingStore {
-public:
-    Rows(ModelStore& model, std::size_t node)
-        : ForwardingStore(model.rows_.open(node + 1)), model_(model), node_(node)
-    {}
-
-    void read(StoreKey key, Loaded done) override
-    {
-        is_cut() ? done({.row = {}, .failure = {no_response}}) : store_->read(key, done);
-    }
-    void locate(StoreKey key, Loaded done) override { read(key, done); }
-    void load(StoreKey key, Loaded done) override
-    {
-        is_cut() ? read(key, done) : store_->load(key, done);
-    }
-    void list(StoreKey from, std::size_t limit, Listed done) override
-    {
-        is_cut() ? done({.failure = {no_response}}) : store_->list(from, limit, done);
-    }
-    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
-    {
-        is_cut() ? done({.failure = {no_response}}) : store_->due(from, until, limit, done);
-    }
-    void commit(StoreWrite write, Committed done) override
-    {
-        if (is_cut()) {
-            return done({.failure = {no_response}});
-        }
-        store_->commit(write, [&](CommitResult result) {
-            if (result.status == StoreStatus::done && !write.restores) {
-                model_.check_chain(write, owner());
-                model_.stored(write.write_id);
-            }
-            done(std::move(result));
-        });
-    }
-    void claim(StoreClaim claim, Loaded done) override
-    {
-        if (is_cut()) {
-            return read(claim.key, done);
-        }
-        if (Member const* const host = model_.membership_.find(claim.to);
-            host != nullptr && host->is_live() && host->revision_of(claim.key.type) == 0) {
-            model_.violated("a grain is given to a node that lacks what it requires");
-        }
-        if (claim.from != owner() && model_.membership_.is_live(claim.from) &&
-            model_.membership_.find(claim.from)->revision_of(claim.key.type) != 0) {
-            model_.violated("a grain is taken from a member");
-        }
-        store_->claim(claim, done);
-    }
-    void release(StoreKey key) override { is_cut() ? void() : store_->release(key); }
-    void stay_on(std::uint64_t timeline) override { server_ = timeline; }
-    std::unique_ptr<MemberTable> open_members() override
-    {
-        return std::make_unique<Table>(model_, node_);
-    }
-
-private:
-    bool is_cut() const
-    {
-        return model_.cut_.contains(node_) || (server_ != 0 && server_ != model_.server_);
-    }
-
-    std::uint64_t server_ = 0;
-    ModelStore& model_;
-    std::size_t const node_;
-};
+ModelStore::ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
+                       Replication its_replication)
+    : replication(its_replication), timeline_(timeline), random_(seed),
+      observers_(std::move(observers))
+{}
 
 std::unique_ptr<Stores> ModelStore::open(std::size_t node)
 {
     struct OfNode final : Stores {
-        std::unique_ptr<Store> rows;
+        std::unique_ptr<Store> session;
         std::unique_ptr<Store> open(std::string const&, std::string const&) override
         {
-            return std::move(rows);
+            return std::move(session);
         }
     };
     auto stores = std::make_unique<OfNode>();
-    stores->rows = std::make_unique<Rows>(*this, node);
+    stores->session = std::make_unique<ModelSession>(*this, node);
     return stores;
+}
+
+void ModelStore::cut(std::size_t node, Duration time, Reach reach)
+{
+    cut_.add({node, reach}, time);
 }
 
 std::function<void()> ModelStore::copy_to_standby()
 {
-    return [this, server = server_,
-            copy = std::tuple(rows(), membership_, document_, version_, heartbeats_)] {
-        if (server_ == server) {
-            std::tie(rows(), membership_, document_, version_, heartbeats_) = copy;
-            ++server_;
-            recovered_.clear();
+    return copy_to_standby({}, {});
+}
+
+std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated, Duration time)
+{
+    return [=, this, before = failovers_, standby = primary_.snapshot()] {
+        if (failovers_ != before) {
+            return;
         }
+        isolated_.clear();
+        old_primary_.restore(primary_.snapshot());
+        old_primary_.timeline = primary_.timeline;
+        for (std::size_t const node : isolated) {
+            isolated_.add(node, time);
+        }
+        promote(missing_standby_ ? missing_standby_->snapshot : standby);
     };
+}
+
+void ModelStore::lose_standby(Duration time, bool takes_over)
+{
+    JANUS_ASSERT(replication == Replication::synchronous);
+    if (missing_standby_) {
+        return;
+    }
+    missing_standby_ = MissingStandby{primary_.snapshot()};
+    cut_.add({all_nodes, Reach::served}, time); // counts the beginning and the end as changes
+    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this] {
+        if (missing_standby_ && takes_over) {
+            promote(missing_standby_->snapshot);
+        } else {
+            catch_up();
+        }
+    });
+}
+
+void ModelStore::promote(ModelServer::Snapshot standby)
+{
+    primary_.restore(std::move(standby));
+    // A timeline may also decrease, because each standby numbers its own.
+    ++failovers_;
+    primary_.timeline = 1 + failovers_ + 100 * random_.below(2);
+    missing_standby_.reset();
+    recovered_.clear();
+    locks_.clear();
+}
+
+void ModelStore::catch_up()
+{
+    if (std::optional<MissingStandby> const missed = std::exchange(missing_standby_, {})) {
+        for (auto const& [write, writer] : missed->unreplicated) {
+            written(primary_, write, writer);
+        }
+    }
 }
 
 void ModelStore::delete_the_dead()
 {
-    std::erase_if(membership_.members, [](Member const& member) { return !member.is_live(); });
-    std::erase_if(heartbeats_, [this](auto const& one) { return !membership_.is_live(one.first); });
-    document_ = membership_.document();
-    ++version_;
+    ModelServer::Table& table = primary_.table;
+    std::erase_if(table.membership.members, [](Member const& member) { return !member.is_live(); });
+    std::erase_if(table.heartbeats,
+                  [&](auto const& one) { return !table.membership.is_live(one.first); });
+    table.document = table.membership.document();
+    ++table.version;
 }
 
-// A write may be lost in a failover only if its writer is no longer a member, because a live member
-// writes back what the standby lacks.
-void ModelStore::check_chain(StoreWrite const& write, NodeId writer)
+void ModelStore::heal()
 {
-    LastWrite const last = std::exchange(last_writes_[write.key],
-                                         {write.expect_etag + 1, write.epoch, writer, server_});
-    if (last.server == server_ && write.epoch < last.epoch) {
-        violated("the epoch of a row has decreased");
-    }
-    if (write.expect_etag < last.etag &&
-        (last.server == server_ || membership_.is_live(last.writer))) {
-        violated("an acknowledged write is overwritten");
+    cut_.clear();
+    isolated_.clear();
+    locks_.end_transactions_of_people();
+    catch_up();
+    for (auto const& [node, session] : sessions_) {
+        session->cancel_planned_faults();
     }
 }
 
-TableResult ModelStore::run(TableRequest const& request)
+ModelStore::Reach ModelStore::reach(std::size_t node) const
 {
-    auto& [own, last_heartbeat] = heartbeats_[request.heartbeat_node];
-    own = {request.heartbeat_node, own.counter + 1, 0, false, request.report};
-    last_heartbeat = timeline_.now();
-    auto const silent = heartbeats_.find(request.silent);
-    bool const replaces =
-        !request.document.empty() && request.version == version_ &&
-        (silent == heartbeats_.end() || silent->second.first.counter == request.silent_counter);
-    if (replaces) {
-        ++version_;
-        MembershipView const before =
-            std::exchange(membership_, *MembershipView::read(document_ = request.document));
-        if (!membership_.follows(before)) {
-            violated("a member has returned to an earlier status");
+    for (Reach const reach : {Reach::ignored, Reach::refused}) {
+        if (cut_.contains({node, reach}) || cut_.contains({all_nodes, reach})) {
+            return reach;
         }
     }
-    for (NodeId const node : request.forgotten) {
-        heartbeats_.erase(node);
+    return Reach::served;
+}
+
+bool ModelStore::is_writable_for(std::size_t node) const
+{
+    return reach(node) == Reach::served && !isolated_.contains(node) && !missing_standby_;
+}
+
+bool ModelStore::has_faults() const noexcept
+{
+    return !cut_.empty() || !isolated_.empty() || locks_.has_locks_of_people();
+}
+
+std::uint64_t ModelStore::changes() const noexcept
+{
+    return cut_.changes() + isolated_.changes() + failovers_;
+}
+
+ModelServer& ModelStore::server_of(std::size_t node)
+{
+    return isolated_.contains(node) ? old_primary_ : primary_;
+}
+
+void ModelStore::written(ModelServer const& server, StoreWrite const& write, NodeId writer)
+{
+    if (missing_standby_) {
+        missing_standby_->unreplicated.emplace_back(write, writer);
+        return;
     }
-    exchanged();
-    TableResult result{
-        .was_replaced = replaces, .version = version_, .document = document_, .timeline = server_};
-    for (auto const& [node, last] : heartbeats_) {
-        result.heartbeats.emplace_back(last.first).age =
-            (timeline_.now() - last.second) / 1'000'000;
+    check_.on_write(server, write, writer, replication);
+    observers_.stored(write.write_id);
+}
+
+TableResult ModelStore::exchange(std::size_t node, TableRequest const& request)
+{
+    ModelServer& server = server_of(node);
+    MembershipView const before =
+        request.document.empty() ? MembershipView() : server.table.membership;
+    TableResult result = server.exchange(request.on_timeline(server.timeline),
+                                         nanoseconds(timeline_.now()) + clock_offset_);
+    result.replication = replication;
+    if (result.was_replaced) {
+        check_.on_view_replaced(before, server.table.membership);
+    }
+    observers_.exchanged();
+    if (is_behind(node) && NodeReport::read(request.report).timeline == primary_.timeline) {
+        recovered_.insert(node);
     }
     return result;
 }

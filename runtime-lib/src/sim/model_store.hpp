@@ -1,74 +1,121 @@
 #pragma once
-// ModelStore holds the rows and the membership table that the nodes of a simulated world share. Any
-// node can be cut off from it. It checks that no row is taken from a live member and that the
-// writes of each row form a single chain. It is not thread-safe.
+// ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
+// presents it: a primary server with an optional standby, one session for each node, and row locks.
+// Its public members inject faults. ModelSession is the other half, through which a node uses it.
+// It is not thread-safe.
 
+#include <optional>
 #include <set>
 
 #include <janus/seams.hpp>
 
-#include "membership/membership_view.hpp"
+#include "sim/checks/store_check.hpp"
+#include "sim/expiring_set.hpp"
+#include "sim/model_locks.hpp"
+#include "sim/model_server.hpp"
 #include "sim/seeded_random.hpp"
-#include "sim/timeline.hpp"
-#include "store/member_table.hpp"
-#include "store/memory_store.hpp"
 
 namespace janus::detail {
 
+class ModelSession;
+
 class ModelStore {
 public:
-    ModelStore(Timeline& timeline, std::uint64_t seed) : timeline_(timeline), random_(seed) {}
+    /// Describes what becomes of a node's requests.
+    enum class Reach : std::uint8_t {
+        served,
+        refused, ///< they fail at once
+        ignored  ///< they wait until they time out
+    };
+    struct Observers {
+        std::function<void(std::string)> violated;
+        std::function<void()> exchanged;                    ///< after a membership transaction
+        std::function<void(std::uint64_t write_id)> stored; ///< once it may be acknowledged
+    };
+    /// Stands for every node, including those that start later.
+    static constexpr std::size_t all_nodes = SIZE_MAX;
 
-    // Returns the store as the given node sees it.
+    ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
+               Replication replication = Replication::none);
+
+    /// Returns the store as the given node sees it.
     std::unique_ptr<Stores> open(std::size_t node);
-    void cut(std::size_t node) { cut_.insert(node); }
-    void heal() { cut_.clear(); }
-    bool has_cuts() const noexcept { return !cut_.empty(); }
-    // Takes a snapshot and returns a function that fails over to it. That function does nothing if
-    // another failover has happened in the meantime.
-    std::function<void()> copy_to_standby();
-    // Returns whether the node has yet to recover from a failover, in which case the rows and the
-    // membership view may lack what the node knows.
-    bool is_behind(std::size_t node) const { return server_ != 1 && !recovered_.contains(node); }
-    std::map<StoreKey, StoreRow>& rows() { return rows_.all(); }
-    // Deletes former members from the table, as an operator might.
-    void delete_the_dead();
-    void delete_heartbeats() { heartbeats_.clear(); }
-    MembershipView const& membership() const noexcept { return membership_; }
+    /// Returns the session of a node that has opened the store and has not ended.
+    ModelSession& session(std::size_t node) { return *sessions_.at(node); }
 
-    // Set all three callbacks before the store is used.
-    std::function<void(std::string)> violated;
-    std::function<void()> exchanged;
-    std::function<void(std::uint64_t write_id)> stored;
-    // The number of table requests so far, and the number of the request whose response is lost.
-    std::uint64_t exchanges = 0;
-    std::uint64_t failing_exchange = 0;
+    // -- faults
+
+    /// Cuts one node or `all_nodes` off from the store.
+    void cut(std::size_t node, Duration time = until_healed, Reach reach = Reach::refused);
+    /// Locks a row, as a person's open transaction would.
+    void lock_row(StoreKey const& key, Duration time) { locks_.lock_as_person(key, time); }
+    /// Moves the server's wall clock forwards or backwards.
+    void step_clock(Duration step) { clock_offset_ += step; }
+    /// Takes a snapshot and returns a function that fails over to it. That function does nothing if
+    /// another failover has happened in the meantime.
+    std::function<void()> copy_to_standby();
+    /// Does the same, but the `isolated` nodes keep using the old primary for the given time after
+    /// the failover. The old primary accepts their writes, which are then lost.
+    std::function<void()> copy_to_standby(std::set<std::size_t> isolated, Duration time);
+    /// Takes the synchronous standby away. Commits become visible, but are not acknowledged. After
+    /// `time` the standby catches up, or with `takes_over` it is promoted without those commits.
+    void lose_standby(Duration time, bool takes_over);
+    /// Deletes former members from the table, as an operator might.
+    void delete_the_dead();
+    void delete_heartbeats() { primary_.table.heartbeats.clear(); }
+    /// Ends all faults that last for some time.
+    void heal();
+
+    // -- state
+
+    Reach reach(std::size_t node) const;
+    /// Returns whether the node can commit on the current primary.
+    bool is_writable_for(std::size_t node) const;
+    /// Returns whether any fault is delaying requests.
+    bool has_faults() const noexcept;
+    /// Returns how often a fault that affects whole nodes has begun or ended.
+    std::uint64_t changes() const noexcept;
+    /// Returns whether the node has yet to recover from a failover, in which case the rows and the
+    /// membership view may lack what the node knows.
+    bool is_behind(std::size_t node) const { return failovers_ != 0 && !recovered_.contains(node); }
+    std::size_t failovers() const noexcept { return failovers_; }
+    std::map<StoreKey, StoreRow>& rows() { return primary_.rows.all(); }
+    MembershipView const& membership() const noexcept { return primary_.table.membership; }
+    ModelLocks& locks() noexcept { return locks_; }
+
+    Replication const replication;
+    /// If it is positive, the response to the membership transaction with this number is lost.
+    std::int64_t failing_exchange = 0;
 
 private:
-    class Rows;
-    class Table;
+    friend class ModelSession;
 
-    struct LastWrite {
-        std::uint64_t etag = 0;
-        std::uint64_t epoch = 0;
-        NodeId writer = 0;
-        std::uint64_t server = 0;
+    // The state while the synchronous standby is away.
+    struct MissingStandby {
+        ModelServer::Snapshot snapshot;
+        std::vector<std::pair<StoreWrite, NodeId>> unreplicated{}; // with the writer of each
     };
 
-    void check_chain(StoreWrite const& write, NodeId writer);
-    TableResult run(TableRequest const& request);
+    ModelServer& server_of(std::size_t node);
+    void written(ModelServer const& server, StoreWrite const& write, NodeId writer);
+    TableResult exchange(std::size_t node, TableRequest const& request);
+    void promote(ModelServer::Snapshot standby);
+    void catch_up();
 
     Timeline& timeline_;
     SeededRandom random_;
-    MemoryRows rows_;
-    std::map<StoreKey, LastWrite> last_writes_; // not rolled back by a failover
-    std::set<std::size_t> cut_;
-    MembershipView membership_;
-    std::string document_;
-    std::uint64_t version_ = 0;
-    std::uint64_t server_ = 1;        // the current timeline; see TableResult
-    std::set<std::size_t> recovered_; // nodes that have recovered on this timeline
-    std::map<NodeId, std::pair<Heartbeat, std::int64_t>> heartbeats_; // with the time of each
+    Observers const observers_;
+    StoreCheck check_{observers_.violated};
+    ModelServer primary_;
+    ModelServer old_primary_;
+    std::optional<MissingStandby> missing_standby_;
+    ModelLocks locks_{timeline_};
+    ExpiringSet<std::pair<std::size_t, Reach>> cut_{timeline_};
+    ExpiringSet<std::size_t> isolated_{timeline_}; // the nodes that use `old_primary_`
+    std::map<std::size_t, ModelSession*> sessions_;
+    std::set<std::size_t> recovered_; // the nodes that have recovered on the primary's timeline
+    std::size_t failovers_ = 0;
+    Duration clock_offset_;
 };
 
 } // namespace janus::detail

@@ -57,7 +57,6 @@ public:
     // Sets the observer for nodes that have none of their own. It must outlive the executor.
     void observe_with(Observer& observer) { observer_ = &observer; }
     void after_each_turn(std::function<void()> call) { after_turn_ = std::move(call); }
-    bool has_frozen() const noexcept { return !frozen_.empty(); }
     // Discards everything that a crashed node was about to run.
     void forget(Runtime const* runtime);
     // Returns whether the time limit expired while no actor was waiting in `cluster::run()`.

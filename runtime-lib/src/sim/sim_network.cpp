@@ -20,6 +20,9 @@ public:
         in_->is_unread = true;
         network_.notify_sent(in_);
         out_->all_sent = nullptr;
+        if (network_.cut_.contains({out_->from, out_->to}) && network_.random_.below(2) == 0) {
+            out_->is_abandoned = true;
+        }
         network_.end(out_);
     }
 
@@ -116,11 +119,12 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
     auto const listener = listeners_.find(address);
     std::size_t const to = listener == listeners_.end() ? from : listener->second.first;
     bool const reaches = listener != listeners_.end() && passes(from, to) && passes(to, from);
-    if (!reaches || !listener->second.second) {
+    if (!reaches || !listener->second.second || refused_.contains({from, to})) {
         return reply(std::make_shared<std::unique_ptr<Stream>>(), reaches);
     }
     auto const there = std::make_shared<Pipe>(Pipe{from, to});
     auto const back = std::make_shared<Pipe>(Pipe{to, from});
+    there->is_dialled = true;
     there->back = back;
     back->back = there;
     std::erase_if(pipes_, [](auto const& pipe) { return pipe.expired(); });
@@ -167,9 +171,9 @@ void SimNetwork::send(std::shared_ptr<Pipe> const& pipe, std::string piece)
 {
     pipe->in_flight += piece.size();
     pipe->last_due = std::max(pipe->last_due, timeline_.now() + delay());
-    timeline_.at(pipe->last_due, pipe->to, [this, pipe, piece = std::move(piece)] {
-        if (!pipe->is_unread && (!pipe->broken || piece.empty())) {
-            pipe->waiting.push_back(piece);
+    timeline_.at(pipe->last_due, pipe->to, [this, pipe, piece = std::move(piece)]() mutable {
+        if (!pipe->broken || pipe->is_unread || piece.empty()) {
+            pipe->waiting.push_back(std::move(piece));
             deliver(pipe);
         }
     });
@@ -177,8 +181,22 @@ void SimNetwork::send(std::shared_ptr<Pipe> const& pipe, std::string piece)
 
 void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
 {
-    while (pipe->reader && !pipe->is_paused && !pipe->waiting.empty() &&
-           passes(pipe->from, pipe->to)) {
+    if (pipe->waiting.empty() || pipe->is_abandoned) {
+        return;
+    }
+    if (!passes(pipe->from, pipe->to)) {
+        return hold_back(pipe);
+    }
+    if (pipe->is_unread) {
+        pipe->waiting.clear();
+        // A host that has forgotten the connection responds with a reset.
+        if (auto const back = pipe->back.lock(); back && std::exchange(back->is_abandoned, false)) {
+            back->broken = true;
+            back->waiting.assign(1, std::string());
+            deliver_soon(back);
+        }
+    }
+    while (pipe->reader && !pipe->is_paused && !pipe->waiting.empty()) {
         std::string const piece = std::move(pipe->waiting.front());
         pipe->waiting.erase(pipe->waiting.begin());
         if (pipe->unsent() != 0) {
@@ -188,6 +206,33 @@ void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
         // Copy the callback, because it may close the stream and thereby destroy itself.
         auto const reader = pipe->reader;
         reader(piece);
+    }
+}
+
+void SimNetwork::hold_back(std::shared_ptr<Pipe> const& pipe)
+{
+    constexpr Duration retransmission_limit = seconds(10); // as in transport/tcp_net.cpp
+    if (pipe->stuck_since != 0 || pipe->ended) {
+        return;
+    }
+    pipe->stuck_since = timeline_.now();
+    timeline_.at(timeline_.now() + retransmission_limit.nanoseconds(), pipe->from,
+                 [this, pipe, since = pipe->stuck_since] {
+                     if (pipe->stuck_since == since) {
+                         time_out(pipe);
+                     }
+                 });
+}
+
+// The writer's host gives the connection up, and only the writer notices.
+void SimNetwork::time_out(std::shared_ptr<Pipe> const& pipe)
+{
+    pipe->is_abandoned = pipe->broken = pipe->ended = true;
+    if (auto const back = pipe->back.lock()) {
+        back->broken = back->is_unread = true;
+        if (auto const reader = std::exchange(back->reader, nullptr)) {
+            reader({});
+        }
     }
 }
 
@@ -207,19 +252,37 @@ void SimNetwork::notify_sent(std::shared_ptr<Pipe> const& pipe)
     }
 }
 
-void SimNetwork::heal(std::size_t from)
+void SimNetwork::heal()
 {
-    std::erase_if(cut_,
-                  [from](auto link) { return from == Timeline::no_node || link.first == from; });
+    cut_.clear();
+    refused_.clear();
+}
+
+void SimNetwork::resume(Link link)
+{
     for (std::weak_ptr<Pipe> const& each : pipes_) {
-        if (std::shared_ptr<Pipe> const pipe = each.lock()) {
+        if (auto const pipe = each.lock(); pipe && Link(pipe->from, pipe->to) == link) {
+            pipe->stuck_since = 0;
             deliver_soon(pipe);
+        }
+    }
+}
+
+void SimNetwork::refuse(std::size_t from, std::size_t to, Duration time)
+{
+    refused_.add({from, to}, time);
+    for (std::weak_ptr<Pipe> const& each : pipes_) {
+        auto const pipe = each.lock();
+        if (pipe &&
+            Link(pipe->from, pipe->to) == (pipe->is_dialled ? Link(from, to) : Link(to, from))) {
+            reset(pipe);
         }
     }
 }
 
 void SimNetwork::reset()
 {
+    ++resets_;
     for (std::weak_ptr<Pipe> const& each : pipes_) {
         if (std::shared_ptr<Pipe> const pipe = each.lock()) {
             reset(pipe);

@@ -13,6 +13,7 @@
 
 #include <janus/detail/seams/net.hpp>
 
+#include "sim/expiring_set.hpp"
 #include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 
@@ -27,11 +28,26 @@ public:
     // Returns the network as the given node sees it. A crashed node's number is never reused.
     std::unique_ptr<Net> open(std::size_t node);
 
-    // Cuts the link in one direction.
-    void cut(std::size_t from, std::size_t to) { cut_.emplace(from, to); }
-    bool has_cuts() const noexcept { return !cut_.empty(); }
-    // Restores the links from one node, or by default from all nodes.
-    void heal(std::size_t from = Timeline::no_node);
+    // Cuts the link in one direction. A connection that has waited ten seconds for the link fails,
+    // and the close of a connection may be lost, so that the other end learns of it only by
+    // writing.
+    void cut(std::size_t from, std::size_t to, Duration time = until_healed)
+    {
+        cut_.add({from, to}, time);
+    }
+    // Resets the connections that `from` has opened to `to`, and refuses new ones, as a firewall or
+    // a dead proxy would. Connections that `to` opens are not affected.
+    void refuse(std::size_t from, std::size_t to, Duration time = until_healed);
+    bool has_cuts() const noexcept { return !cut_.empty() || !refused_.empty(); }
+    // Returns whether `from` could now open a connection to `to` and use it in both directions.
+    bool connects(std::size_t from, std::size_t to) const
+    {
+        return passes(from, to) && passes(to, from) && !refused_.contains({from, to});
+    }
+    // Returns how often a fault has begun or ended.
+    std::uint64_t changes() const noexcept { return cut_.changes() + refused_.changes() + resets_; }
+    // Ends all cuts and refusals.
+    void heal();
     // Resets all streams. Bytes in transit are lost.
     void reset();
     // Disconnects a node. The other ends see their streams close, unless `is_silent` simulates the
@@ -48,6 +64,7 @@ public:
 private:
     class NodeNet;
     class SimStream;
+    using Link = std::pair<std::size_t, std::size_t>; // from and to
     // One direction of a stream.
     struct Pipe {
         std::size_t from;
@@ -62,6 +79,9 @@ private:
         std::size_t in_flight = 0;
         std::function<void()> all_sent{};
         std::weak_ptr<Pipe> back{};
+        bool is_dialled = false;      // `from` has opened the connection
+        bool is_abandoned = false;    // the writer is gone, but the reader will not be notified
+        std::int64_t stuck_since = 0; // when a cut first held its bytes back, or 0
 
         std::size_t unsent() const
         {
@@ -79,6 +99,9 @@ private:
     void end(std::shared_ptr<Pipe> const& pipe);
     void send(std::shared_ptr<Pipe> const& pipe, std::string piece);
     void deliver(std::shared_ptr<Pipe> const& pipe);
+    void hold_back(std::shared_ptr<Pipe> const& pipe);
+    void time_out(std::shared_ptr<Pipe> const& pipe);
+    void resume(Link link);
     void deliver_soon(std::shared_ptr<Pipe> const& pipe);
     void notify_sent(std::shared_ptr<Pipe> const& pipe);
     void reset(std::shared_ptr<Pipe> const& pipe);
@@ -90,7 +113,9 @@ private:
     int last_port_ = 40'000;
     std::map<std::string, std::pair<std::size_t, Net::Accepted>> listeners_;
     std::vector<std::weak_ptr<Pipe>> pipes_;
-    std::set<std::pair<std::size_t, std::size_t>> cut_;
+    ExpiringSet<Link> cut_{timeline_, [this](Link link) { resume(link); }};
+    ExpiringSet<Link> refused_{timeline_};
+    std::uint64_t resets_ = 0;
     std::set<std::size_t> silent_;
 };
 

@@ -4,6 +4,7 @@
 #include "node/node.hpp"
 #include "sim/checks/reachability_check.hpp"
 #include "sim/invariants.hpp"
+#include "sim/model_session.hpp"
 
 namespace janus::detail {
 
@@ -28,6 +29,14 @@ private:
     ManualClock& truth_;
     std::int64_t const drift_;
 };
+
+Replication replication_for(World::Settings const& settings, std::uint64_t seed)
+{
+    if (settings.replication || !settings.faults.chosen_by(seed).has("failover")) {
+        return settings.replication.value_or(Replication::none);
+    }
+    return mixed(seed + 0x5B) % 2 == 0 ? Replication::synchronous : Replication::asynchronous;
+}
 
 } // namespace
 
@@ -54,16 +63,20 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     : seed_(seed), settings_(std::move(settings)), log_(log), output_(output), clock_(clock),
       executor_(clock, seed, settings_.faults, settings_.limits, &events),
       timeline_(executor_.timeline()), network_(timeline_, mixed(seed + 0x7E7)),
-      sockets_(timeline_, mixed(seed + 0x50C)), store_(timeline_, mixed(seed + 0x570))
+      sockets_(timeline_, mixed(seed + 0x50C)),
+      store_(timeline_, mixed(seed + 0x570),
+             {.violated = [this](std::string what) { record_violation(std::move(what)); },
+              .exchanged =
+                  [this] {
+                      check_members();
+                      check_progress();
+                  },
+              .stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); }},
+             replication_for(settings_, seed))
 {
     sockets_.stalls = settings_.faults.chosen_by(seed).has("net");
     sockets_.hangs_up = settings_.faults.chosen_by(seed).has("hangup");
-    store_.violated = [this](std::string what) { record_violation(std::move(what)); };
-    store_.exchanged = [this] {
-        check_members();
-        check_progress();
-    };
-    store_.stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); };
+    checks_.activations.rows = &store_.rows();
     executor_.world = this;
     checks_.listener = settings_.listener;
     // A single node is only observed for a listener, because observing bypasses the fast paths for
@@ -107,6 +120,9 @@ World::~World()
     // Discard the scheduled calls first, because they hold streams, which refer to the network.
     for (std::size_t i = nodes_.size(); i-- > 0;) {
         timeline_.forget(i);
+        if (nodes_[i]->member != nullptr && nodes_[i]->system != nullptr) {
+            store_.session(i).close();
+        }
         nodes_[i]->system = nullptr;
     }
 }
@@ -196,6 +212,11 @@ bool World::run_until_stable()
                                this, timeline_.now() + seconds(300).nanoseconds());
 }
 
+void World::run_for(Duration time)
+{
+    executor_.run_until([](void*) { return false; }, nullptr, timeline_.now() + time.nanoseconds());
+}
+
 void World::after(Duration time, std::function<void()> call)
 {
     timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::fault_schedule, std::move(call));
@@ -204,16 +225,14 @@ void World::after(Duration time, std::function<void()> call)
 void World::freeze(std::size_t number, Duration time)
 {
     executor_.freeze(number);
-    after(time, [this, number] { executor_.thaw(number); });
+    frozen_.add(number, time);
 }
 
 void World::heal()
 {
     network_.heal();
     store_.heal();
-    for (std::size_t number = 0; number < nodes_.size(); ++number) {
-        executor_.thaw(number);
-    }
+    frozen_.clear();
 }
 
 void World::crash(std::size_t number, bool with_machine)
@@ -223,9 +242,11 @@ void World::crash(std::size_t number, bool with_machine)
     Observing const observing(&observer_); // the checks must see the dropped messages
     checks_.backpressure.forget(*runtime);
     network_.close(number, with_machine);
+    store_.session(number).close();
     gone.system->node().crash();
     gone.system = nullptr;
     executor_.forget(runtime); // the destruction has made some cells ready
+    frozen_.remove(number);
 }
 
 void World::drain(std::size_t number)
@@ -276,7 +297,7 @@ void World::check_members()
 
 void World::check_progress()
 {
-    bool is_calm = !network_.has_cuts() && !store_.has_cuts() && !executor_.has_frozen();
+    bool is_calm = !network_.has_cuts() && !store_.has_faults() && frozen_.empty();
     for (std::size_t const number : living()) {
         if (store_.is_behind(number)) {
             recovers_until_ = verdict_.now() + 5'000; // the node waits for unlisted members

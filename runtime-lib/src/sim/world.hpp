@@ -34,8 +34,12 @@ public:
         FaultKinds faults{};
         SimLimits limits{600'000, 50'000'000};
         Options options{};                   // used by every node
-        std::uint64_t failing_exchange = 0;  // see ModelStore
+        std::int64_t failing_exchange = 0;   // see ModelStore
         ProgramTypes const* types = nullptr; // null for all types of the process
+        // By default the store has a standby only if the seed arms failovers.
+        std::optional<Replication> replication{};
+        // Allows scheduled faults to end the first node, which must then run no program.
+        bool may_end_first_node = false;
         // Replaces the schedule that the seed would plan for `faults`.
         std::optional<FaultSchedule> schedule{};
         ProgramListener* listener = nullptr; // must outlive the world
@@ -64,6 +68,9 @@ public:
     bool is_stable();
     // Returns false if the world is not stable within five minutes of virtual time.
     bool run_until_stable();
+    // Lets virtual time pass. Do not call it within a turn.
+    void run_for(Duration time);
+    Settings const& settings() const noexcept { return settings_; }
 
     // Runs `call` between two turns after the given virtual time. Use it to inject the faults
     // below.
@@ -78,9 +85,13 @@ public:
     std::size_t start_another(List<String> offers = {}, ProgramTypes const* types = nullptr);
     // Suspends the node for the given time, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
-    // Cuts the link in one direction.
-    void cut(std::size_t from, std::size_t to) { network_.cut(from, to); }
-    // Ends all cuts and freezes.
+    ExpiringSet<std::size_t> const& frozen() const noexcept { return frozen_; }
+    // Cuts the link in one direction. `network()` and `store()` offer more faults.
+    void cut(std::size_t from, std::size_t to, Duration time = until_healed)
+    {
+        network_.cut(from, to, time);
+    }
+    // Ends all faults that last for some time.
     void heal();
     SimNetwork& network() noexcept { return network_; }
     SimNetwork& sockets() noexcept { return sockets_; }
@@ -126,6 +137,7 @@ private:
     SimNetwork network_;
     SimNetwork sockets_;
     ModelStore store_;
+    ExpiringSet<std::size_t> frozen_{timeline_, [this](std::size_t node) { executor_.thaw(node); }};
     std::int64_t last_progress_check_ = 0; // time of the last progress check, in milliseconds
     std::int64_t recovers_until_ = 0;      // end of the recovery from a failover
     bool has_stopped_ = false;

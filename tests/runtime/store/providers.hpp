@@ -39,14 +39,13 @@ struct MemoryProvider : LosesAnswers {
 struct ModelProvider : LosesAnswers {
     janus::detail::ManualClock clock;
     janus::detail::Timeline timeline{clock};
-    janus::detail::ModelStore model{timeline, 1};
+    janus::detail::ModelStore model{timeline,
+                                    1,
+                                    {.violated = [](std::string const& what) { FAIL_CHECK(what); },
+                                     .exchanged = [] {},
+                                     .stored = [](std::uint64_t) {}}};
     std::size_t nodes = 0;
 
-    ModelProvider()
-    {
-        model.violated = [](std::string const& what) { FAIL_CHECK(what); };
-        model.stored = [](std::uint64_t) {};
-    }
     std::unique_ptr<janus::Store> open()
     {
         return janus::detail::make_faulty(model.open(nodes++)->open("", ""), *this);

@@ -38,6 +38,7 @@ void Checks::takes(Cell& cell, Envelope const& envelope)
     }
     if (GrainActivation* const grain = grain_in(&cell)) {
         commits.takes(*grain);
+        activations.takes(*grain);
         progress.ends_wait_of_message(*grain);
     }
 }
@@ -56,6 +57,7 @@ void Checks::wakes(GrainActivation& grain)
         listener->on_activation(grain);
     }
     commits.wakes(grain);
+    activations.wakes(grain);
     progress.wakes(grain);
 }
 

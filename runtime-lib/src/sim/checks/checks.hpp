@@ -6,6 +6,7 @@
 #include <map>
 
 #include "message/simulation_observer.hpp"
+#include "sim/checks/activation_check.hpp"
 #include "sim/checks/backpressure_check.hpp"
 #include "sim/checks/commit_check.hpp"
 #include "sim/checks/order_check.hpp"
@@ -19,7 +20,7 @@ class Checks final : public SimulationObserver {
 public:
     explicit Checks(Verdict& verdict)
         : order(verdict), commits(verdict), backpressure(verdict), progress(verdict),
-          verdict_(verdict)
+          activations(verdict), verdict_(verdict)
     {}
 
     void departs(Crossing const& message) override { order.departs(message); }
@@ -42,6 +43,7 @@ public:
     CommitCheck commits;
     BackpressureCheck backpressure;
     ProgressCheck progress;
+    ActivationCheck activations;
     ProgramListener* listener = nullptr;
 
 private:

@@ -1,0 +1,28 @@
+#pragma once
+// ActivationCheck verifies that a superseded activation stays silent. Once a grain has been
+// activated on the node that owns its row, no turn that begins in an earlier activation may release
+// a reply or a message.
+
+#include <map>
+
+#include "sim/checks/verdict.hpp"
+
+namespace janus::detail {
+
+class ActivationCheck {
+public:
+    explicit ActivationCheck(Verdict& verdict) : verdict_(verdict) {}
+
+    void wakes(GrainActivation& grain);
+    void takes(GrainActivation& grain);
+
+    /// The rows of the store, or null in a world without a cluster.
+    std::map<StoreKey, StoreRow> const* rows = nullptr;
+
+private:
+    Verdict& verdict_;
+    // Tells for each grain and each node that has activated it whether a later activation exists.
+    std::map<StoreKey, std::map<Runtime const*, bool>> is_superseded_;
+};
+
+} // namespace janus::detail

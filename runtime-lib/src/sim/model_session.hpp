@@ -1,0 +1,87 @@
+#pragma once
+// ModelSession is one node's connection to the ModelStore. Like the PostgreSQL store, it runs
+// requests in order, sets those for locked rows aside, and fails them when the server is away.
+// While no fault is active, a request completes inside the call. It is not thread-safe.
+
+#include <deque>
+
+#include "sim/model_store.hpp"
+
+namespace janus::detail {
+
+class ModelSession final : public Store {
+public:
+    /// Names one of a node's two connections.
+    enum class Connection : std::uint8_t { rows, members };
+
+    ModelSession(ModelStore& model, std::size_t node);
+    ~ModelSession() override { model_.sessions_.erase(node_); }
+
+    /// Breaks the connection during the next write, which may or may not be executed.
+    void break_at_next_write() { breaks_ = true; }
+    /// Makes the next write on that connection take its lock and then call `freeze`, which must
+    /// suspend the node. The write continues when the node does.
+    void stall_at_next_write(Connection connection, std::function<void()> freeze);
+    void cancel_planned_faults();
+    /// Discards all requests without calling back, because the node has crashed.
+    void close();
+
+    void read(StoreKey key, Loaded done) override;
+    void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
+    void claim(StoreClaim claim, Loaded done) override;
+    void load(StoreKey key, Loaded done) override;
+    void commit(StoreWrite write, Committed done) override;
+    void release(StoreKey key) override;
+    void list(StoreKey from, std::size_t limit, Listed done) override;
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
+    std::vector<StoredType> types(StoreUser const&) override { return {}; }
+    bool is_shared() const override { return false; }
+    std::uint64_t owner() const override { return owner_; }
+    void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
+    void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
+    std::unique_ptr<MemberTable> open_members() override;
+
+private:
+    class Table;
+
+    struct Request {
+        StoreKey key; // empty for a listing
+        bool is_write = false;
+        // Runs the request, and passes the result to the caller only if `reports` is true.
+        std::function<void(Store& rows, bool reports)> execute;
+        std::function<void(StoreStatus)> fail;
+        Duration submitted{};
+    };
+    struct Stall {
+        Connection connection;
+        std::function<void()> freeze;
+    };
+
+    template <class Result, class Work>
+    void submit(StoreKey key, bool is_write, std::function<void(Result)> done, Work work);
+    void advance();
+    void run_first_request();
+    void execute(Request const& request);
+    void fail_set_aside();
+    void set_aside(Request request);
+    void pause(Duration time);
+    bool try_stall(Connection connection, StoreKey const& key,
+                   std::function<void(bool is_rolled_back)> resume);
+    Duration now() const { return nanoseconds(model_.timeline_.now()); }
+    void after(Duration time, std::size_t node, std::function<void()> call);
+
+    ModelStore& model_;
+    std::size_t const node_;
+    std::uint64_t owner_;
+    std::uint64_t wanted_timeline_ = 0;
+    std::deque<Request> queue_;
+    std::vector<Request> set_aside_; // waiting for locked rows
+    bool is_advancing_ = false;
+    bool is_paused_ = false;
+    bool is_closed_ = false;
+    bool awaits_standby_ = false; // a commit was not replicated, so the next session must wait
+    bool breaks_ = false;
+    std::optional<Stall> stall_;
+};
+
+} // namespace janus::detail
