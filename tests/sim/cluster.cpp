@@ -11,7 +11,7 @@ int main(int argc, char** argv)
 {
     std::uint64_t first = 1;
     std::uint64_t seeds = 1;
-    CLI::App app("Callers and grains on 3 to 7 simulated nodes, with all faults.");
+    CLI::App app("Callers and grains on 2 to 6 simulated nodes, with all faults.");
     janus::detail::add_number(app, "--first,--seed", first, "the first seed");
     janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
     CLI11_PARSE(app, argc, argv);
@@ -19,7 +19,7 @@ int main(int argc, char** argv)
     std::vector<std::string> log;
     for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
         if (std::string const problem =
-                world_test::run_workload(seed, {}, seeds == 1 ? &log : nullptr);
+                world_test::run_workload(seed, {}, seeds == 1 ? &log : nullptr, true);
             !problem.empty()) {
             std::cout << "seed " << seed << ": " << problem << std::endl;
             ++failed;

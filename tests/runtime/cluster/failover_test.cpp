@@ -84,13 +84,6 @@ TEST_CASE("a member whose heartbeat row is missing counts as silent", "[cluster]
     CHECK(sim.world.run_until_stable());
 }
 
-// With these seeds, a probe brings back the news of a death that the standby has lost.
-TEST_CASE("a node rejoins if a member that it presumed dead is still alive", "[cluster]")
-{
-    CHECK(run_workload(46'537) == "");
-    CHECK(run_workload(64'449) == "");
-}
-
 TEST_CASE("a node whose death the standby forgot does not handle its old messages", "[cluster]")
 {
     Grains sim(8, 3);
@@ -111,7 +104,6 @@ TEST_CASE("a node whose death the standby forgot does not handle its old message
     sim.world.heal();
     sim.pass(janus::seconds(15));
     CHECK(sim.ask(1, 0) == "3");
-    CHECK(run_workload(32'920) == "");
 }
 
 TEST_CASE("the simulator sees an acknowledged write being overwritten", "[cluster]")

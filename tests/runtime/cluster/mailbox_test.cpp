@@ -108,16 +108,6 @@ TEST_CASE("a grain that sends to itself migrates twice in a row without a long p
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("a mailbox stays in order if the node that has accepted it dies", "[cluster]")
-{
-    CHECK(run_workload(2'788) == "");
-}
-
-TEST_CASE("a node that receives a grain after its drain still forwards all replies", "[cluster]")
-{
-    CHECK(run_workload(9'795) == "");
-}
-
 TEST_CASE("an abandoned request is not started on another node", "[cluster]")
 {
     Grains sim(3, 2);

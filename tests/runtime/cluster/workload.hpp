@@ -18,7 +18,7 @@ class Tally {
 public:
     explicit Tally(std::int64_t its_key) : key(its_key) {}
     janus::Behaviour run(janus::Mailbox<PortMsg>& inbox);
-    void on_reminder();
+    void on_reminder() {}
 
     static constexpr std::int64_t set_reminder = -1; // this number makes the grain set a reminder
     static inline std::int64_t pause = 0;            // milliseconds for each message
@@ -37,10 +37,10 @@ private:
     janus::HashMap<std::int64_t, std::int64_t> last;
 };
 
-// Runs a random workload on 3 to 7 nodes. Returns the first problem, or an empty string. Each kind
-// of fault is enabled for half of the seeds.
+// Runs a random workload on 2 to 6 nodes. Returns the first problem, or an empty string. Each mild
+// kind of fault is enabled for half of the seeds, and each harsh kind for a third.
 std::string run_workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted = {},
-                         std::vector<std::string>* log = nullptr);
+                         std::vector<std::string>* log = nullptr, bool shows_all = false);
 
 } // namespace world_test
 

@@ -111,13 +111,14 @@ struct Cluster {
         world.settle();
         return world.violation();
     }
-    // Spawns an actor on the node `home`, and returns the reference that the first node would have
-    // received in a message.
-    janus::ActorRef<PortMsg> on_node(std::size_t home, std::vector<std::string>* notes = nullptr)
+    // Spawns an actor on the node `home`, and returns the reference that the node `holder` would
+    // have received in a message.
+    janus::ActorRef<PortMsg> on_node(std::size_t home, std::vector<std::string>* notes = nullptr,
+                                     std::size_t holder = 0)
     {
         auto const actor = world.node(home).spawn<Port>(notes);
         world.peers(home).exported().add(actor.address());
-        janus::detail::Cell& way = world.peers(0).cell_for(world.peers(home).self());
+        janus::detail::Cell& way = world.peers(holder).cell_for(world.peers(home).self());
         return janus::ActorRef<PortMsg>(
             janus::detail::Address{&way, actor.address().generation, actor.address().number});
     }

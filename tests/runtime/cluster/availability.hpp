@@ -1,0 +1,193 @@
+#pragma once
+// Availability tells the workload what the cluster owes its callers while faults are active. It
+// works out which nodes must serve, and from when, by the recovery times in the guide to clusters.
+// It also records when a member was last lost, because only that may destroy a message.
+
+#include <set>
+
+#include "node/cluster_member.hpp"
+#include "sim/world.hpp"
+
+namespace world_test {
+
+class Availability {
+public:
+    using Duration = janus::Duration;
+
+    explicit Availability(janus::detail::World& world) : world_(world) {}
+
+    // Call it ten times a second, and before the queries below.
+    void update()
+    {
+        std::vector<std::size_t> const living = world_.living();
+        bool const has_crashed = observe_members(living);
+        bool const is_replacing = living != living_;
+        std::uint64_t const changes =
+            world_.network().changes() + world_.store().changes() + world_.frozen().changes();
+        bool const has_changed = std::exchange(changes_, changes) != changes || has_crashed ||
+                                 (is_replacing && undisturbed_time() == Duration());
+        living_ = living;
+        serving_ = nodes_that_must_serve();
+        if (has_changed || serving_.empty()) {
+            restart_recovery();
+        }
+        if (has_changed || serving_.size() != living.size()) {
+            last_disturbed_ = now();
+        }
+        observe_locks();
+    }
+
+    // Returns for how long every call from this node has had to succeed.
+    Duration promised_time(std::size_t node) const
+    {
+        return serving_.contains(node) ? std::max(now() - recovered_by_, Duration()) : Duration();
+    }
+    // Returns for how long the cluster has been free of faults and of their after-effects.
+    Duration undisturbed_time() const
+    {
+        return std::max(now() - std::max(recovered_by_, last_disturbed_), Duration());
+    }
+    // Returns whether a node has crashed, has rejoined, or has learnt of a death since that time.
+    bool has_lost_member_since(Duration time) const { return last_loss_ >= time; }
+    // These two return whether a person has ever locked the row, or any row.
+    bool was_locked(janus::StoreKey const& key) const { return locked_.contains(key); }
+    bool was_any_locked() const { return !locked_.empty(); }
+
+    Duration now() const { return janus::nanoseconds(world_.executor().timeline().now()); }
+
+private:
+    using Member = janus::detail::Member;
+    using NodeId = janus::detail::NodeId;
+    using Nodes = std::set<std::size_t>;
+
+    // A majority of the members votes a silent node out within this time.
+    static constexpr Duration time_to_vote = janus::seconds(4);
+    // Without such a majority, the cluster must wait for the grace period.
+    static constexpr Duration time_without_majority = janus::seconds(16);
+    static constexpr Duration time_with_asynchronous_standby = janus::seconds(71);
+
+    struct Observed {
+        NodeId id = 0;
+        std::set<NodeId> known_dead;
+    };
+
+    // Returns whether a node has ended without leaving the cluster.
+    bool observe_members(std::vector<std::size_t> const& living)
+    {
+        for (std::size_t const node : living) {
+            janus::detail::Placement& placement = world_.member(node).placement();
+            Observed& seen = observed_[node];
+            NodeId const former = std::exchange(seen.id, placement.lease.holder());
+            bool has_lost = former != 0 && former != seen.id;
+            auto const view = placement.membership();
+            for (Member const& member : view->members) {
+                has_lost |=
+                    member.status == Member::dead && seen.known_dead.insert(member.id).second;
+            }
+            last_loss_ = has_lost ? now() : last_loss_;
+        }
+        bool has_crashed = false;
+        for (std::size_t const node : living_) {
+            if (!std::ranges::binary_search(living, node)) {
+                Member const* const member = world_.store().membership().find(observed_[node].id);
+                has_crashed |= member == nullptr || member->status != Member::left;
+            }
+        }
+        last_loss_ = has_crashed ? now() : last_loss_;
+        return has_crashed;
+    }
+
+    void observe_locks()
+    {
+        if (!world_.store().locks().has_locks_of_people()) {
+            return;
+        }
+        for (auto const& [key, row] : world_.store().rows()) {
+            if (world_.store().locks().is_locked_by_person(key)) {
+                locked_.insert(key);
+            }
+        }
+    }
+
+    // Nodes must serve if they run and reach the store and each other. If other nodes also reach
+    // the store, those must be a minority that is cut off completely.
+    Nodes nodes_that_must_serve() const
+    {
+        Nodes healthy;
+        for (std::size_t const node : living_) {
+            if (!world_.frozen().contains(node) && world_.store().is_writable_for(node)) {
+                healthy.insert(node);
+            }
+        }
+        if (!world_.network().has_cuts()) {
+            return healthy;
+        }
+        for (std::size_t const first : healthy) {
+            Nodes side;
+            std::ranges::copy_if(healthy, std::inserter(side, side.end()), [&](std::size_t node) {
+                return world_.network().connects(first, node);
+            });
+            if (is_clean_side(side, healthy) && (side == healthy || is_majority(side))) {
+                return side;
+            }
+        }
+        return {};
+    }
+
+    bool is_clean_side(Nodes const& side, Nodes const& healthy) const
+    {
+        return std::ranges::all_of(side, [&](std::size_t node) {
+            return std::ranges::all_of(healthy, [&](std::size_t other) {
+                return world_.network().connects(node, other) == side.contains(other) &&
+                       world_.network().connects(other, node) == side.contains(other);
+            });
+        });
+    }
+
+    bool is_majority(Nodes const& nodes) const
+    {
+        auto const& table = world_.store().membership();
+        auto const members = std::ranges::count_if(
+            nodes, [&](std::size_t node) { return table.is_active(observed_.at(node).id); });
+        return static_cast<std::size_t>(members) * 2 > table.count(Member::active);
+    }
+
+    // Votes suffice if the serving nodes are a majority with leases, and no other node still runs
+    // without the store, because such a node would answer their probes.
+    bool can_recover_by_votes() const
+    {
+        return is_majority(serving_) && std::ranges::all_of(living_, [&](std::size_t node) {
+                   if (!serving_.contains(node)) {
+                       return world_.frozen().contains(node) ||
+                              world_.store().is_writable_for(node);
+                   }
+                   janus::detail::Placement& placement = world_.member(node).placement();
+                   return placement.membership()->view <= world_.store().membership().view &&
+                          (placement.lease.is_held() ||
+                           !world_.store().membership().is_active(observed_.at(node).id));
+               });
+    }
+
+    void restart_recovery()
+    {
+        is_slow_ = (is_slow_ && now() < recovered_by_) || !can_recover_by_votes();
+        bool const is_asynchronous =
+            world_.store().replication == janus::detail::Replication::asynchronous;
+        recovered_by_ = now() + (!is_slow_         ? time_to_vote
+                                 : is_asynchronous ? time_with_asynchronous_standby
+                                                   : time_without_majority);
+    }
+
+    janus::detail::World& world_;
+    std::vector<std::size_t> living_ = world_.living();
+    std::map<std::size_t, Observed> observed_;
+    Nodes serving_;
+    std::set<janus::StoreKey> locked_;
+    std::uint64_t changes_ = 0;
+    bool is_slow_ = false; // the current recovery must wait for the grace period
+    Duration recovered_by_;
+    Duration last_disturbed_;
+    Duration last_loss_ = janus::seconds(-1);
+};
+
+} // namespace world_test
