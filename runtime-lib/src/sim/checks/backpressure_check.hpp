@@ -1,5 +1,5 @@
 #pragma once
-// BackpressureCheck verifies invariant 8: a node that has overfilled a grain's mailbox stops
+// BackpressureCheck verifies that a node that has overfilled a grain's mailbox stops
 // sending to it once it has had time to be notified. Only grains are checked. The senders of a
 // plain actor may be unable to wait, whereas a grain's messages can always stay on the sending
 // node.

@@ -48,7 +48,7 @@ public:
 
 private:
     Verdict& verdict_;
-    std::map<Cell const*, ReferenceModel> supervisors_; // invariant 9
+    std::map<Cell const*, ReferenceModel> supervisors_;
 };
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// CommitCheck verifies invariant 3: a grain's held effects are not released before the store has
+// CommitCheck verifies that a grain's held effects are not released before the store has
 // everything that the grain had written by then. It adds a marker to the held effects, which is
 // released or dropped together with them.
 

@@ -1,5 +1,5 @@
 #pragma once
-// OrderCheck verifies invariant 6: the messages from one node to one receiver are handled in order,
+// OrderCheck verifies that the messages from one node to one receiver are handled in order,
 // and none twice. A message gets a serial number when it is first seen, and keeps it across any
 // number of nodes. Frames do not carry the number, so an arriving message is recognized by a hash
 // of its bytes.

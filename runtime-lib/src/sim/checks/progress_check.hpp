@@ -1,5 +1,5 @@
 #pragma once
-// ProgressCheck verifies invariants 12 and 15: a grain that is not busy receives the messages that
+// ProgressCheck verifies that a grain that is not busy receives the messages that
 // wait for it on any node, even while it migrates, and receives its reminders, but never early.
 // Time that the grain spends in its handlers depends on the program and does not count.
 

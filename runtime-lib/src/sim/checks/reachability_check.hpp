@@ -1,5 +1,5 @@
 #pragma once
-// Verifies invariant 19: after all faults are healed, every node can reach the host of every grain
+// Verifies that after all faults are healed, every node can reach the host of every grain
 // within 30 s. A real message would affect the program, so the query takes the same path but stops
 // at the grain's mailbox and activates nothing.
 
