@@ -42,7 +42,8 @@ bool IdleSkipper::is_idle() const
     std::vector<InjectedFault> const& faults = world_.injected_faults();
     return now() - world_.executor().last_program_turn() >= min_idle_time &&
            (faults.empty() || now() - faults.back().time >= min_time_since_fault) &&
-           world_.executor().is_quiet() && !world_.network().has_cuts() && world_.is_stable();
+           world_.executor().is_quiet() && !world_.network().has_cuts() &&
+           !world_.store().has_faults() && world_.is_stable();
 }
 
 // Returns the time of the next timer, reminder or fault, or else the time limit of the run.

@@ -2,8 +2,6 @@
 
 #include "node/cluster_member.hpp"
 #include "node/node.hpp"
-#include "sim/checks/reachability_check.hpp"
-#include "sim/invariants.hpp"
 #include "sim/model_session.hpp"
 
 namespace janus::detail {
@@ -65,32 +63,31 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
       timeline_(executor_.timeline()), network_(timeline_, mixed(seed + 0x7E7)),
       sockets_(timeline_, mixed(seed + 0x50C)),
       store_(timeline_, mixed(seed + 0x570),
-             {.violated = [this](std::string what) { record_violation(std::move(what)); },
-              .exchanged =
-                  [this] {
-                      check_members();
-                      check_progress();
-                  },
-              .stored = [this](std::uint64_t write_id) { checks_.commits.stored(write_id); }},
+             {.violated =
+                  [this](std::string what) { check_.verdict.record_violation(std::move(what)); },
+              .exchanged = [this] { check_.on_heartbeat(); },
+              .stored = [this](std::uint64_t write_id) { check_.checks.commits.stored(write_id); }},
              replication_for(settings_, seed))
 {
     sockets_.stalls = settings_.faults.chosen_by(seed).has("net");
     sockets_.hangs_up = settings_.faults.chosen_by(seed).has("hangup");
-    checks_.activations.rows = &store_.rows();
+    check_.checks.activations.rows = &store_.rows();
     executor_.world = this;
-    checks_.listener = settings_.listener;
+    check_.checks.listener = settings_.listener;
     // A single node is only observed for a listener, because observing bypasses the fast paths for
     // messages, and those need testing too.
     if (settings_.nodes > 1 || settings_.listener != nullptr) {
-        executor_.observe_with(observer_);
-        executor_.after_each_turn([this] { checks_.backpressure.drop_recovered_mailboxes(); });
+        executor_.observe_with(check_.observer);
+        executor_.after_each_turn(
+            [this] { check_.checks.backpressure.drop_recovered_mailboxes(); });
     }
     store_.failing_exchange = settings_.failing_exchange;
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
         start_another();
     }
     if (settings_.nodes > 1) {
-        record_violation(run_until_stable() ? "" : "the nodes have not found each other");
+        check_.verdict.record_violation(run_until_stable() ? ""
+                                                           : "the nodes have not found each other");
         FaultSchedule const planned = plan_faults(settings_.faults.chosen_by(seed), seed);
         for (ScheduledFault const& fault : settings_.schedule.value_or(planned)) {
             after(fault.time, [this, fault] { inject(fault); });
@@ -142,8 +139,8 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types)
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
         options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-                       &made.files, made.stores.get(), made.net.get(), made.sockets.get(), &checks_,
-                       types != nullptr ? types : settings_.types});
+                       &made.files, made.stores.get(), made.net.get(), made.sockets.get(),
+                       &check_.checks, types != nullptr ? types : settings_.types});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
         made.member = &made.system->node().join(made.clock);
@@ -173,24 +170,6 @@ std::vector<std::size_t> World::living() const
         if (nodes_[number]->system != nullptr) {
             all.push_back(number);
         }
-    }
-    return all;
-}
-
-std::vector<Peers*> World::living_peers()
-{
-    std::vector<Peers*> all;
-    for (std::size_t const number : living()) {
-        all.push_back(&peers(number));
-    }
-    return all;
-}
-
-std::vector<Runtime*> World::living_runtimes()
-{
-    std::vector<Runtime*> all;
-    for (std::size_t const number : living()) {
-        all.push_back(&node(number).runtime());
     }
     return all;
 }
@@ -239,8 +218,8 @@ void World::crash(std::size_t number, bool with_machine)
 {
     Machine& gone = *nodes_[number];
     Runtime const* const runtime = &gone.system->runtime();
-    Observing const observing(&observer_); // the checks must see the dropped messages
-    checks_.backpressure.forget(*runtime);
+    Observing const observing(&check_.observer); // the checks must see the dropped messages
+    check_.checks.backpressure.forget(*runtime);
     network_.close(number, with_machine);
     store_.session(number).close();
     gone.system->node().crash();
@@ -269,49 +248,6 @@ void World::leave_when_drained(std::size_t number)
     });
 }
 
-void World::check_members()
-{
-    std::set<StoreKey> served;
-    for (std::size_t const number : living()) {
-        Lease const& lease = member(number).placement().lease;
-        if (lease.is_held()) {
-            record_violation(duplicate_activation(served, member(number).placement()));
-        }
-        if (store_.is_behind(number)) {
-            continue;
-        }
-        if (lease.is_held() && !store_.membership().is_active(lease.holder())) {
-            record_violation("a node holds a lease, but is not a member");
-        }
-        if (lease.is_held()) {
-            record_violation(misplaced_grain(member(number).placement(), store_.rows()));
-        }
-        if (!lease.is_held() && member(number).readiness_problem().empty()) {
-            record_violation("a node reports that it is ready, but has no lease");
-        }
-    }
-    if (store_.membership().count(Member::dead) != 0) {
-        executor_.when_quiet([this] { record_violation(violated_invariant(living_peers())); });
-    }
-}
-
-void World::check_progress()
-{
-    bool is_calm = !network_.has_cuts() && !store_.has_faults() && frozen_.empty();
-    for (std::size_t const number : living()) {
-        if (store_.is_behind(number)) {
-            recovers_until_ = verdict_.now() + 5'000; // the node waits for unlisted members
-            checks_.order.forget_taken();
-        }
-        is_calm = is_calm && !member(number).placement().host.is_stopping();
-    }
-    verdict_.see(is_calm && verdict_.now() >= recovers_until_ && is_stable());
-    if (verdict_.now() - last_progress_check_ >= 1'000) {
-        last_progress_check_ = verdict_.now();
-        checks_.progress.check(living_runtimes(), store_.rows(), store_.membership());
-    }
-}
-
 void World::stop()
 {
     timeline_.forget(Timeline::fault_schedule); // no node may crash inside its own `stop`
@@ -324,11 +260,9 @@ void World::stop()
             crash(number);
         }
     }
-    record_violation(run_until_stable() ? ""
-                                        : "after healing, the nodes do not agree on the members");
-    if (!std::exchange(has_stopped_, true)) {
-        check_reachability(living_runtimes(), store_.rows(), executor_, verdict_);
-    }
+    check_.verdict.record_violation(
+        run_until_stable() ? "" : "after healing, the nodes do not agree on the members");
+    check_.find_all_grains();
     std::vector<Node*> stopping;
     for (std::size_t const number : living()) {
         stopping.push_back(&node(number).node());
@@ -336,32 +270,11 @@ void World::stop()
     Node::stop_programs(stopping);
 }
 
-// Each pair of nodes has one connection for messages and one for each node's probes.
-std::string World::leak()
-{
-    std::vector<Peers*> const nodes = living_peers();
-    for (Peers* const node : nodes) {
-        if (std::string found = unsettled_route(node->runtime()); !found.empty()) {
-            return found;
-        }
-    }
-    return network_.open_streams() > 3 * nodes.size() * (nodes.size() - 1)
-               ? "more connections are open than the nodes need"
-               : leak_after_stop(nodes);
-}
-
 void World::settle()
 {
-    if (settings_.nodes == 1) {
-        return;
+    if (settings_.nodes > 1) {
+        check_.check_at_rest();
     }
-    auto const is_at_rest = [](void* self) {
-        World& world = *static_cast<World*>(self);
-        return world.executor_.is_quiet() && world.leak().empty();
-    };
-    executor_.run_until(is_at_rest, this, timeline_.now() + seconds(30).nanoseconds());
-    record_violation(violated_invariant(living_peers()));
-    record_violation(leak());
 }
 
 int World::exit_code()

@@ -15,8 +15,7 @@
 #include <janus/seams.hpp>
 #include <janus/system.hpp>
 
-#include "message/observer.hpp"
-#include "sim/checks/checks.hpp"
+#include "sim/checks/cluster_check.hpp"
 #include "sim/fault_schedule.hpp"
 #include "sim/model_store.hpp"
 #include "sim/sim_executor.hpp"
@@ -105,7 +104,7 @@ public:
     // Lets the last bytes arrive and checks for leaks. Call it after `stop`.
     void settle();
     // Returns the first violated invariant (see invariants.hpp and checks/), or an empty string.
-    std::string const& violation() const noexcept { return verdict_.violation(); }
+    std::string const& violation() const noexcept { return check_.verdict.violation(); }
     // Returns 1 if a root supervisor has given up, and 0 otherwise.
     int exit_code();
 
@@ -114,33 +113,19 @@ private:
 
     void inject(ScheduledFault const& fault);
     void leave_when_drained(std::size_t number);
-    void check_members();
-    void check_progress();
-    std::vector<Runtime*> living_runtimes();
-    std::vector<Peers*> living_peers();
-    std::string leak();
-    void record_violation(std::string violation)
-    {
-        verdict_.record_violation(std::move(violation));
-    }
 
     std::uint64_t const seed_;
     Settings const settings_;
     Log& log_;
     Output& output_;
     ManualClock& clock_;
-    Verdict verdict_{clock_};
-    Checks checks_{verdict_};
-    Observer observer_{&checks_};
+    ClusterCheck check_{*this, clock_};
     SimExecutor executor_;
     Timeline& timeline_;
     SimNetwork network_;
     SimNetwork sockets_;
     ModelStore store_;
     ExpiringSet<std::size_t> frozen_{timeline_, [this](std::size_t node) { executor_.thaw(node); }};
-    std::int64_t last_progress_check_ = 0; // time of the last progress check, in milliseconds
-    std::int64_t recovers_until_ = 0;      // end of the recovery from a failover
-    bool has_stopped_ = false;
     std::vector<InjectedFault> injected_;
     std::vector<std::unique_ptr<Machine>> nodes_;
 };

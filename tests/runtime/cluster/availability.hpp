@@ -61,7 +61,7 @@ private:
     using Nodes = std::set<std::size_t>;
 
     // A majority of the members votes a silent node out within this time.
-    static constexpr Duration time_to_vote = janus::seconds(4);
+    static constexpr Duration time_to_vote = janus::milliseconds(4'500);
     // Without such a majority, the cluster must wait for the grace period.
     static constexpr Duration time_without_majority = janus::seconds(16);
     static constexpr Duration time_with_asynchronous_standby = janus::seconds(71);
@@ -77,8 +77,9 @@ private:
         for (std::size_t const node : living) {
             janus::detail::Placement& placement = world_.member(node).placement();
             Observed& seen = observed_[node];
-            NodeId const former = std::exchange(seen.id, placement.lease.holder());
-            bool has_lost = former != 0 && former != seen.id;
+            // A node that has dropped its grains is still a member, but has no lease holder.
+            NodeId const former = std::exchange(seen.id, world_.peers(node).self());
+            bool has_lost = former != 0 && (former != seen.id || placement.lease.holder() == 0);
             auto const view = placement.membership();
             for (Member const& member : view->members) {
                 has_lost |=

@@ -141,7 +141,7 @@ private:
         return availability_.was_any_locked() &&
                (call.is_nested ||
                 availability_.was_locked({std::string(janus::actor_traits<Ledger>::name),
-                                          *janus::encode(std::tuple{call.key})}));
+                                          *janus::detail::encode_key(std::tuple{call.key})}));
     }
 
     bool is_excused(janus::AskError const& error, Call const& call, bool was_promised) const

@@ -1,0 +1,42 @@
+#pragma once
+// ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
+// each other and with the store.
+
+#include "message/observer.hpp"
+#include "sim/checks/checks.hpp"
+
+namespace janus::detail {
+
+class Peers;
+class World;
+
+class ClusterCheck {
+public:
+    /// The constructor does not use `world`, which may still be under construction.
+    ClusterCheck(World& world, ManualClock& clock) : verdict(clock), world_(world) {}
+
+    /// Call it after each transaction on the membership table.
+    void on_heartbeat();
+    /// Runs the world until every node has found every grain's host. Only the first call does so.
+    void find_all_grains();
+    /// Lets the last bytes arrive, and checks for leaks. Call it after all actors have ended.
+    void check_at_rest();
+
+    Verdict verdict;
+    Checks checks{verdict};
+    Observer observer{&checks};
+
+private:
+    void check_members();
+    void check_progress();
+    std::string leak();
+    std::vector<Runtime*> living_runtimes();
+    std::vector<Peers*> living_peers();
+
+    World& world_;
+    std::int64_t last_progress_check_ms_ = 0;
+    std::int64_t recovers_until_ms_ = 0; // the end of the recovery from a failover
+    bool has_found_all_grains_ = false;
+};
+
+} // namespace janus::detail
