@@ -120,7 +120,7 @@ task: values seams memory scheduler message actor
 encoding: values scheduler message
 json: values encoding
 wire: values seams codec memory scheduler message actor
-peer: values codec seams scheduler message actor wire
+peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
 grain: values codec json seams memory scheduler message actor task store
 transport: platform seams

@@ -24,6 +24,7 @@
 #include "message/observer.hpp"
 #include "message/overflow.hpp"
 #include "message/receiving.hpp"
+#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -155,9 +156,18 @@ void reset_incarnation_state(Cell& cell)
     cold_state.traps_exits = false;
 }
 
+// Lets `is_alive` on other nodes know that the actor has closed its mailbox for good.
+void report_end_to_other_nodes(Cell const& cell) noexcept
+{
+    if (RemoteActors* const remote = cell.runtime->remote_actors) [[unlikely]] {
+        remote->local_actor_ended(address_of(cell));
+    }
+}
+
 void drain(Cell& cell) noexcept
 {
     cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
+    report_end_to_other_nodes(cell);
     absorb(cell);
     while (Envelope* const envelope = cell.queue) {
         cell.queue = envelope->next;
@@ -383,8 +393,11 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     Phase const phase = phase_of(cell);
     trace_actor(cell, TraceEvent::Kind::ended, &reason);
     // Close the inbox first, so that a caller whose ask fails now does not see the actor as alive.
-    if (!comes_back(cell) && (cell.inbox.load(std::memory_order_relaxed) & closed) == 0) {
-        cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
+    if (!comes_back(cell)) {
+        if ((cell.inbox.load(std::memory_order_relaxed) & closed) == 0) {
+            cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
+        }
+        report_end_to_other_nodes(cell);
     }
     if (!reason.is_abnormal()) {
         destroy_incarnation(cell, nullptr);

@@ -2,6 +2,7 @@
 
 #include "message/grain_directory.hpp"
 #include "message/node_directory.hpp"
+#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -12,8 +13,8 @@ bool is_alive(Address address) noexcept
         return false;
     }
     if (address.cell->generation.load(std::memory_order_acquire) != address.generation) {
-        // Only its own node knows whether a remote actor has ended, so assume that it is alive.
-        return address.is_grain() || (is_elsewhere(address) && !is_node_lost(address));
+        return address.is_grain() || (is_elsewhere(address) &&
+                                      address.cell->runtime->remote_actors->check_alive(address));
     }
     return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0;
 }

@@ -5,6 +5,7 @@
 #include "message/actor_life.hpp"
 #include "message/inbox_level.hpp"
 #include "message/node_directory.hpp"
+#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -35,7 +36,7 @@ bool has_capacity(Address address, Level more) noexcept
 {
     Cell const& cell = *address.cell;
     if (is_elsewhere(address)) [[unlikely]] {
-        return cell.runtime->nodes->can_accept(address, false);
+        return cell.runtime->remote_actors->has_capacity(address);
     }
     std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
     return cell.generation.load(std::memory_order_relaxed) != address.generation ||

@@ -8,6 +8,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
+#include "message/admitted_mark.hpp"
 #include "message/backpressure.hpp"
 #include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
@@ -15,6 +16,7 @@
 #include "message/inbox_level.hpp"
 #include "message/node_directory.hpp"
 #include "message/overflow.hpp"
+#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "platform/prefetch.hpp"
@@ -128,17 +130,35 @@ Delivery deliver_there(Address to, Envelope* envelope, Limit limit) noexcept
     return push(*to.cell, envelope, limit);
 }
 
+// Predicts what happens to a message for another node that may not exceed the limits. Only that
+// node judges a request, because it can still report a refusal, and because its view is never
+// outdated.
+Delivery predict_strict_remote(Address to, Envelope const& envelope) noexcept
+{
+    RemoteActors& remote = *to.cell->runtime->remote_actors;
+    if (envelope.slot == 0) {
+        return remote.predict_try_send(to);
+    }
+    return remote.is_queue_full(to) ? Delivery::full : Delivery::delivered;
+}
+
 Delivery send_to_peer(Address to, Envelope* envelope, Limit limit) noexcept
 {
-    bool const can_accept = to.cell->runtime->nodes->can_accept(to, limit == Limit::strict);
-    if (!can_accept && limit == Limit::strict) {
-        return Delivery::full;
+    Delivery outcome = Delivery::delivered;
+    if (limit == Limit::strict) {
+        outcome = predict_strict_remote(to, *envelope);
+        if (outcome != Delivery::delivered) {
+            return outcome;
+        }
+    } else if (!to.cell->runtime->remote_actors->has_capacity(to)) {
+        outcome = Delivery::overfull;
     }
     to.cell->backlog.fetch_add(level_of(*envelope), std::memory_order_relaxed);
     auto signal = std::make_unique<Signal>(Signal::Kind::forward);
     signal->envelope = envelope;
+    signal->is_admitted = limit == Limit::strict || limit == Limit::admitted;
     post_signal(to, std::move(signal));
-    return can_accept ? Delivery::delivered : Delivery::overfull;
+    return outcome;
 }
 
 // Retries at a grain's current cell, because a reference may still name the cell of an earlier
@@ -220,7 +240,7 @@ bool is_taken(Delivery outcome) noexcept
 Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effects) noexcept
 {
     if (is_elsewhere(to)) {
-        return to.cell->runtime->nodes->can_accept(to, true) ? Delivery::delivered : Delivery::full;
+        return predict_strict_remote(to, envelope);
     }
     if (to.cell != nullptr && to.is_grain() &&
         to.cell->generation.load(std::memory_order_acquire) != to.generation) {
@@ -320,6 +340,23 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     }
 }
 
+// Implements `try_send` for a grain of a cluster, whose local cell may only forward to the host.
+[[gnu::noinline]] Delivery post_to_grain_if_capacity(Address to, Envelope* envelope) noexcept
+{
+    if (to.cell->runtime->remote_actors->is_full_on_its_host(to)) {
+        drop_undelivered(to, envelope, Delivery::full);
+        return Delivery::full;
+    }
+    bool const is_current = to.cell->generation.load(std::memory_order_acquire) == to.generation;
+    if (Cell const* const cell = is_current ? to.cell : present_address(to).cell) {
+        MailboxPolicy const policy = cell->kind.load(std::memory_order_relaxed)->limits.policy;
+        if (policy == MailboxPolicy::reject || policy == MailboxPolicy::drop_new) {
+            add_admitted_mark(*envelope);
+        }
+    }
+    return post_within(to, envelope, Limit::strict);
+}
+
 } // namespace
 
 Delivery post(Address to, Envelope* envelope) noexcept
@@ -359,12 +396,15 @@ void post_from_turn(Address to, Envelope* envelope) noexcept
 
 Delivery post_if_capacity(Address to, Envelope* envelope) noexcept
 {
+    if (to.is_grain() && to.cell->runtime->remote_actors != nullptr) {
+        return post_to_grain_if_capacity(to, envelope);
+    }
     return post_within(to, envelope, Limit::strict);
 }
 
-void post_admitted(Address to, Envelope* envelope) noexcept
+Delivery post_admitted(Address to, Envelope* envelope) noexcept
 {
-    post_within(to, envelope, Limit::admitted);
+    return post_within(to, envelope, Limit::admitted);
 }
 
 void post_unlimited(Address to, Envelope* envelope) noexcept
@@ -411,7 +451,7 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
         return;
     }
     // If the message cannot be delivered, it is dropped and its reply fails with the reason.
-    post_if_capacity(to, envelope);
+    post_within(to, envelope, Limit::strict);
 }
 
 void wake(Cell& cell) noexcept

@@ -11,7 +11,7 @@ namespace janus::detail {
 // Delivers at once, even if the mailbox is full or the turn's effects are being held back.
 void post_unlimited(Address to, Envelope* envelope) noexcept;
 /// Delivers a held message that was promised a place, even if the mailbox has filled up since.
-void post_admitted(Address to, Envelope* envelope) noexcept;
+Delivery post_admitted(Address to, Envelope* envelope) noexcept;
 // Forwards the cell's first queued message, which must exist. Call it only in the cell's turn.
 void forward_message(Cell& cell, Address to) noexcept;
 

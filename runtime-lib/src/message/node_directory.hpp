@@ -15,11 +15,6 @@ public:
     virtual NodeId home_of(Address actor) noexcept = 0;
     // Returns a description for the log, such as `node 'a'`.
     virtual std::string describe(NodeId node) = 0;
-    // Returns whether a message to a remote actor can be accepted. `is_strict` means that the
-    // message would be refused instead of pausing its sender.
-    virtual bool can_accept(Address actor, bool is_strict) noexcept = 0;
-    // Called when a request that was forwarded through this peer is abandoned.
-    virtual void request_abandoned(Cell& peer) noexcept = 0;
 
 protected:
     ~NodeDirectory() = default;

@@ -14,6 +14,7 @@
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
+#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -106,7 +107,7 @@ void abandon(ReplySlot& slot) noexcept
 {
     slot.abandoned.store(true, std::memory_order_seq_cst);
     if (Cell* const handler = slot.handler.load(std::memory_order_seq_cst)) {
-        is_elsewhere({handler}) ? handler->runtime->nodes->request_abandoned(*handler)
+        is_elsewhere({handler}) ? handler->runtime->remote_actors->request_abandoned(*handler)
                                 : wake(*handler);
     }
 }

@@ -35,6 +35,7 @@ class Network;
 class NodeDirectory;
 class NodeNetwork;
 class Observer;
+class RemoteActors;
 class RootSupervisors;
 
 class Runtime final : public Scheduler, public ReplyListener {
@@ -115,8 +116,9 @@ public:
     NameRegistry* names = nullptr;
     GrainDirectory* grains = nullptr;
     RootSupervisors* root_supervisors = nullptr;
-    NodeDirectory* nodes = nullptr;      // null unless the node is in a cluster
-    ProgramTypes const* types = nullptr; // null if the node has all types of the process
+    NodeDirectory* nodes = nullptr;        // null unless the node is in a cluster
+    RemoteActors* remote_actors = nullptr; // null unless the node is in a cluster
+    ProgramTypes const* types = nullptr;   // null if the node has all types of the process
     // These are the same objects as `grains` and `nodes`, for the layers that know their types.
     GrainHost* grain_host = nullptr;
     ClusterMember* cluster_member = nullptr;

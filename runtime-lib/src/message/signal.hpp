@@ -42,6 +42,7 @@ struct Signal : Pooled {
     Signal* next = nullptr;
     Address to; // set when it is posted
     Kind kind;
+    bool is_admitted = false; // for `forward`: `try_send` has accepted the message
     Address from;
     Pid pid;
     std::uint64_t monitor = 0; // the number of the monitor concerned

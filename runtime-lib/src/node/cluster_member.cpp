@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "peer/peer.hpp"
 #include "platform/platform.hpp"
 
 namespace janus::detail {
@@ -86,16 +85,6 @@ std::string ClusterMember::describe(NodeId node)
     auto const membership = placement_.membership();
     Member const* const member = membership->find(node);
     return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
-}
-
-bool ClusterMember::can_accept(Address actor, bool is_strict) noexcept
-{
-    return static_cast<Peer*>(actor.cell->body)->can_accept(actor, is_strict);
-}
-
-void ClusterMember::request_abandoned(Cell& peer) noexcept
-{
-    post_to_peer(peer, [](Peer& remote) { remote.mark_abandoned_calls(); });
 }
 
 std::string ClusterMember::readiness_problem()

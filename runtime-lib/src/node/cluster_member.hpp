@@ -45,8 +45,6 @@ public:
 
     NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
     std::string describe(NodeId node) override;
-    bool can_accept(Address actor, bool is_strict) noexcept override;
-    void request_abandoned(Cell& peer) noexcept override;
 
 private:
     void on_view_changed(ViewChange const& change) override;

@@ -5,8 +5,8 @@ namespace janus::detail {
 void BulkLane::add(Address to, std::string frame)
 {
     size_ += frame.size();
-    ++receivers_[key_of(to)];
-    waiting_.emplace_back(key_of(to), std::move(frame));
+    ++receivers_[receiver_key(to)];
+    waiting_.emplace_back(receiver_key(to), std::move(frame));
 }
 
 void BulkLane::feed(ReliableLink& link)

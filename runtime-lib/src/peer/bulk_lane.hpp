@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 
+#include "peer/peer_context.hpp"
 #include "peer/reliable_link.hpp"
 
 namespace janus::detail {
@@ -21,8 +22,13 @@ public:
     static constexpr std::size_t piece = std::size_t{64} << 10;
     // The receiver under which replies are queued, because their real receiver is unknown.
     static constexpr Address caller{};
+    // The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
+    static constexpr Address features{nullptr, 0, 1};
 
-    bool holds(Address to) const { return !waiting_.empty() && receivers_.contains(key_of(to)); }
+    bool holds(Address to) const
+    {
+        return !waiting_.empty() && receivers_.contains(receiver_key(to));
+    }
     bool takes(Address to, std::size_t size) const { return size > piece || holds(to); }
     std::size_t size() const noexcept { return size_; }
     void add(Address to, std::string frame);
@@ -44,12 +50,9 @@ public:
     bool is_acked(SendPosition position, ReliableLink const& link) const noexcept;
 
 private:
-    using Key = std::pair<std::uint32_t, std::uint32_t>;
-    static Key key_of(Address to) { return {to.generation, to.is_grain() ? 0 : to.number}; }
-
-    std::deque<std::pair<Key, std::string>> waiting_;
-    std::map<Key, std::size_t> receivers_; // number of queued frames for each receiver
-    std::size_t fed_ = 0;                  // bytes of the first frame that have been sent
+    std::deque<std::pair<std::uint64_t, std::string>> waiting_;
+    std::map<std::uint64_t, std::size_t> receivers_; // number of queued frames for each receiver
+    std::size_t fed_ = 0;                            // bytes of the first frame that have been sent
     std::size_t size_ = 0;
     std::uint64_t total_fed_ = 0;
     std::uint64_t last_piece_end_ = 0; // the link's position after the last piece

@@ -1,7 +1,10 @@
 #pragma once
 // ExportedActors lists the local actors that other nodes may send to, because a reference to them
-// has been sent. Entries are removed after their actors have ended. It is thread-safe.
+// has been sent, and the nodes that are notified when such an actor ends. Entries are removed some
+// time after their actors have ended. It is thread-safe.
 
+#include <array>
+#include <atomic>
 #include <cstdint>
 #include <unordered_map>
 
@@ -9,23 +12,57 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/protocols.hpp>
 
+#include "message/node_directory.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
 
+/// A set of nodes in one word, which may report nodes that were never added.
+class NodeFilter {
+public:
+    void add(NodeId node) noexcept { bits_ |= bit_of(node); }
+    bool may_contain(NodeId node) const noexcept { return (bits_ & bit_of(node)) != 0; }
+    bool is_empty() const noexcept { return bits_ == 0; }
+
+private:
+    static std::uint64_t bit_of(NodeId node) noexcept { return std::uint64_t{1} << node % 64; }
+
+    std::uint64_t bits_ = 0;
+};
+
+/// Returns whether a local plain actor has ended and will not be restarted. In contrast, `is_alive`
+/// is also false for a moment while a supervised actor stops. A null address counts as ended.
+bool has_ended_for_good(Address actor) noexcept;
+
 class ExportedActors {
 public:
     void add(Address actor);
-    // Returns a null address if the actor was not exported or does not accept all of `protocols`.
+    /// Works like `add`, and records that `holder` is to be notified when the actor ends. Returns
+    /// false if the actor has already ended, in which case the caller must notify the holder.
+    bool add_for(Address actor, NodeId holder);
+    /// Removes and returns the nodes to notify. Call it after the actor's mailbox has been closed.
+    NodeFilter take_holders(Address actor);
+    /// Returns a null address if the actor was not exported or does not accept all of `protocols`.
     Address find(std::uint32_t number, std::uint32_t generation, Protocols const& protocols);
-    std::size_t size();
 
 private:
     struct Entry {
         Address actor;
         ActorKind const* kind;
+        NodeFilter holders{};
     };
 
+    // These two require the lock.
+    Entry& entry_for(Address actor);
+    NodeFilter clear_holders(Entry& entry);
+    std::atomic<std::uint32_t>& held_count(Address actor) noexcept
+    {
+        return held_counts_[actor.number % held_counts_.size()];
+    }
+
+    // Counts the entries that have holders, by a hash of their number. Every actor that ends looks
+    // here first, so that most of them need no lock.
+    std::array<std::atomic<std::uint32_t>, 4'096> held_counts_{};
     Lock lock_;
     std::unordered_map<std::uint32_t, Entry> actors_; // by number
     std::size_t next_sweep_ = 64;

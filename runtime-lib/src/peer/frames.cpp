@@ -47,6 +47,13 @@ void FrameReader::add(std::string_view piece)
     bytes_ += piece;
 }
 
+bool FrameReader::is_ready() const noexcept
+{
+    std::string_view const rest = std::string_view(bytes_).substr(read_);
+    return rest.size() >= length_size &&
+           (length_at(rest) > largest_ || length_at(rest) <= rest.size() - length_size);
+}
+
 std::optional<Frame> FrameReader::next()
 {
     std::string_view const rest = std::string_view(bytes_).substr(read_);

@@ -23,7 +23,7 @@ namespace janus::detail {
 
 enum class FrameKind : std::uint8_t {
     hello = 1, // the handshake, which each side sends first
-    received,  // acknowledges the bytes of `message` and all later kinds
+    received,  // acknowledges the bytes of `message` and all later kinds; also the heartbeat
     probe,     // sent on dedicated connections
     message,
     reply,
@@ -32,7 +32,9 @@ enum class FrameKind : std::uint8_t {
     mailbox,
     types,
     cancel,
-    piece // a part of a frame that is too large to send at once
+    piece, // a part of a frame that is too large to send at once
+    watch,
+    ended
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -104,8 +106,9 @@ struct MessageHead {
     ActorName to;
     String type; // see `wire_names_of`
     std::uint32_t revision = 0;
-    List<ActorName> callers; // see remote_chain.hpp
-    std::int64_t delay = 0;  // milliseconds left on a timer that migrates with its grain
+    List<ActorName> callers;  // see remote_chain.hpp
+    std::int64_t delay = 0;   // milliseconds left on a timer that migrates with its grain
+    bool is_admitted = false; // `try_send` has accepted the message, so it must not be refused
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -114,6 +117,7 @@ struct MessageHead {
         archive& boost::serialization::make_nvp("revision", revision);
         archive& boost::serialization::make_nvp("callers", callers);
         archive& boost::serialization::make_nvp("delay", delay);
+        archive& boost::serialization::make_nvp("admitted", is_admitted);
     }
 };
 
@@ -179,15 +183,44 @@ struct ControlFrame {
     }
 };
 
+// Reports the state of a mailbox to a node that sends to it.
 struct MailboxFrame {
     static constexpr FrameKind kind = FrameKind::mailbox;
+    enum State : std::uint8_t {
+        has_capacity,
+        overfilled, // `try_send` is refused, and senders pause
+        full        // only `try_send` is refused
+    };
+
     ActorName actor;
-    bool is_full = false;
+    std::uint8_t state = has_capacity;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("actor", actor);
-        archive& boost::serialization::make_nvp("is_full", is_full);
+        archive& boost::serialization::make_nvp("state", state);
+    }
+};
+
+// Asks the actor's node to send an EndedFrame as soon as the actor has ended.
+struct WatchFrame {
+    static constexpr FrameKind kind = FrameKind::watch;
+    ActorName actor;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("actor", actor);
+    }
+};
+
+// Reports that an actor of the sending node has ended for good.
+struct EndedFrame {
+    static constexpr FrameKind kind = FrameKind::ended;
+    ActorName actor;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("actor", actor);
     }
 };
 
@@ -248,8 +281,8 @@ public:
     void allow(std::size_t largest) noexcept { largest_ = largest; }
     void add(std::string_view piece);
     std::optional<Frame> next();
-    // Returns the bytes that have arrived but have not been read.
-    std::string rest() const { return bytes_.substr(read_); }
+    // Returns whether `next` needs no more bytes to return a frame or to fail.
+    bool is_ready() const noexcept;
     // Returns whether a frame had an invalid length, which makes the rest of the stream unreadable.
     bool failed() const noexcept { return failed_; }
 

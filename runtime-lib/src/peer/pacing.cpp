@@ -25,15 +25,15 @@ bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten)
     return try_yield(cell);
 }
 
-void Pacing::poll(Cell& cell, ReliableLink& link)
+void Pacing::poll(Cell& cell, Stream* stream)
 {
     Runtime& runtime = *cell.runtime;
     Worker* const worker = this_thread().worker;
-    if (worker == nullptr || !worker->is_empty()) {
+    if (stream == nullptr || worker == nullptr || !worker->is_empty()) {
         return;
     }
     polling_.with([&](auto has_time) {
-        return link.poll(
+        return stream->poll(
             [&] { return has_time() && cell.signals.load() == nullptr && !runtime.has_shared(); });
     });
 }

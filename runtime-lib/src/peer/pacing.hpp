@@ -2,8 +2,9 @@
 // Pacing decides when a peer trades a few microseconds of latency for fewer system calls and thread
 // wake-ups. It does nothing in simulations, which have no workers. Use it only in the peer's turn.
 
+#include <janus/detail/seams/net.hpp>
+
 #include "message/runtime.hpp"
-#include "peer/reliable_link.hpp"
 #include "seams/busy_poll.hpp"
 
 namespace janus::detail {
@@ -15,8 +16,8 @@ public:
     // Yields like `try_yield` while messages are streaming, so that more of them share one write.
     bool waits_for_more(Cell& cell, std::size_t unwritten);
     // Polls briefly after a request or a reply was sent, because the next frame often arrives
-    // sooner than a thread could wake up.
-    void poll(Cell& cell, ReliableLink& link);
+    // sooner than a thread could wake up. `stream` is null while the link is down.
+    void poll(Cell& cell, Stream* stream);
 
 private:
     std::int64_t written_ = 0; // time of the last write, in nanoseconds

@@ -6,15 +6,25 @@
 
 #include "message/grain_directory.hpp"
 #include "peer/peer.hpp"
+#include "peer/peers.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+bool is_local_plain_actor(Address actor) noexcept
+{
+    return !actor.is_grain() && !is_elsewhere(actor);
+}
+
+} // namespace
 
 std::uint64_t PeerReferences::this_node() const noexcept
 {
     return peers_.self();
 }
 
-ActorName PeerReferences::export_actor(Address actor)
+ActorName PeerReferences::identify(Address actor) const
 {
     ActorName name;
     GrainDirectory* const grains = peers_.runtime().grains; // null late in the shutdown
@@ -26,11 +36,39 @@ ActorName PeerReferences::export_actor(Address actor)
         name.number = actor.number;
         name.generation = actor.generation;
         name.node = peers_.home_of(actor);
-        if (name.node == peers_.self()) {
-            peers_.exported().add(actor);
-        }
     }
     return name;
+}
+
+ActorName PeerReferences::name_of(Address actor)
+{
+    if (is_local_plain_actor(actor)) {
+        peers_.exported().add(actor);
+    }
+    return identify(actor);
+}
+
+ActorName PeerReferences::export_actor(Address actor)
+{
+    report_end_of(actor);
+    return identify(actor);
+}
+
+void PeerReferences::report_end_of(Address actor)
+{
+    if (is_local_plain_actor(actor) && !peers_.exported().add_for(actor, node_)) {
+        send_ended(actor);
+    }
+}
+
+void PeerReferences::send_ended(Address actor) const
+{
+    EndedFrame const frame{{peers_.self(), actor.number, actor.generation, {}, {}}};
+    handle_.post([frame](Peer& peer) {
+        if (peer.is_member()) {
+            peer.queue().send(frame);
+        }
+    });
 }
 
 void PeerReferences::report_unsent_reply(std::string_view reason)
@@ -45,26 +83,27 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
                                              protocols);
     }
     // No actor has such a generation, and it would be mistaken for a local grain or a peer.
-    if (name.number == 0 || name.generation == Peer::own_generation ||
+    if (name.number == 0 || name.generation == peer_generation ||
         (name.generation & grain_generation) != 0) {
         return {};
     }
     if (name.node == peers_.self()) {
         return peers_.exported().find(name.number, name.generation, protocols);
     }
-    Cell* const target = peers_.cell_for_named(name.node);
-    return target != nullptr ? Address{target, name.generation, name.number} : Address{};
+    PeerDirectory::Entry const* const home = peers_.directory().of_named(name.node);
+    return home != nullptr ? Address{home->handle.cell, name.generation, name.number} : Address{};
 }
 
 void PeerReferences::call_opened(std::uint64_t call, ReplySlot& slot)
 {
-    static_cast<Peer*>(peer_cell_.body)->incoming_calls().open(call, slot);
+    handle_.peer->calls().incoming().open(call, slot);
 }
 
 void PeerReferences::send_reply(std::uint64_t call, EncodedReply reply) noexcept
 {
-    auto const kept = std::make_shared<EncodedReply>(std::move(reply));
-    post_to_peer(peer_cell_, [call, kept](Peer& peer) { peer.reply(call, std::move(*kept)); });
+    handle_.post([call, reply = std::move(reply)](Peer& peer) mutable {
+        peer.send_reply(call, std::move(reply));
+    });
 }
 
 std::int64_t PeerReferences::elapsed_milliseconds() noexcept

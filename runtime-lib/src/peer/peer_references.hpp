@@ -5,6 +5,8 @@
 #include <atomic>
 #include <cstdint>
 
+#include "message/node_directory.hpp"
+#include "peer/peer_handle.hpp"
 #include "wire/references.hpp"
 
 namespace janus::detail {
@@ -13,8 +15,18 @@ class Peers;
 
 class PeerReferences final : public ReferenceTable {
 public:
-    // `target` is the peer's cell.
-    PeerReferences(Peers& peers, Cell& target) : peers_(peers), peer_cell_(target) {}
+    /// `handle` leads to the peer for `node`, and must outlive this object.
+    PeerReferences(Peers& peers, NodeId node, PeerHandle const& handle)
+        : peers_(peers), node_(node), handle_(handle)
+    {}
+
+    /// Returns the actor's name, and allows the other node to send to it. Unlike `export_actor`, it
+    /// is for names that do not reach the program, so the actor's end is not reported.
+    ActorName name_of(Address actor);
+    /// Ensures that the other node is notified when the actor ends, if it is a local plain actor.
+    void report_end_of(Address actor);
+    /// Notifies the other node that a local actor has ended.
+    void send_ended(Address actor) const;
 
     std::uint64_t this_node() const noexcept override;
     ActorName export_actor(Address actor) override;
@@ -26,8 +38,11 @@ public:
     std::int64_t elapsed_milliseconds() noexcept override;
 
 private:
+    ActorName identify(Address actor) const;
+
     Peers& peers_;
-    Cell& peer_cell_;
+    NodeId const node_;
+    PeerHandle const& handle_;
     std::atomic<std::uint64_t> next_call_{1};
 };
 

@@ -2,237 +2,187 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "actor/lifecycle.hpp"
 #include "peer/peer.hpp"
 
 namespace janus::detail {
 
-// The state of an incoming stream, which belongs to no peer until its handshake has arrived.
-struct Peers::Handshake {
-    std::uint64_t const number;
-    FrameReader reader{};
-    Cell* peer = nullptr;           // set after the handshake of a message connection
-    std::optional<NodeId> prober{}; // set instead for a probe connection
-    bool has_probed = false;        // since the last idle check
-};
+namespace {
+
+void on_control_frame(Peer& peer, ControlFrame frame)
+{
+    PeerContext const& context = peer.context();
+    if (Address const grain = context.references.import_actor(frame.grain, {}); grain.is_grain()) {
+        frame.control.from = context.node;
+        context.runtime.grains->tell(grain, std::move(frame.control));
+    } else {
+        context.reject(Rejected::receiver,
+                       "a control message for a grain that this program cannot host");
+    }
+}
+
+} // namespace
 
 Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
     : runtime_(runtime), net_(net), cluster_(std::move(cluster)), rejections_(runtime.log())
-{}
+{
+    Peer::add_own_frames(frames_);
+    frames_.add<ControlFrame>(&on_control_frame);
+    runtime_.remote_actors = this;
+}
 
 std::string Peers::listen(std::string const& address)
 {
     return net_.listen(address, [this](std::unique_ptr<Stream> stream) {
-        stream ? accept(std::move(stream)) : void();
+        if (stream != nullptr) {
+            acceptor_.accept(std::move(stream));
+        }
     });
 }
 
+// -- membership
+
 void Peers::begin_as(NodeId self)
 {
-    probers_.clear();
-    LockGuard const guard(lock_);
-    self_.store(self);
-    for (auto const& [node, target] :
-         former_peers_.emplace_back(std::exchange(peers_by_node_, {}))) {
-        post_to_peer(*target.cell, [](Peer& peer) { peer.lost(); });
+    acceptor_.close_probe_connections();
+    for (PeerDirectory::Entry const* const former : directory_.begin_as(self)) {
+        former->handle.post([](Peer& peer) { peer.lost(); });
     }
+}
+
+void Peers::joined(NodeId node, std::string const& address)
+{
+    directory_.of(node).handle.post([address](Peer& peer) { peer.joined(address); });
+}
+
+void Peers::lost(NodeId node)
+{
+    directory_.of(node).handle.post([](Peer& peer) { peer.lost(); });
+}
+
+// -- sending
+
+void Peers::send_framed(NodeId node, std::string frame)
+{
+    directory_.of(node).handle.post([frame = std::move(frame)](Peer& peer) mutable {
+        peer.send_frame(BulkLane::features, std::move(frame));
+    });
 }
 
 void Peers::tell(Address grain, GrainControl control)
 {
-    post_to_peer(*grain.cell,
-                 [grain, control = std::move(control)](Peer& peer) { peer.tell(grain, control); });
-}
-
-void Peers::keep_until_acked(Cell& target, std::shared_ptr<void const> token)
-{
-    post_to_peer(target, [token = std::move(token)](Peer& peer) { peer.keep_until_acked(token); });
+    handle_of(*grain.cell).post([grain, control = std::move(control)](Peer& peer) mutable {
+        ControlFrame const frame{peer.context().references.name_of(grain), std::move(control)};
+        peer.send_frame(grain, to_frame(frame));
+    });
 }
 
 void Peers::send_timer(Address grain, SuspendedTimer timer)
 {
-    post_to_peer(*grain.cell, [this, grain, timer = std::move(timer)](Peer& peer) mutable {
+    handle_of(*grain.cell).post([this, grain, timer = std::move(timer)](Peer& peer) mutable {
+        std::int64_t const left = timer.due - runtime_.elapsed_milliseconds();
         peer.send_message(grain, timer.envelope.release(),
-                          std::max<std::int64_t>(timer.due - runtime_.elapsed_milliseconds(), 0));
+                          {.delay = std::max<std::int64_t>(left, 0)});
     });
 }
 
 void Peers::transfer_message(Address grain, OwnedEnvelope message)
 {
-    post_to_peer(*grain.cell, [grain, message = std::move(message)](Peer& peer) mutable {
-        peer.send_message(grain, message.release(), MessageHead::overdue);
+    handle_of(*grain.cell).post([grain, message = std::move(message)](Peer& peer) mutable {
+        peer.send_message(grain, message.release(), {.delay = MessageHead::overdue});
     });
 }
 
-Cell* Peers::known(NodeId node)
+void Peers::keep_until_acked(Cell& target, std::shared_ptr<void const> token)
 {
-    LockGuard const guard(lock_);
-    auto const found = peers_by_node_.find(node);
-    return found == peers_by_node_.end() ? nullptr : found->second.cell;
+    handle_of(target).post([token = std::move(token)](Peer& peer) mutable {
+        peer.queue().keep_until_acked(std::move(token));
+    });
 }
 
-Cell& Peers::cell_for(NodeId node)
-{
-    LockGuard const guard(lock_);
-    PeerEntry& target = peers_by_node_[node];
-    if (target.cell == nullptr) {
-        Cell& cell = open_cell(runtime_.allocate_unused_cell(runtime_.new_number()));
-        cell.owner.store(Owner::peer, std::memory_order_relaxed);
-        target.cell = &cell;
-        target.references = std::make_unique<PeerReferences>(*this, cell);
-        cell.body = new Peer(cell, *this, node, *target.references);
-        runtime_.ready(cell);
-    }
-    return *target.cell;
-}
+// -- state
 
-Cell* Peers::cell_for_named(NodeId node)
+List<NodeId> Peers::disconnected() const
 {
-    constexpr std::size_t max_unknown_nodes = 1'024;
-    {
-        LockGuard const guard(lock_);
-        if (!peers_by_node_.contains(node) && named_++ >= max_unknown_nodes) {
-            return nullptr;
+    List<NodeId> nodes;
+    directory_.for_each([&](PeerDirectory::Entry const& entry) {
+        if (entry.handle.peer->is_link_down()) {
+            nodes.push(entry.node);
         }
-    }
-    return &cell_for(node);
+    });
+    return nodes;
 }
 
-std::map<NodeId, Peer const*> Peers::all()
+NodeId Peers::home_of(Address actor) const noexcept
 {
-    LockGuard const guard(lock_);
+    return is_elsewhere(actor) ? directory_.of(*actor.cell).node : self();
+}
+
+std::map<NodeId, Peer const*> Peers::all() const
+{
     std::map<NodeId, Peer const*> peers;
-    for (auto const& [node, target] : peers_by_node_) {
-        peers.emplace(node, static_cast<Peer const*>(target.cell->body));
-    }
+    directory_.for_each(
+        [&](PeerDirectory::Entry const& entry) { peers.emplace(entry.node, entry.handle.peer); });
     return peers;
 }
 
-NodeId Peers::home_of(Address actor) noexcept
+// -- RemoteActors
+
+bool Peers::has_capacity(Address actor) noexcept
 {
-    return is_elsewhere(actor) ? static_cast<Peer*>(actor.cell->body)->node() : self();
+    return handle_of(*actor.cell).peer->backpressure().has_capacity(actor);
 }
 
-void Peers::joined(NodeId node, std::string const& address)
+bool Peers::is_queue_full(Address actor) noexcept
 {
-    post_to_peer(cell_for(node), [address](Peer& peer) { peer.joined(address); });
+    return handle_of(*actor.cell).peer->backpressure().is_queue_full();
 }
 
-void Peers::lost(NodeId node)
+Delivery Peers::predict_try_send(Address actor) noexcept
 {
-    post_to_peer(cell_for(node), [](Peer& peer) { peer.lost(); });
-}
-
-void Peers::accept(std::unique_ptr<Stream> stream)
-{
-    constexpr std::size_t max_unauthenticated = 256;
-    if (unauthenticated_.size() == max_unauthenticated) {
-        rejections_.add(Rejected::unauthenticated,
-                        "a connection is closed: it has not completed the handshake");
-        unauthenticated_.erase(unauthenticated_.begin());
+    Peer& peer = *handle_of(*actor.cell).peer;
+    if (is_node_lost(actor) || peer.liveness().has_ended(actor)) {
+        return Delivery::dead;
     }
-    auto const handshake = std::make_shared<Handshake>(Handshake{new_number()});
-    Stream& accepted = *(unauthenticated_[handshake->number] = std::move(stream));
-    close_when_silent(handshake);
-    accepted.read([this, handshake](std::string_view piece) { read_handshake(*handshake, piece); });
+    bool const is_full =
+        peer.backpressure().is_queue_full() || peer.backpressure().is_mailbox_full(actor);
+    return is_full ? Delivery::full : Delivery::delivered;
 }
 
-// Closes an idle connection, because nothing else would detect that the other machine is gone.
-void Peers::close_when_silent(std::weak_ptr<Handshake> open)
+bool Peers::is_full_on_its_host(Address grain) noexcept
 {
-    net_.after(10'000, [this, open] {
-        if (auto const handshake = open.lock();
-            handshake && std::exchange(handshake->has_probed, false)) {
-            close_when_silent(open);
-        } else if (handshake) {
-            unauthenticated_.erase(handshake->number);
-            probers_.erase(handshake->number);
-        }
-    });
+    return totals_.full_grains.contains(grain);
 }
 
-bool Peers::validate_hello(Option<Hello> const& hello)
+bool Peers::check_alive(Address actor) noexcept
 {
-    auto const refuse = [this](Rejected what, std::string const& reason) {
-        rejections_.add(what, fmt::format("a connection is refused: {}", reason));
+    if (is_node_lost(actor)) {
         return false;
-    };
-    if (hello.is_none()) {
-        return refuse(Rejected::unauthenticated,
-                      "it does not come from a Janus node, or only the other side uses --tls");
     }
-    if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
-        return refuse(Rejected::unauthenticated, conflict);
+    PeerHandle const& handle = handle_of(*actor.cell);
+    RemoteLiveness::Status const status = handle.peer->liveness().watch(actor);
+    if (status == RemoteLiveness::Status::unknown) {
+        handle.post([actor](Peer& peer) {
+            peer.send_frame(actor, to_frame(WatchFrame{peer.context().references.name_of(actor)}));
+        });
     }
-    if (hello->cluster.view() != cluster_) {
-        return refuse(Rejected::unauthenticated,
-                      fmt::format("it belongs to the cluster '{}', but this node belongs to '{}'",
-                                  hello->cluster.view(), cluster_));
-    }
-    if (hello->node == self()) {
-        return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
-                                        "with its address");
-    }
-    if (hello->to != self() || self() == 0) {
-        return false; // meant for an earlier member with this address
-    }
-    // Probes are accepted from unknown nodes, because that is how a joining node becomes known.
-    return hello->probes || known(hello->node) != nullptr ||
-           refuse(Rejected::unauthenticated, "it does not come from a member");
+    // The statuses are cleared when the node is lost, which may have happened in the meantime.
+    return status != RemoteLiveness::Status::ended && !is_node_lost(actor);
 }
 
-void Peers::reply_to_probes(Handshake& handshake, bool has_ended)
+void Peers::request_abandoned(Cell& peer) noexcept
 {
-    handshake.reader.allow(FrameReader::max_probe_frame);
-    std::string replies;
-    while (std::optional<Frame> const frame = handshake.reader.next()) {
-        if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
-            handshake.has_probed = true;
-            replies += to_frame(reply_to_probe(*handshake.prober, *probe));
-        }
-    }
-    if (has_ended || handshake.reader.failed()) {
-        probers_.erase(handshake.number);
-    } else {
-        probers_.at(handshake.number)->write(replies);
-    }
+    handle_of(peer).post([](Peer& target) { target.calls().schedule_scan(); });
 }
 
-void Peers::read_handshake(Handshake& handshake, std::string_view piece)
+void Peers::local_actor_ended(Address actor) noexcept
 {
-    if (handshake.peer != nullptr) {
-        post_to_peer(*handshake.peer, [number = handshake.number, bytes = std::string(piece)](
-                                          Peer& peer) { peer.read(number, bytes); });
+    NodeFilter const holders = exported_.take_holders(actor);
+    if (holders.is_empty()) {
         return;
     }
-    handshake.reader.add(piece);
-    if (handshake.prober) {
-        return reply_to_probes(handshake, piece.empty());
-    }
-    std::optional<Frame> const first = handshake.reader.next();
-    if (!first && !handshake.reader.failed() && !piece.empty()) {
-        return;
-    }
-    auto const accepted = std::make_shared<std::unique_ptr<Stream>>(
-        std::move(unauthenticated_.extract(handshake.number).mapped()));
-    Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
-    // A connection may close at any time, so that is not logged as a rejection.
-    if (piece.empty() || !validate_hello(hello)) {
-        return;
-    }
-    if (hello->probes) {
-        handshake.prober = hello->node;
-        probers_[handshake.number] = std::move(*accepted);
-        return reply_to_probes(handshake, false);
-    }
-    handshake.peer = known(hello->node);
-    post_to_peer(*handshake.peer, [accepted, number = handshake.number, hello = *hello,
-                                   rest = handshake.reader.rest()](Peer& peer) {
-        peer.accepted(std::move(*accepted), number, hello);
-        if (!rest.empty()) { // an empty piece would mean the end of the stream
-            peer.read(number, rest);
+    directory_.for_each([&](PeerDirectory::Entry const& entry) {
+        if (holders.may_contain(entry.node) && !is_node_lost({entry.handle.cell})) {
+            entry.references.send_ended(actor);
         }
     });
 }

@@ -1,9 +1,10 @@
 #pragma once
-// Peers holds a Peer actor for each other node, and accepts incoming connections. Its owner reports
-// which nodes are members. It is thread-safe, except where noted.
+// Peers is the interface of this layer. It holds a Peer for each other node, and accepts incoming
+// connections. Its owner reports which nodes are members. It is thread-safe, except where noted.
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -13,102 +14,117 @@
 
 #include "actor/own_timers.hpp"
 #include "message/node_directory.hpp"
+#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "peer/exported_actors.hpp"
+#include "peer/frame_table.hpp"
 #include "peer/frames.hpp"
-#include "peer/peer_references.hpp"
+#include "peer/full_grains.hpp"
+#include "peer/peer_acceptor.hpp"
+#include "peer/peer_directory.hpp"
 #include "peer/rejections.hpp"
-#include "seams/lock.hpp"
 
 namespace janus::detail {
 
-class Peer;
-
-class Peers {
+class Peers final : RemoteActors {
 public:
-    // `net` must outlive this object, which must outlive the runtime's actors.
+    /// `net` must outlive this object, which must outlive the runtime's actors.
     Peers(Runtime& runtime, Net& net, std::string cluster);
     Peers(Peers const&) = delete;
     Peers& operator=(Peers const&) = delete;
 
-    // See Net.
+    /// Returns the table in which features register their frames before `listen` is called.
+    FrameTable& frames() noexcept { return frames_; }
+    /// See Net.
     std::string listen(std::string const& address);
 
-    // -- on the network's thread
-    // Gives this node a new member id. All peers of the former id are treated as lost.
+    // -- membership, on the network thread
+    /// Gives this node a new member id. All peers of the former id are treated as lost, so the
+    /// messages that they have not delivered are discarded.
     void begin_as(NodeId self);
-    // Reports a member. A non-empty address means that the member knows this node and can be
-    // dialled.
+    /// Reports a member. A non-empty address means that the member knows this node and can be
+    /// dialled.
     void joined(NodeId node, std::string const& address);
-    // Reports that a node is gone for good, which fails the calls and fires the monitors that wait
-    // for it.
+    /// Reports that a node is gone for good, which fails the calls and fires the monitors that wait
+    /// for it.
     void lost(NodeId node);
     std::function<ProbeFrame(NodeId requester, ProbeFrame const&)> reply_to_probe;
 
-    // Sends a control message to a grain on another node, after all earlier messages to that grain.
+    // -- sending
+    /// Sends a feature's frame to a member, exactly once unless one of the two nodes is lost. The
+    /// frames from this function arrive in order, but have no order relative to messages.
+    template <class F> void send(NodeId node, F const& frame)
+    {
+        send_framed(node, to_frame(frame));
+    }
+    /// Sends a control message to a grain on another node, after all earlier messages to that
+    /// grain.
     void tell(Address grain, GrainControl control);
     void send_timer(Address grain, SuspendedTimer timer);
-    // See GrainDirectory::accept_transferred.
+    /// See GrainDirectory::accept_transferred.
     void transfer_message(Address grain, OwnedEnvelope message);
-    // Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.
+    /// Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.
     void keep_until_acked(Cell& target, std::shared_ptr<void const> token);
+
+    // -- state
     /// Returns the number of replies that must still pass through this node on their way to another
     /// node. A reply counts from the arrival of its request, or of a message that contains its
     /// `Reply`, until that node has acknowledged it or the caller has stopped waiting.
-    std::size_t pending_replies() const noexcept { return pending_replies_.load(); }
-
-    NodeId self() const noexcept { return self_.load(); }
-    std::string const& cluster() const noexcept { return cluster_; }
-    Runtime& runtime() const noexcept { return runtime_; }
-    Net& net() const noexcept { return net_; }
-    ExportedActors& exported() noexcept { return exported_; }
-    // Returns the cell of the node's peer. A node that was never a member counts as lost.
-    Cell& cell_for(NodeId node);
-    // Works like `cell_for` for a node that a message names. Returns null once messages have named
-    // too many unknown nodes.
-    Cell* cell_for_named(NodeId node);
-    NodeId home_of(Address actor) noexcept;
-    Rejections& rejections() noexcept { return rejections_; }
-    // Returns all peers. Simulations call it between turns.
-    std::map<NodeId, Peer const*> all();
-    // Returns a number that this node has not used before.
+    std::size_t pending_replies() const noexcept { return totals_.pending_replies.load(); }
+    /// Returns the members to which this node has had no working data connection for some seconds.
+    List<NodeId> disconnected() const;
+    NodeId self() const noexcept { return directory_.self(); }
+    /// Returns the cell of the node's peer. A node that was never a member counts as lost.
+    Cell& cell_for(NodeId node) { return *directory_.of(node).handle.cell; }
+    NodeId home_of(Address actor) const noexcept;
+    /// Returns all peers. Simulations call it between turns.
+    std::map<NodeId, Peer const*> all() const;
+    /// Returns a number that this node has not used before.
     std::uint64_t new_number() noexcept
     {
         return next_number_.fetch_add(1, std::memory_order_relaxed);
     }
 
-private:
-    friend class Peer;
-    struct Handshake;
+    // -- what the peers share
+    struct Totals {
+        std::atomic<std::size_t> pending_replies{0};
+        FullGrains full_grains;
+    };
+    Totals& totals() noexcept { return totals_; }
+    std::string const& cluster() const noexcept { return cluster_; }
+    Runtime& runtime() const noexcept { return runtime_; }
+    Net& net() const noexcept { return net_; }
+    PeerDirectory& directory() noexcept { return directory_; }
+    ExportedActors& exported() noexcept { return exported_; }
+    Rejections& rejections() noexcept { return rejections_; }
 
-    void accept(std::unique_ptr<Stream> stream);
-    void close_when_silent(std::weak_ptr<Handshake> open);
-    void read_handshake(Handshake& handshake, std::string_view piece);
-    // Returns whether to accept the connection, and logs the reason for a refusal.
-    bool validate_hello(Option<Hello> const& hello);
-    void reply_to_probes(Handshake& handshake, bool has_ended);
-    // Returns the cell of the node's peer, or null if there is none yet.
-    Cell* known(NodeId node);
+private:
+    // -- RemoteActors
+    bool has_capacity(Address actor) noexcept override;
+    bool is_queue_full(Address actor) noexcept override;
+    Delivery predict_try_send(Address actor) noexcept override;
+    bool is_full_on_its_host(Address grain) noexcept override;
+    bool check_alive(Address actor) noexcept override;
+    void request_abandoned(Cell& peer) noexcept override;
+    void local_actor_ended(Address actor) noexcept override;
+
+    void send_framed(NodeId node, std::string frame);
+    PeerHandle const& handle_of(Cell const& cell) const noexcept
+    {
+        return directory_.of(cell).handle;
+    }
 
     Runtime& runtime_;
     Net& net_;
     std::string const cluster_;
-    std::atomic<NodeId> self_{0};
+    FrameTable frames_;
+    PeerDirectory directory_{*this};
     ExportedActors exported_;
     Rejections rejections_;
-    // Accepted streams without a handshake yet. Only the network thread uses them.
-    std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
-    std::map<std::uint64_t, std::unique_ptr<Stream>> probers_; // accepted probe connections
+    // These change often, so they share no cache line with what every message reads.
+    alignas(64) Totals totals_;
     std::atomic<std::uint64_t> next_number_{1};
-    std::atomic<std::size_t> pending_replies_{0};
-    Lock lock_;
-    struct PeerEntry {
-        Cell* cell = nullptr;
-        std::unique_ptr<PeerReferences> references{};
-    };
-    std::map<NodeId, PeerEntry> peers_by_node_;
-    std::vector<std::map<NodeId, PeerEntry>> former_peers_; // references may still use them
-    std::size_t named_ = 0; // peers created only because a message named them
+    PeerAcceptor acceptor_{*this};
 };
 
 } // namespace janus::detail

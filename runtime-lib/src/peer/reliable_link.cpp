@@ -4,18 +4,17 @@
 
 namespace janus::detail {
 
-bool ReliableLink::connect(std::unique_ptr<Stream> stream, std::uint64_t count)
+bool ReliableLink::resume(std::uint64_t count)
 {
     if (!on_ack(count)) {
         return false;
     }
-    stream_ = std::move(stream);
     ack_sent_ = received_;
     written_ = acked_bytes_;
     return true;
 }
 
-void ReliableLink::flush()
+void ReliableLink::flush(Stream& stream)
 {
     if (unwritten() + bytes_to_ack() == 0) {
         return;
@@ -24,7 +23,7 @@ void ReliableLink::flush()
     if (std::exchange(ack_sent_, received_) != received_) {
         send(Received{received_});
     }
-    stream_->write(std::string_view(bytes_).substr(std::exchange(written_, end)));
+    stream.write(std::string_view(bytes_).substr(std::exchange(written_, end)));
     bytes_.resize(end);
 }
 

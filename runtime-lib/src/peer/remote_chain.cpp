@@ -20,7 +20,7 @@ struct RemoteLink final : ReplySlot {
 
 } // namespace
 
-List<ActorName> export_callers(ReplySlot const& request, ReferenceTable& table)
+List<ActorName> export_callers(ReplySlot const& request, PeerReferences& table)
 {
     List<ActorName> callers;
     for (ReplySlot const* link = &request;
@@ -31,7 +31,7 @@ List<ActorName> export_callers(ReplySlot const& request, ReferenceTable& table)
         } else if (link->waiter != nullptr && link->waiter->kind.load()->protocols != nullptr) {
             if (Address const caller = address_of(*link->waiter);
                 caller.generation == link->waiter_generation) {
-                ActorName name = table.export_actor(caller);
+                ActorName name = table.name_of(caller);
                 name.node = table.this_node();
                 callers.push(std::move(name));
             }

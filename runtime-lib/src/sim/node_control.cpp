@@ -126,6 +126,8 @@ struct NodeFunctionRun {
     std::shared_ptr<NodeFunction> function;
     SimCall call;
     std::size_t node;
+    NodeId caller_id;
+    PeerHandle no_peer{}; // the value does not cross a link
     std::string encoded_value{};
     std::exception_ptr failure{};
 
@@ -136,7 +138,7 @@ struct NodeFunctionRun {
 
     void encode_value()
     {
-        PeerReferences references(call.world().peers(node), current_cell());
+        PeerReferences references(call.world().peers(node), caller_id, no_peer);
         ValueWriter writer(references);
         writer.field("#1", function->value, *function->type);
         if (writer.failed() || !writer.take_calls().empty()) {
@@ -148,7 +150,7 @@ struct NodeFunctionRun {
 
     void decode_value(std::size_t caller) const
     {
-        PeerReferences references(call.world().peers(caller), current_cell());
+        PeerReferences references(call.world().peers(caller), caller_id, no_peer);
         ValueReader reader(encoded_value, references);
         reader.field("#1", function->value, *function->type);
         if (reader.failed()) {
@@ -184,8 +186,9 @@ Task<bool> run_on_node(String node, std::shared_ptr<NodeFunction> function,
     if (!call.is_living(number)) {
         co_return false;
     }
-    auto const run =
-        std::make_shared<NodeFunctionRun>(NodeFunctionRun{std::move(function), call, number});
+    NodeDirectory* const nodes = current_runtime().nodes;
+    auto const run = std::make_shared<NodeFunctionRun>(NodeFunctionRun{
+        std::move(function), call, number, nodes != nullptr ? nodes->home_of({}) : 0});
     Reply<void> const done = Reply<void>::create();
     start_function(call.world().node(number).runtime(), run_node_function(run, done), false);
     auto waiting = done.wait(unlimited_wait);

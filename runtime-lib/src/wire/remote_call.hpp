@@ -54,8 +54,6 @@ public:
     // Fails the call, for example because the other node is lost.
     void fail(AskError error) { slot_->operations->fail(*slot_, std::move(error)); }
 
-    bool is_cancelled = false; // the other node was notified; moves do not preserve this flag
-
 private:
     std::uint64_t number_;
     ReplySlot* slot_; // null in a moved-from object

@@ -1,0 +1,27 @@
+#include "message/admitted_mark.hpp"
+
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr ReplyOperations admitted_operations{[](ReplySlot&, AskError) {},
+                                              [](ReplySlot* slot) noexcept { delete slot; }, false};
+
+} // namespace
+
+void add_admitted_mark(Envelope& envelope)
+{
+    auto* const mark = new ReplySlot(admitted_operations);
+    mark->deadline = TimerWheel::never;
+    mark->state.store(ReplySlot::answered, std::memory_order_relaxed);
+    envelope.slot = reinterpret_cast<std::uintptr_t>(mark);
+}
+
+bool is_admitted_mark(ReplySlot const& slot) noexcept
+{
+    return slot.operations == &admitted_operations;
+}
+
+} // namespace janus::detail

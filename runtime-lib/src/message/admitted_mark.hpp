@@ -1,0 +1,15 @@
+#pragma once
+// The admitted mark says that `try_send` has accepted a message for a grain. The message passes
+// through the grain's local cell, and the mark tells the host that it must not drop the message if
+// the mailbox has filled up in the meantime. The envelope carries the mark in place of a request.
+
+#include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
+
+namespace janus::detail {
+
+/// Marks a message that is not a request.
+void add_admitted_mark(Envelope& envelope);
+bool is_admitted_mark(ReplySlot const& slot) noexcept;
+
+} // namespace janus::detail

@@ -1,0 +1,33 @@
+#pragma once
+// RemoteActors tells message delivery what this node knows about the actors on other nodes. That
+// knowledge lags by the time that a report takes to arrive. Any thread may use it. Except where
+// noted, `actor` is an address for which `is_elsewhere` is true.
+
+#include <janus/detail/message/address.hpp>
+
+namespace janus::detail {
+
+class RemoteActors {
+public:
+    /// Returns whether a `send` to the actor may continue without a pause.
+    virtual bool has_capacity(Address actor) noexcept = 0;
+    /// Returns whether so many bytes wait for the actor's node that a request is refused.
+    virtual bool is_queue_full(Address actor) noexcept = 0;
+    /// Returns `delivered` if `try_send` may send to the actor, and otherwise the reason.
+    virtual Delivery predict_try_send(Address actor) noexcept = 0;
+    /// Returns whether another node hosts the grain and has reported that its mailbox is full.
+    /// `grain` is the grain's address on this node.
+    virtual bool is_full_on_its_host(Address grain) noexcept = 0;
+    /// Returns false if the actor is known to have ended. Otherwise, ensures that its node will
+    /// report the actor's end.
+    virtual bool check_alive(Address actor) noexcept = 0;
+    /// Called when a request that was forwarded through this peer is abandoned.
+    virtual void request_abandoned(Cell& peer) noexcept = 0;
+    /// Called at least once after an actor of this node has closed its mailbox for good.
+    virtual void local_actor_ended(Address actor) noexcept = 0;
+
+protected:
+    ~RemoteActors() = default;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,69 @@
+#pragma once
+// Backpressure is the sending side of flow control for one other node. Senders wait when a remote
+// mailbox is overfilled, as they do for a local one, and also when too many bytes are
+// unacknowledged. MailboxReports is the other side. Senders read this state on any thread, and
+// only the peer's turn changes it.
+
+#include <atomic>
+#include <cstdint>
+#include <unordered_map>
+
+#include <janus/detail/message/mailbox_level.hpp>
+
+#include "peer/frames.hpp"
+#include "peer/peer_context.hpp"
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+class Backpressure {
+public:
+    explicit Backpressure(PeerContext const& context) : context_(context) {}
+
+    // -- any thread
+    /// Returns whether a `send` to the receiver may continue without a pause.
+    bool has_capacity(Address receiver) const noexcept;
+    /// Returns whether so much is queued that `ask` and `try_send` are refused for every receiver.
+    bool is_queue_full() const noexcept;
+    /// Returns whether the other node has reported that the receiver's mailbox is full.
+    bool is_mailbox_full(Address receiver) const noexcept;
+    std::size_t unacked_bytes() const noexcept { return unacked_bytes_.load(); }
+
+    // -- only in the peer's turn
+    /// Removes a message from the level of the messages that wait for the peer's turn.
+    void count_taken(Level message) noexcept
+    {
+        if (MailboxLimits().are_exceeded_by(context_.cell.backlog.fetch_sub(message))) {
+            may_release_ = true;
+        }
+    }
+    void on_report(MailboxFrame const& frame);
+    void on_node_lost();
+    /// Returns whether `publish` would change anything.
+    bool is_outdated(std::size_t unacked) const noexcept
+    {
+        return may_release_ || unacked != unacked_bytes();
+    }
+    /// Publishes the number of unacknowledged bytes, and wakes the senders that may continue.
+    void publish(std::size_t unacked);
+
+private:
+    MailboxFrame::State state_of(Address receiver) const noexcept;
+    void set_state(Address receiver, MailboxFrame::State state);
+
+    struct FullMailbox {
+        Address receiver;
+        MailboxFrame::State state;
+    };
+
+    PeerContext const& context_;
+    std::atomic<std::size_t> unacked_bytes_{0};
+    // These counts let senders skip the lock while no mailbox is full.
+    std::atomic<std::size_t> full_count_{0};
+    std::atomic<std::size_t> overfilled_count_{0};
+    mutable Lock lock_;
+    std::unordered_map<std::uint64_t, FullMailbox> full_; // by `receiver_key`
+    bool may_release_ = false; // a reason for senders to wait may have ended
+};
+
+} // namespace janus::detail

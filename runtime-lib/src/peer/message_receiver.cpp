@@ -1,0 +1,125 @@
+#include "peer/message_receiver.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "actor/own_timers.hpp"
+#include "message/delivery.hpp"
+#include "message/grain_directory.hpp"
+#include "message/simulation_observer.hpp"
+#include "peer/exported_actors.hpp"
+#include "peer/remote_chain.hpp"
+#include "wire/message_codec.hpp"
+#include "wire/message_types.hpp"
+
+namespace janus::detail {
+
+void MessageReceiver::on_message(std::string_view frame)
+{
+    ByteCursor cursor(frame);
+    if (std::string_view const bytes = cursor.counted();
+        cursor.failed() || (!bytes.empty() && !on_head(bytes))) {
+        return context_.reject(Rejected::frame, "a damaged frame");
+    }
+    std::string_view const content = cursor.rest();
+    if (last_.type == nullptr) {
+        context_.reject(
+            Rejected::message_type,
+            fmt::format("messages that this program does not know: {}",
+                        message_type_text(last_.head.type.view(), last_.head.revision)));
+        return refuse_message(content, AskError{AskError::Unhandled{}}, context_.references);
+    }
+    Address& to = last_.to;
+    if (to.cell == nullptr ||
+        to.cell->generation.load(std::memory_order_relaxed) != to.generation) {
+        to = context_.references.import_actor(last_.head.to, {&last_.type->payload});
+    }
+    if (to.cell == nullptr && !last_.head.to.type.is_empty()) {
+        context_.reject(Rejected::receiver,
+                        fmt::format("{} to a grain that does not take it in this program: {}",
+                                    last_.type->name, last_.head.to.type.view()));
+        return refuse_message(content, AskError{AskError::Unhandled{}}, context_.references);
+    }
+    if (!is_alive(to)) {
+        return refuse_for_ended_actor(content);
+    }
+    DecodedMessage const message = decode_message(content, *last_.type, context_.references);
+    if (message.envelope == nullptr) {
+        return context_.reject(Rejected::message, fmt::format("{} that cannot be read: {}",
+                                                              last_.type->name, message.reason));
+    }
+    if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
+        sim_observer->arrives(
+            {context_.node, context_.self, to, *message.envelope, content, last_.head.delay});
+    }
+    deliver(message.envelope);
+}
+
+bool MessageReceiver::on_head(std::string_view bytes)
+{
+    check_mailbox();
+    Option<MessageHead> head = decode<MessageHead>(bytes);
+    last_ = {};
+    if (head.is_none()) {
+        return false;
+    }
+    last_.type = find_message_type(head->type.view(), head->revision, context_.runtime.types);
+    last_.head = *std::move(head);
+    return true;
+}
+
+void MessageReceiver::refuse_for_ended_actor(std::string_view content)
+{
+    context_.reject(Rejected::receiver,
+                    fmt::format("{} to an actor that is gone", last_.type->name));
+    // An actor that lacks the message's protocol also resolves to no address, but is alive.
+    if (!last_.has_reported_end && last_.head.to.node == context_.self &&
+        has_ended_for_good(context_.references.import_actor(last_.head.to, {}))) {
+        last_.has_reported_end = true;
+        queue_.send(EndedFrame{last_.head.to});
+    }
+    refuse_message(content, AskError{AskError::ActorDead{}}, context_.references);
+}
+
+void MessageReceiver::deliver(Envelope* envelope)
+{
+    constexpr std::int64_t max_delay = std::int64_t{1} << 42; // keeps the due time from overflowing
+    Address const to = last_.to;
+    MessageHead const& head = last_.head;
+    ReplySlot* const request = request_slot(envelope->slot);
+    if (request != nullptr) {
+        import_callers(*request, head.callers, context_.references);
+    }
+    growth_ = std::max(growth_, Growth::grown);
+    if (head.delay == MessageHead::overdue && to.is_grain()) {
+        context_.runtime.grains->accept_transferred(to, OwnedEnvelope(envelope));
+    } else if (request != nullptr) {
+        post_request(to, envelope, *request);
+    } else if (head.delay > 0) {
+        resume_timer(to, {{envelope, {}},
+                          now_milliseconds(context_.cell) + std::min(head.delay, max_delay)});
+    } else if ((head.is_admitted ? post_admitted(to, envelope) : post(to, envelope)) ==
+               Delivery::overfull) {
+        growth_ = Growth::overfilled;
+    }
+}
+
+void MessageReceiver::check_mailbox()
+{
+    Growth const growth = std::exchange(growth_, Growth::none);
+    if (growth != Growth::none && last_.to.cell != nullptr) {
+        reports_.report_if_full(last_.to, last_.head.to, growth == Growth::overfilled);
+    }
+}
+
+void MessageReceiver::on_types(TypesFrame const& frame)
+{
+    if (!std::exchange(has_compared_types_, true)) {
+        log_type_differences(context_.runtime.log(), context_.describe(), frame.types,
+                             context_.runtime.types);
+    }
+}
+
+} // namespace janus::detail

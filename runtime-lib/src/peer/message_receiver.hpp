@@ -1,0 +1,50 @@
+#pragma once
+// MessageReceiver decodes the messages from one other node and delivers them to local actors and
+// grains. Use it only in the peer's turn.
+
+#include <cstdint>
+#include <string_view>
+
+#include <janus/detail/message/envelope.hpp>
+
+#include "peer/mailbox_reports.hpp"
+
+namespace janus::detail {
+
+class MessageReceiver {
+public:
+    MessageReceiver(PeerContext const& context, SendQueue& queue, MailboxReports& reports)
+        : context_(context), queue_(queue), reports_(reports)
+    {}
+
+    /// Handles the content of a message frame.
+    void on_message(std::string_view frame);
+    /// Reports the mailbox of the last receiver if it is full. Call it after a batch of frames. A
+    /// run of messages to one receiver thus needs only one check.
+    void check_mailbox();
+    /// Logs how the two programs' message types differ, before the first message fails.
+    void on_types(TypesFrame const& frame);
+
+private:
+    // The head of the last message, which applies to all messages that come without a head.
+    struct LastHead {
+        Address to;
+        WireMessage const* type = nullptr;
+        MessageHead head;
+        bool has_reported_end = false;
+    };
+
+    bool on_head(std::string_view bytes);
+    void refuse_for_ended_actor(std::string_view content);
+    void deliver(Envelope* envelope);
+
+    PeerContext const& context_;
+    SendQueue& queue_;
+    MailboxReports& reports_;
+    LastHead last_;
+    // What the messages since the last `check_mailbox` have done to the receiver's mailbox.
+    enum class Growth : std::uint8_t { none, grown, overfilled } growth_ = Growth::none;
+    bool has_compared_types_ = false;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,73 @@
+#include "peer/message_sender.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "message/admitted_mark.hpp"
+#include "message/dead_letter.hpp"
+#include "message/simulation_observer.hpp"
+#include "peer/remote_chain.hpp"
+#include "wire/message_types.hpp"
+
+namespace janus::detail {
+
+void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options)
+{
+    EncodedMessage message = encode_message(*envelope, context_.references);
+    if (message.type == nullptr) {
+        PayloadOperations const& payload = *envelope->operations;
+        context_.runtime.warn(
+            fmt::format("{} cannot leave this node: {}",
+                        message_text(payload.type_name, payload.case_name(envelope->payload())),
+                        message.reason));
+        return drop_silently(envelope, AskError{AskError::Unhandled{}});
+    }
+    if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
+        sim_observer->departs(
+            {context_.self, context_.node, to, *envelope, message.bytes, options.delay});
+    }
+    calls_.add(std::move(message.calls));
+    List<ActorName> callers;
+    ReplySlot* const request = request_slot(envelope->slot);
+    if (request != nullptr) {
+        watch_for_abandonment(*request);
+        callers = export_callers(*request, context_.references);
+        options.is_admitted = is_admitted_mark(*request);
+    }
+
+    bool const is_bulk = queue_.needs_bulk_lane(to, message.bytes.size());
+    if (!is_bulk && to == last_.to && message.type == last_.type && callers == last_.head.callers &&
+        options.delay == last_.head.delay && options.is_admitted == last_.head.is_admitted) {
+        queue_.reliable().send_message({}, message.bytes);
+        if (request == nullptr && context_.runtime.should_inject(PlantedBug::delivers_twice)) {
+            queue_.reliable().send_message({}, message.bytes);
+        }
+    } else {
+        last_ = {to,
+                 message.type,
+                 {context_.references.name_of(to), wire_names_of(*message.type),
+                  message.type->revision, std::move(callers), options.delay, options.is_admitted}};
+        std::string frame;
+        append_message(frame, encode(last_.head).unwrap(), message.bytes);
+        if (queue_.needs_bulk_lane(to, frame.size())) {
+            forget_head();
+        }
+        queue_.send_to(to, std::move(frame));
+    }
+    drop_silently(envelope, AskError{AskError::NoReply{}});
+}
+
+// The caller abandons the request and then reads `handler`. The opposite order here ensures that at
+// least one side notices.
+void MessageSender::watch_for_abandonment(ReplySlot& request)
+{
+    if (request.operations->is_request) {
+        request.handler.store(&context_.cell);
+        if (request.is_abandoned()) {
+            calls_.schedule_scan();
+        }
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,151 @@
+#include "peer/peer_acceptor.hpp"
+
+#include <utility>
+#include <variant>
+
+#include <fmt/format.h>
+
+#include "peer/peer.hpp"
+#include "peer/peers.hpp"
+
+namespace janus::detail {
+
+// The state of an accepted stream, which its read callback owns.
+struct PeerAcceptor::Incoming {
+    struct Unauthenticated {};
+    struct Prober {
+        NodeId node;
+        bool has_probed = false; // since the last check for silence
+    };
+
+    std::uint64_t const number;
+    FrameReader reader{};
+    std::variant<Unauthenticated, Prober, PeerHandle> role{};
+};
+
+void PeerAcceptor::accept(std::unique_ptr<Stream> stream)
+{
+    constexpr std::size_t max_unauthenticated = 256;
+    if (unauthenticated_.size() == max_unauthenticated) {
+        peers_.rejections().add(Rejected::unauthenticated,
+                                "a connection is closed: it has not completed the handshake");
+        unauthenticated_.erase(unauthenticated_.begin());
+    }
+    auto const incoming = std::make_shared<Incoming>(Incoming{peers_.new_number()});
+    Stream& accepted = *(unauthenticated_[incoming->number] = std::move(stream));
+    close_when_silent(incoming);
+    accepted.read([this, incoming](std::string_view piece) { on_bytes(*incoming, piece); });
+}
+
+// Closes a connection that sends no handshake or no probes, because nothing else would detect that
+// the other machine is gone. A data connection is watched by its Link instead.
+void PeerAcceptor::close_when_silent(std::weak_ptr<Incoming> open)
+{
+    peers_.net().after(Link::silence_limit.millis(), [this, open] {
+        std::shared_ptr<Incoming> const incoming = open.lock();
+        if (incoming == nullptr) {
+            return;
+        }
+        auto* const prober = std::get_if<Incoming::Prober>(&incoming->role);
+        if (prober != nullptr && std::exchange(prober->has_probed, false)) {
+            close_when_silent(open);
+        } else {
+            unauthenticated_.erase(incoming->number);
+            probers_.erase(incoming->number);
+        }
+    });
+}
+
+void PeerAcceptor::on_bytes(Incoming& incoming, std::string_view piece)
+{
+    if (auto const* const peer = std::get_if<PeerHandle>(&incoming.role)) {
+        return post_bytes(*peer, incoming.number, piece);
+    }
+    incoming.reader.add(piece);
+    if (std::holds_alternative<Incoming::Prober>(incoming.role)) {
+        reply_to_probes(incoming, piece.empty());
+    } else {
+        read_handshake(incoming, piece.empty());
+    }
+}
+
+void PeerAcceptor::read_handshake(Incoming& incoming, bool has_ended)
+{
+    if (!incoming.reader.is_ready() && !has_ended) {
+        return;
+    }
+    std::unique_ptr<Stream> stream = std::move(unauthenticated_.extract(incoming.number).mapped());
+    if (has_ended) {
+        return; // a connection may close at any time, so that is not logged as a rejection
+    }
+    std::optional<Frame> const first = incoming.reader.next();
+    Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
+    if (!admit(hello, *stream)) {
+        return;
+    }
+    if (hello->probes) {
+        incoming.role = Incoming::Prober{hello->node};
+        incoming.reader.allow(FrameReader::max_probe_frame);
+        probers_[incoming.number] = std::move(stream);
+        return reply_to_probes(incoming, false);
+    }
+    PeerHandle const peer = peers_.directory().of(hello->node).handle;
+    incoming.role = peer;
+    LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
+    peer.post([connection = std::move(connection), hello = *hello](Peer& target) mutable {
+        target.link().on_accepted(std::move(connection), std::move(hello));
+    });
+}
+
+// Returns whether to accept the connection, and logs the reason for a refusal.
+bool PeerAcceptor::admit(Option<Hello> const& hello, Stream& stream)
+{
+    auto const refuse = [this](Rejected what, std::string const& reason) {
+        peers_.rejections().add(what, fmt::format("a connection is refused: {}", reason));
+        return false;
+    };
+    if (hello.is_none()) {
+        return refuse(Rejected::unauthenticated,
+                      "it does not come from a Janus node, or only the other side uses --tls");
+    }
+    if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
+        stream.write(to_frame(Hello{})); // only the versions, so that the other node can log them
+        return refuse(Rejected::unauthenticated, conflict);
+    }
+    if (hello->cluster.view() != peers_.cluster()) {
+        return refuse(Rejected::unauthenticated,
+                      fmt::format("it belongs to the cluster '{}', but this node belongs to '{}'",
+                                  hello->cluster.view(), peers_.cluster()));
+    }
+    if (hello->node == peers_.self()) {
+        return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
+                                        "with its address");
+    }
+    if (hello->to != peers_.self() || peers_.self() == 0) {
+        return false; // meant for an earlier member with this address
+    }
+    // Probes are accepted from unknown nodes, because that is how a joining node becomes known.
+    return hello->probes || peers_.directory().find(hello->node) != nullptr ||
+           refuse(Rejected::unauthenticated, "it does not come from a member");
+}
+
+void PeerAcceptor::reply_to_probes(Incoming& incoming, bool has_ended)
+{
+    auto& prober = std::get<Incoming::Prober>(incoming.role);
+    std::string replies;
+    while (std::optional<Frame> const frame = incoming.reader.next()) {
+        if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
+            prober.has_probed = true;
+            replies += to_frame(peers_.reply_to_probe(prober.node, *probe));
+        }
+    }
+    // A probe can change this node's member id, which closes all probe connections.
+    auto const stream = probers_.find(incoming.number);
+    if (has_ended || incoming.reader.failed()) {
+        probers_.erase(incoming.number);
+    } else if (stream != probers_.end()) {
+        stream->second->write(replies);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,28 @@
+#include "peer/peer_context.hpp"
+
+#include <fmt/format.h>
+
+#include "peer/peers.hpp"
+
+namespace janus::detail {
+
+std::string PeerContext::describe() const
+{
+    return runtime.nodes->describe(node);
+}
+
+void PeerContext::reject(Rejected kind, std::string_view what) const
+{
+    peers.rejections().add(kind, fmt::format("{} sends {}", describe(), what));
+}
+
+Address PeerContext::import_remote(ActorName const& name) const
+{
+    Address actor = references.import_actor(name, {});
+    if (actor.is_grain()) {
+        actor.cell = &cell;
+    }
+    return actor;
+}
+
+} // namespace janus::detail

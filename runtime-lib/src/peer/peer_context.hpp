@@ -1,0 +1,39 @@
+#pragma once
+// PeerContext holds what all parts of one Peer share. It does not change after its construction.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "message/node_directory.hpp"
+#include "message/runtime.hpp"
+#include "peer/peer_references.hpp"
+#include "peer/rejections.hpp"
+
+namespace janus::detail {
+
+struct PeerContext {
+    Peers& peers;
+    Runtime& runtime;
+    Cell& cell;
+    PeerHandle const& handle;
+    PeerReferences& references;
+    NodeId const self; // this node's member id when the peer was created
+    NodeId const node; // the other node
+
+    /// Returns a description of the other node for the log, such as `node 'a'`.
+    std::string describe() const;
+    /// Counts a rejection, and logs that the other node sends `what`.
+    void reject(Rejected kind, std::string_view what) const;
+    /// Resolves the name of an actor on the other node. A grain resolves to its address on that
+    /// node, and not to its local cell.
+    Address import_remote(ActorName const& name) const;
+};
+
+/// Identifies an actor or grain among the receivers of one node, whichever cell `address` names.
+inline std::uint64_t receiver_key(Address address) noexcept
+{
+    return std::uint64_t{address.is_grain() ? 0 : address.number} << 32 | address.generation;
+}
+
+} // namespace janus::detail
