@@ -90,6 +90,14 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
                                             name, other->name.view(), other->address.view()));
             }
         }
+        for (detail::NodeId const id : view.report(member.id).disconnected) {
+            if (detail::Member const* const other = view.membership.find(id);
+                other && other->is_live()) {
+                found.push_back(fmt::format("node '{}' has no data connection to '{}' at {}, so "
+                                            "messages between them wait. Check the network",
+                                            name, other->name.view(), other->address.view()));
+            }
+        }
     }
     if (view.living.empty()) {
         found.emplace_back("no node is running");

@@ -123,6 +123,7 @@ struct MembershipView {
 struct NodeReport {
     List<std::tuple<String, std::int64_t>> grains; // how many it hosts of each type
     List<NodeId> unreachable;
+    List<NodeId> disconnected;  // the members to which it has no working data connection
     std::uint64_t timeline = 0; // the store timeline that has all of this node's writes
 
     // Returns an empty report if the bytes are invalid.
@@ -134,6 +135,7 @@ struct NodeReport {
     {
         archive& boost::serialization::make_nvp("grains", grains);
         archive& boost::serialization::make_nvp("unreachable", unreachable);
+        archive& boost::serialization::make_nvp("disconnected", disconnected);
         archive& boost::serialization::make_nvp("timeline", timeline);
     }
 };

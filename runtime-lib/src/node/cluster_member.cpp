@@ -157,6 +157,7 @@ void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
 NodeReport ClusterMember::report()
 {
     NodeReport report;
+    report.disconnected = peers_.disconnected();
     for (auto const& [type, count] : placement_.counts()) {
         report.grains.push({String(type), count});
     }
