@@ -90,13 +90,25 @@ std::vector<GrainType const*> GrainHost::types() const
 
 Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
 {
+    bool is_foreign = routes != nullptr;
     for (GrainType const* const known : types()) {
         if (known->name == type && takes_all(protocols_of(*known->kind), protocols) &&
             !known->key_text(key).empty()) {
             return find(*known, std::move(key));
         }
+        // This node may own the rows of a former name, so it could not route to them.
+        is_foreign =
+            is_foreign && known->name != type && std::ranges::count(known->former_names, type) == 0;
     }
-    return {};
+    GrainType const* const foreign = is_foreign ? foreign_types_.find_or_add(type) : nullptr;
+    return foreign != nullptr ? find(*foreign, std::move(key)) : Address{};
+}
+
+GrainType const& GrainHost::type_of(Address grain)
+{
+    NameTable& shard = shards_[NameTable::shard_of(grain.generation)];
+    LockGuard const guard(shard.lock);
+    return *shard.find(grain.generation).type;
 }
 
 GrainName GrainHost::name_of(std::uint32_t generation)

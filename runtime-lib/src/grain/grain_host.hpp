@@ -17,6 +17,7 @@
 #include <janus/store.hpp>
 
 #include "grain/completion_queue.hpp"
+#include "grain/foreign_types.hpp"
 #include "grain/grain_route.hpp"
 #include "grain/name_table.hpp"
 #include "grain/store_outage.hpp"
@@ -39,8 +40,12 @@ public:
     Address find(GrainType const& type, std::string key);
     // Finds a grain by the generation that its references carry; see `present_address`.
     Address find(std::uint32_t generation, bool for_message) override;
+    // Finds a grain that another node or the store has named. The result is null if this program
+    // has the type, but cannot read the key or lacks one of the protocols. In a cluster, a grain of
+    // an unknown type is found too; see ForeignTypes.
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
+    GrainType const& type_of(Address grain);
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
     // Wakes every grain's cell, so that it checks again where the grain is hosted.
@@ -103,6 +108,7 @@ private:
     std::atomic<Stage> stage_{Stage::running};
     std::atomic<std::int64_t> cells_{0};
     StoreOutage outage_; // declared before the grains, which use it until they are destroyed
+    ForeignTypes foreign_types_;
     NameArchive archive_;
     std::deque<NameTable> shards_;
     Lock reported_lock_;

@@ -37,9 +37,7 @@ char const* migration_error(Placement& placement, Address grain, Member const* t
     if (!grain.is_grain()) {
         return "cannot_move";
     }
-    auto const types = placement.host.types();
-    GrainType const& type =
-        **std::ranges::find(types, placement.host.name_of(grain.generation).type, &GrainType::name);
+    GrainType const& type = placement.host.type_of(grain);
     return !type.can_migrate                     ? "cannot_move"
            : target->revision_of(type.name) == 0 ? "not_capable"
            : target->is_draining                 ? "busy"

@@ -22,12 +22,9 @@ std::string reference_text(Address actor)
 {
     GrainDirectory* const grains = current_cell().runtime->grains;
     if (actor.is_grain() && grains != nullptr) {
-        GrainName const name = grains->name_of(actor.generation);
-        for (GrainType const* const type : program_grain_types()) {
-            if (type->name == name.type) {
-                return std::string(shown_name(type->name)) + type->key_text(name.key);
-            }
-        }
+        GrainType const& type = host_of(*current_cell().runtime).type_of(actor);
+        return std::string(shown_name(type.name)) +
+               type.key_text(grains->name_of(actor.generation).key);
     }
     return fmt::format("<{}>", actor.number);
 }

@@ -27,9 +27,13 @@ void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, Stor
 {
     std::vector<Question> open;
     for (Runtime* const node : nodes) {
+        std::vector<GrainType const*> const types = host_of(*node).types();
         for (auto const& [key, row] : rows) {
+            if (std::ranges::count(types, key.type, &GrainType::name) == 0) {
+                continue;
+            }
             Address const grain = node->grains->find(key.type, key.key, {});
-            if (grain.cell != nullptr) { // null for a type that this program lacks
+            if (grain.cell != nullptr) { // null for a key that this program cannot read
                 open.push_back({activation_of(*grain.cell).text()});
                 post_to_route(grain, [host = open.back().host](Route& route) {
                     route.find_host(*host = Reply<NodeId>::create());
