@@ -47,8 +47,9 @@ void IncomingCalls::close(std::uint64_t number)
 void IncomingCalls::expire(Duration now)
 {
     for (auto& [number, call] : calls_) {
-        if (deadline_of_call(*call.slot) < now) {
+        if (call.is_counted && deadline_of_call(*call.slot) < now) {
             stop_counting(call);
+            abandon(*call.slot);
         }
     }
     for (Batch* const batch : {&older_, &newer_}) {

@@ -39,8 +39,9 @@ public:
             older_end_ = end;
         }
     }
-    /// Stops counting the replies whose deadline has passed, because no cancellation or
-    /// acknowledgement arrives while the link is down. `now` is on the runtime's clock.
+    /// Abandons the calls and stops counting the replies whose deadline has passed, because no
+    /// cancellation or acknowledgement arrives while the link is down. `now` is on the runtime's
+    /// clock.
     void expire(Duration now);
     /// Forgets all calls, because the other node is lost.
     void clear();
