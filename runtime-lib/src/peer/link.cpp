@@ -35,9 +35,12 @@ Link::Link(PeerContext const& context, ReliableLink& reliable)
 // Only the node with the smaller id dials, so that two nodes never dial each other.
 PolledTask<> Link::keep_connected()
 {
-    for (;;) {
-        PolledTask<> connecting = is_dialler() ? dial_until_up() : accept_until_up();
-        co_await connecting;
+    for (Duration first_delay{};; first_delay = min_redial_delay) {
+        PolledTask<> dialling = dial_until_up(first_delay);
+        co_await until([&] { return offer_.has_value() || (is_dialler() && dialling.poll()); });
+        if (offer_.has_value() && !accept_offer()) {
+            continue;
+        }
         without_contact_ = {};
         if (is_reported_down_.exchange(false)) {
             context_.runtime.log().write(
@@ -51,25 +54,23 @@ PolledTask<> Link::keep_connected()
             return (working.has_ended && !has_unread_) || is_silent(working) || offer_.has_value();
         });
         drop_connection();
-        if (is_dialler()) {
-            redial_.start(min_redial_delay);
-            co_await until([&] { return redial_.take_fired(); });
-        }
     }
 }
 
-PolledTask<> Link::dial_until_up()
+PolledTask<> Link::dial_until_up(Duration delay)
 {
     co_await until([&] { return !address_.empty(); });
-    for (Duration delay = min_redial_delay;; delay = std::min(delay * 2, max_redial_delay)) {
+    for (;; delay = std::clamp(delay * 2, min_redial_delay, max_redial_delay)) {
+        if (delay != Duration()) {
+            redial_.start(delay);
+            co_await until([&] { return redial_.take_fired(); });
+        }
         PolledTask<bool> attempt = dial();
         bool const has_succeeded = co_await attempt;
         if (has_succeeded) {
             co_return;
         }
         drop_connection();
-        redial_.start(delay);
-        co_await until([&] { return redial_.take_fired(); });
     }
 }
 
@@ -105,14 +106,13 @@ PolledTask<bool> Link::dial()
 }
 
 // PeerAcceptor has already checked the handshake of an offered connection.
-PolledTask<> Link::accept_until_up()
+bool Link::accept_offer()
 {
-    while (!is_up()) {
-        co_await until([&] { return offer_.has_value(); });
-        Offer offer = *std::exchange(offer_, std::nullopt);
-        offer.connection.stream->write(to_frame(own_hello(offer.connection.number)));
-        resume(std::move(offer.connection), offer.hello);
-    }
+    Offer offer = *std::exchange(offer_, std::nullopt);
+    redial_.stop();
+    drop_connection();
+    offer.connection.stream->write(to_frame(own_hello(offer.connection.number)));
+    return resume(std::move(offer.connection), offer.hello);
 }
 
 // -- the handshake
@@ -191,7 +191,8 @@ void Link::close()
 // bytes in flight. The next connection repeats them, unless they belong to a former member.
 void Link::drop_connection()
 {
-    if (LinkConnection const* const present = connection()) {
+    if (LinkConnection const* const present = connection();
+        present != nullptr && !present->has_ended) {
         present->stream->abort();
     }
     state_ = Down{};
@@ -208,7 +209,7 @@ void Link::on_dialled(std::unique_ptr<Stream> stream)
 
 void Link::on_accepted(LinkConnection connection, Hello hello)
 {
-    if (is_open() && !is_dialler() && hello.attempt >= latest_attempt_) {
+    if (is_open() && hello.attempt >= latest_attempt_) {
         latest_attempt_ = hello.attempt;
         offer_ = Offer{std::move(connection), std::move(hello)};
         task_->poll();
@@ -240,11 +241,13 @@ void Link::on_bytes(std::uint64_t number, std::string_view piece)
 void Link::on_heartbeat_due()
 {
     JANUS_ASSERT(is_open());
+    if (context_.runtime.should_inject(PlantedBug::sends_no_heartbeats)) {
+        return;
+    }
     if (Stream* const working = stream()) {
         working->write(to_frame(Received{reliable_.received()}));
     }
-    if (LinkConnection* const present = connection();
-        present != nullptr && !context_.runtime.should_inject(PlantedBug::trusts_silent_link)) {
+    if (LinkConnection* const present = connection()) {
         present->silence += heartbeat_interval;
     }
     if (!address_.empty()) {
@@ -254,7 +257,7 @@ void Link::on_heartbeat_due()
         context_.runtime.log().write(
             LogLevel::warning,
             fmt::format("cluster: the link to {} at {} is down: nothing has arrived for {} s. "
-                        "Messages to that node wait until the link is restored",
+                        "Messages to that node wait until the link works again",
                         context_.describe(), address_, silence_limit.seconds()));
     }
     task_->poll();

@@ -100,9 +100,9 @@ private:
     };
 
     PolledTask<> keep_connected();
-    PolledTask<> dial_until_up();
+    PolledTask<> dial_until_up(Duration delay);
     PolledTask<bool> dial();
-    PolledTask<> accept_until_up();
+    bool accept_offer();
     bool is_expected(Option<Hello> const& hello) const;
     bool resume(LinkConnection connection, Hello const& hello);
     Hello own_hello(std::uint64_t attempt) const;

@@ -15,7 +15,7 @@ enum class PlantedBug : std::uint8_t {
     forgets_monitor,
     delivers_twice,
     hides_full_mailbox,
-    trusts_silent_link,
+    sends_no_heartbeats,
 
     // -- membership
     serves_alone,

@@ -135,6 +135,7 @@ bool SimFaults::should_inject(PlantedBug bug) noexcept
 {
     switch (bug) {
     case PlantedBug::hides_full_mailbox: // always injected, or a retry would hide the bug
+    case PlantedBug::sends_no_heartbeats:
     case PlantedBug::stalls_migration:
     case PlantedBug::forgets_reminder:
     case PlantedBug::ignores_pending_subscriber:

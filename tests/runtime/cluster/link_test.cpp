@@ -55,7 +55,7 @@ std::ptrdiff_t count_logged(Cluster const& sim, std::string_view part)
 // sends only what a test writes.
 class MuteMember {
 public:
-    MuteMember(std::optional<PlantedBug> planted = {}) : sim(1, 2, "none", planted)
+    MuteMember()
     {
         net_->listen("mute", [this](std::unique_ptr<Stream> made) {
             ++connections;
@@ -68,8 +68,9 @@ public:
         sim.world.peers(0).joined(9, "mute");
         sim.pass(seconds(1));
     }
+    ~MuteMember() { net_->stop_listening("mute"); }
 
-    Cluster sim;
+    Cluster sim{1};
     std::unique_ptr<Stream> stream;
     int connections = 0;
     int heartbeats = 0;
@@ -163,6 +164,32 @@ TEST_CASE("both nodes report a long outage of their link once, and its end once"
     CHECK(sim.world.peers(1).disconnected().is_empty());
     CHECK(sim.world.node(0).run([&] { return ask_port(far, 2); }) == "4");
     CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a link heals although its close was lost and the dialling node has nothing to send",
+          "[link]")
+{
+    auto const heals = [](std::uint64_t seed, std::optional<PlantedBug> planted) {
+        world_test::Grains sim(seed, 3, "none", planted);
+        bool const first_dials = sim.world.peers(0).self() < sim.world.peers(1).self();
+        std::size_t const caller = first_dials ? 1 : 0;
+        REQUIRE(sim.move(1, first_dials ? "node-1" : "node-2") == "");
+        REQUIRE(sim.ask(1, 1, caller) == "1");
+        sim.pass(seconds(2));
+        sim.world.cut(0, 1);
+        sim.world.cut(1, 0);
+        sim.flood(1, caller, 1, 0);
+        sim.pass(seconds(15));
+        sim.world.heal();
+        return sim.ask(1, 0, caller) == "2";
+    };
+    bool is_seen = false;
+    for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+        CAPTURE(seed);
+        CHECK(heals(seed, {}));
+        is_seen = is_seen || !heals(seed, PlantedBug::sends_no_heartbeats);
+    }
+    CHECK(is_seen == has_planted_bugs);
 }
 
 TEST_CASE("a drain waits until a forwarded reply has been acknowledged", "[link]")

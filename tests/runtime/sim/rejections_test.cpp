@@ -21,6 +21,7 @@ public:
     two_nodes::Node table{9};
 
     Impostor() : net_(sim.world.network().open(8)) { sim.world.peers(0).joined(9, "nowhere"); }
+    ~Impostor() { net_->stop_listening("nowhere"); }
 
     static Hello hello()
     {
