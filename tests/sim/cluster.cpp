@@ -14,12 +14,18 @@ int main(int argc, char** argv)
     CLI::App app("Callers and grains on 2 to 6 simulated nodes, with all faults.");
     janus::detail::add_number(app, "--first,--seed", first, "the first seed");
     janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
+    std::optional<janus::detail::PlantedBug> planted;
+    auto const plant = [&](std::uint64_t index) {
+        planted = static_cast<janus::detail::PlantedBug>(index);
+    };
+    janus::detail::add_number(app, "--plant", {0, 255}, plant)
+        ->description("plant the bug with this position in PlantedBug, counted from 0");
     CLI11_PARSE(app, argc, argv);
     int failed = 0;
     std::vector<std::string> log;
     for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
         if (std::string const problem =
-                world_test::run_workload(seed, {}, seeds == 1 ? &log : nullptr, true);
+                world_test::run_workload(seed, planted, seeds == 1 ? &log : nullptr, true);
             !problem.empty()) {
             std::cout << "seed " << seed << ": " << problem << std::endl;
             ++failed;
