@@ -20,9 +20,6 @@ public:
         in_->is_unread = true;
         network_.notify_sent(in_);
         out_->all_sent = nullptr;
-        if (network_.cut_.contains({out_->from, out_->to}) && network_.random_.below(2) == 0) {
-            out_->is_abandoned = true;
-        }
         network_.end(out_);
     }
 
@@ -212,7 +209,7 @@ void SimNetwork::deliver(std::shared_ptr<Pipe> const& pipe)
 void SimNetwork::hold_back(std::shared_ptr<Pipe> const& pipe)
 {
     constexpr Duration retransmission_limit = seconds(10); // as in transport/tcp_net.cpp
-    if (pipe->stuck_since != 0 || pipe->ended) {
+    if (pipe->stuck_since != 0) {
         return;
     }
     pipe->stuck_since = timeline_.now();

@@ -29,8 +29,7 @@ public:
     std::unique_ptr<Net> open(std::size_t node);
 
     // Cuts the link in one direction. A connection that has waited ten seconds for the link fails,
-    // and the close of a connection may be lost, so that the other end learns of it only by
-    // writing.
+    // and even its close is lost, so that the other end learns of it only by writing.
     void cut(std::size_t from, std::size_t to, Duration time = until_healed)
     {
         cut_.add({from, to}, time);
