@@ -9,6 +9,7 @@ trap 'kill_nodes; for name in a b; do at $name kill || true; done; rm -rf "$work
 chmod a+x "$work"
 mkdir a b
 at a start
+at a sql "ALTER SYSTEM SET fsync = off" # a standby would spend seconds on syncing its copy
 at a standby "$work/b"
 at b start
 
@@ -36,22 +37,29 @@ two="postgresql:///keeps?host=$work/a,$work/b&port=6432,6433"
 refused "use its session mode" shop --store "postgresql:///swaps?$first"
 [[ $(at a sql "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'") == 0 ]] ||
     give_up "a lock was left on a connection that others get"
-expect "a>" shop --store "$two" --node a
+
+# A cluster works through the poolers, and `doctor` names the session of a person who holds a lock.
+join_node a shop --serve --store "$two"
+start_node person at a sql "BEGIN; LOCK janus_grains IN ROW SHARE MODE; SELECT pg_sleep(600)"
+await prints "(user janus, application psql) holds a lock" janusc cluster doctor --store "$two"
+end_node a TERM
+
+# The remaining programs run without a cluster, which would wait for lost members after a failover.
+unset JANUS_CLUSTER JANUS_LISTEN
+writes() { # URL ITEM
+    timeout 60 shop --store "$1" <<<"add ann $2" >said.log 2>&1 || give_up "cannot use $1"
+    expect "$2" janusc state get main.Cart ann --store "$1"
+}
 
 # This pool hands out the standby at every second connection.
-expect "a>" shop --store "postgresql:///both?$first" --node a
+writes "postgresql:///both?$first" apples
 
 # The first pooler still accepts logins, and the second one still announces a standby.
 at a kill
 at b sql "SELECT pg_promote()"
-expect "a>" shop --store "$two" --node a
+writes "$two" pears
 
 # The first pooler now announces a primary, although its server has become a standby.
 touch a/data/standby.signal
 at a start
-expect "a>" shop --store "$two" --node a
-
-# `doctor` names the session of a person who holds a lock.
-join_node a shop --serve --store "$two"
-start_node person at b sql "BEGIN; LOCK janus_grains IN ROW SHARE MODE; SELECT pg_sleep(600)"
-await prints "(user janus, application psql) holds a lock" janusc cluster doctor --store "$two"
+writes "$two" plums
