@@ -190,6 +190,8 @@ TEST_CASE("a server that cannot be used is refused with a hint", "[store]")
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("newer Janus"));
     server.tell("sql", "ALTER ROLE janus SET synchronous_commit = off");
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("loses acknowledged writes"));
+    CHECK_THROWS_WITH(janus::open_store(server.url() + ",/b,/c&port=5432,5433", ""),
+                      ContainsSubstring("2 port numbers to 3 hosts"));
     for (char const* const url : {"postgresql://ann:secret@/shop?host=/nowhere",
                                   "postgresql:///shop?host=/nowhere&password=secret"}) {
         CHECK_THROWS_WITH(janus::open_store(url, ""),

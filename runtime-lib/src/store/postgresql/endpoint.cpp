@@ -87,6 +87,9 @@ std::vector<Endpoint> endpoints_of(std::string const& url)
     std::vector<std::string> addresses = effective_list(url, "hostaddr");
     std::vector<std::string> ports = effective_list(url, "port");
     std::size_t const count = std::max({hosts.size(), addresses.size(), std::size_t{1}});
+    if (ports.size() > 1 && ports.size() != count) {
+        return {Endpoint{}}; // libpq then sees the URL's own lists, and explains the mismatch
+    }
     hosts.resize(count);
     addresses.resize(count);
     ports.resize(count, ports.size() == 1 ? std::string(ports[0]) : std::string());
