@@ -200,8 +200,11 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (!actor.capabilities.empty()) {
         facts += names_text("requires_capabilities", actor.capabilities);
     }
-    if (actor.has_transient) {
-        facts += "static constexpr bool has_transient = true;\n";
+    if (actor.may_keep_replies) {
+        facts += "static constexpr bool may_keep_replies = true;\n";
+    }
+    if (actor.is_movable) {
+        facts += "static constexpr bool is_movable = true;\n";
     }
     if (!actor.idle_timeout_ms.empty()) {
         facts += fmt::format("static constexpr std::int64_t idle_timeout_ms = {};\n",

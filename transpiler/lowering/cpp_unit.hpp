@@ -123,8 +123,9 @@ struct Actor {
     std::string inbox;               // the name of the parameter of `run`
     bool grain = false;
     bool durable = false;
-    bool has_transient = false; // the grain has a field that is not stored
-    std::string key;            // the types of a grain's key, separated by commas
+    bool may_keep_replies = false; // the grain has a field that can hold a `Reply`
+    bool is_movable = false;       // @placement(.movable)
+    std::string key;               // the types of a grain's key, separated by commas
     std::vector<std::string> capabilities;
     std::vector<std::string> mailbox; // options that are not the default: ".capacity = 100"
     std::string reductions;

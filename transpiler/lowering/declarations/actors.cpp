@@ -7,6 +7,7 @@
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/program/containment.hpp"
 #include "semantics/program/schema.hpp"
 
 #include <algorithm>
@@ -114,8 +115,8 @@ private:
             member.type += " const";
         }
         made_.durable = made_.durable || (actor_.grain && member.stored);
-        made_.has_transient =
-            made_.has_transient || (actor_.grain && field.mutable_ && !member.stored);
+        made_.may_keep_replies = made_.may_keep_replies ||
+                                 (actor_.grain && !member.stored && may_hold_reply(field.type));
         made_.state.push_back(std::move(member));
     }
 
@@ -322,6 +323,7 @@ private:
         if (actor_.options.persist_interval_ms) {
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
         }
+        made_.is_movable = actor_.options.is_movable;
         made_.refuses_unknown = actor_.options.refuses_unknown;
         for (std::string_view const older : actor_.options.former_names) {
             made_.former_names.emplace_back(older);

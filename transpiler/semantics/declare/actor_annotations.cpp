@@ -216,6 +216,11 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
             actor_.options.refuses_unknown = *at == 1;
         }
+    } else if (name == "placement") {
+        if (annotation.arguments.size() != 1) {
+            return wrong(annotation, "write `@placement(.movable)`");
+        }
+        actor_.options.is_movable = choose(first, annotation.span, {"movable"}).has_value();
     } else if (!is_valid_stored_name(annotation_text(&annotation))) {
         wrong(annotation, fmt::format("write `@{}(\"module.Type\")`", name));
     } else if (name == "name") {
@@ -228,8 +233,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
 void AnnotationReader::read(ast::Annotation const& annotation)
 {
     std::string_view const name = annotation.name.text;
-    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision",
-                                                      "evolve",    "name",    "was"};
+    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision", "evolve",
+                                                      "name",      "was",     "placement"};
     if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
     }

@@ -1,5 +1,7 @@
 #include "semantics/program/containment.hpp"
 
+#include "semantics/program/value_parts.hpp"
+
 #include <algorithm>
 #include <vector>
 
@@ -15,8 +17,10 @@ bool can_be_viewed(TypeRef type)
 
 class ContainmentSearch {
 public:
-    explicit ContainmentSearch(std::function<bool(TypeRef)> const& predicate)
-        : predicate_(predicate)
+    /// With `skips_protocols`, the messages that an `ActorRef` accepts are not among its parts.
+    explicit ContainmentSearch(std::function<bool(TypeRef)> const& predicate,
+                               bool skips_protocols = false)
+        : predicate_(predicate), skips_protocols_(skips_protocols)
     {}
 
     bool finds(TypeRef type, bool is_declared)
@@ -28,7 +32,8 @@ public:
             return true;
         }
         if (type->kind == TypeKind::function || type->kind == TypeKind::slice ||
-            type->kind == TypeKind::dyn) {
+            type->kind == TypeKind::dyn ||
+            (skips_protocols_ && is_library_type(type, {"ActorRef"}))) {
             return false;
         }
         if (std::ranges::any_of(held_types(type),
@@ -56,6 +61,7 @@ private:
     }
 
     std::function<bool(TypeRef)> const& predicate_;
+    bool const skips_protocols_;
     std::vector<Entity const*> entered_;
 };
 
@@ -84,6 +90,15 @@ bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate)
 bool may_contain(TypeRef whole, TypeRef part)
 {
     return any_part(whole, [part](TypeRef type) { return may_be_same(type, part); });
+}
+
+bool may_hold_reply(TypeRef type)
+{
+    std::function<bool(TypeRef)> const is_candidate = [](TypeRef part) {
+        return is_library_type(part, {"Reply"}) || part->kind == TypeKind::function ||
+               part->kind == TypeKind::dyn || part->kind == TypeKind::parameter;
+    };
+    return ContainmentSearch(is_candidate, true).finds(type, false);
 }
 
 } // namespace janus::semantics

@@ -20,4 +20,8 @@ bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate);
 /// Returns whether a value of the type `whole` may be, or have a part, of the type `part`.
 bool may_contain(TypeRef whole, TypeRef part);
 
+/// Returns whether a value of the type may keep a `Reply` alive, which a function or a trait object
+/// also can.
+bool may_hold_reply(TypeRef type);
+
 } // namespace janus::semantics
