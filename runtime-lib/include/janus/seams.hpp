@@ -55,7 +55,6 @@ public:
     enum class Site : std::uint8_t {
         grain_deactivates, ///< A grain is deactivated before its idle timeout.
         memory_pressure,   ///< An idle grain hibernates as if memory were short.
-        mailbox_is_long,   ///< A migrating grain transfers its mailbox.
         commit_is_late,    ///< A write or read of the store is delayed.
         outcome_unknown,   ///< The store does not report whether a write succeeded.
         commit_refused,    ///< The store rejects a commit.

@@ -50,6 +50,8 @@ public:
     virtual std::exception_ptr failure() const = 0;
     // Returns the error for the requests in progress if the incarnation ends abnormally now.
     virtual AskError error_for_callers() const = 0;
+    /// After the step `sleep`, returns the reason that the grain's monitors will get.
+    virtual ExitReason exit_reason() const = 0;
     /// After the step `fire_reminder`, returns the hook to run before the next message.
     virtual Behaviour fire_reminder() = 0;
     // These bracket a message that is handled in the middle of another message. In between, change

@@ -19,7 +19,7 @@
 #include <janus/values/pid.hpp>
 
 #include "actor/crash_report.hpp"
-#include "actor/own_timers.hpp"
+#include "actor/incarnation_resources.hpp"
 #include "actor/scope.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/signal.hpp"
@@ -93,7 +93,7 @@ struct ColdState : Pooled {
     // Identifies the present incarnation to the functions that use its state. Made on demand.
     std::shared_ptr<void const> incarnation_token;
     bool awaits_token = false; // a CancelToken may call back into this cell
-    OwnTimers timers;
+    IncarnationResources resources;
 
     std::unique_ptr<CrashRecord> crashes;
     std::int64_t crash_window = 30'000; // milliseconds

@@ -13,6 +13,7 @@
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -32,7 +33,7 @@ public:
     ~DelayedSend()
     {
         if (envelope_ != nullptr) {
-            drop_silently(envelope_, AskError{AskError::Cancelled{}});
+            drop_silently(envelope_, AskError{AskError::NoReply{}});
         }
     }
 
@@ -47,20 +48,15 @@ public:
             release();
         }
     }
-    SuspendedTimer suspend() noexcept
+    // Makes the envelope the owner instead of the timer wheel, and returns the envelope. Returns
+    // null if the message has been cancelled.
+    Envelope* attach_to_envelope() noexcept
     {
-        disarm(*this);
-        SuspendedTimer timer{nullptr, due};
-        if (armed_.exchange(false, std::memory_order_acq_rel)) {
-            timer.envelope.reset(std::exchange(envelope_, nullptr));
-            release();
+        if (!armed_.exchange(false, std::memory_order_acq_rel)) {
+            return nullptr;
         }
-        return timer;
-    }
-    // Returns the name of the message's case. Call it before `start`.
-    std::string_view message() const
-    {
-        return envelope_->operations->case_name(envelope_->payload());
+        envelope_->slot = reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(this));
+        return std::exchange(envelope_, nullptr);
     }
     // Returns whether the caller is the only remaining owner.
     bool is_over() const noexcept { return owners.load(std::memory_order_acquire) == 1; }
@@ -73,9 +69,7 @@ private:
     {
         auto& self = static_cast<DelayedSend&>(timer);
         self.cell = nullptr; // keeps the destructor from disarming the timer
-        if (self.armed_.exchange(false, std::memory_order_acq_rel)) {
-            Envelope* const envelope = std::exchange(self.envelope_, nullptr);
-            envelope->slot = reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(&self));
+        if (Envelope* const envelope = self.attach_to_envelope()) {
             post(self.to_, envelope);
         }
     }
@@ -90,53 +84,59 @@ private:
 namespace {
 
 // An incarnation's handle to a delayed message that the actor sent to itself.
-class OwnDelayedSend final : public OwnTimer {
+class OwnTimer final : public IncarnationResource {
 public:
-    explicit OwnDelayedSend(DelayedSend& sending) : sending_(sending)
-    {
-        sending_.share();
-        message = sending_.message();
-    }
-    ~OwnDelayedSend() override { sending_.release(); }
+    explicit OwnTimer(DelayedSend& sending) : sending_(sending) { sending_.share(); }
+    ~OwnTimer() override { sending_.release(); }
 
-    void cancel() noexcept override { sending_.cancel(); }
-    bool is_over() const noexcept override { return sending_.is_over(); }
-    SuspendedTimer suspend() noexcept override { return sending_.suspend(); }
+    void end(ExitReason const&) noexcept override { sending_.cancel(); }
+    bool has_ended() const noexcept override { return sending_.is_over(); }
 
 private:
     DelayedSend& sending_;
 };
 
-void remember(Cell& cell, std::unique_ptr<OwnTimer> timer)
+void add_resource(Cell& cell, std::unique_ptr<IncarnationResource> resource)
 {
     if (comes_back(cell)) {
-        cell.cold_state->timers.add(std::move(timer));
+        cell.cold_state->resources.add(std::move(resource));
     }
 }
-
-// Registers a task's delayed message with the task's actor, in that actor's turn.
-class Remember final : public Call {
-public:
-    explicit Remember(DelayedSend& sending) : timer_(std::make_unique<OwnDelayedSend>(sending)) {}
-    void run(Cell& cell) override { remember(cell, std::move(timer_)); }
-
-private:
-    std::unique_ptr<OwnTimer> timer_;
-};
 
 void bind_to_incarnation(DelayedSend& sending, Address to)
 {
     if (to != own_address()) {
         return;
     }
-    if (to.cell != &current_cell()) {
-        post_call(to, std::make_shared<Remember>(sending));
+    if (to.cell != &current_cell()) { // the sender is one of the actor's tasks
+        post_resource(to, std::make_unique<OwnTimer>(sending));
     } else {
-        remember(*to.cell, std::make_unique<OwnDelayedSend>(sending));
+        add_resource(*to.cell, std::make_unique<OwnTimer>(sending));
     }
 }
 
 } // namespace
+
+void post_resource(Address actor, std::unique_ptr<IncarnationResource> resource)
+{
+    post_call(actor, make_call([resource = std::move(resource)](Cell& cell) mutable {
+                  // The incarnation may have ended while the call was on its way.
+                  if (cell.body == nullptr) {
+                      resource->end(ExitReason{});
+                  } else {
+                      add_resource(cell, std::move(resource));
+                  }
+              }));
+}
+
+void bind_message_to_incarnation(Cell& cell, Envelope& envelope)
+{
+    JANUS_ASSERT(envelope.slot == 0);
+    auto* const sending = new DelayedSend(address_of(cell), &envelope);
+    add_resource(cell, std::make_unique<OwnTimer>(*sending));
+    sending->attach_to_envelope();
+    sending->release();
+}
 
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 {
@@ -144,21 +144,6 @@ DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
     bind_to_incarnation(*sending, to);
     sending->start(current_cell(), time);
     return sending;
-}
-
-void resume_timer(Address actor, SuspendedTimer timer)
-{
-    auto resume = make_call([timer = std::move(timer)](Cell& cell) mutable {
-        Duration const left =
-            milliseconds(std::max<std::int64_t>(timer.due - now_milliseconds(cell), 0));
-        auto* const sending = new DelayedSend(address_of(cell), timer.envelope.release());
-        auto own = std::make_unique<OwnDelayedSend>(*sending);
-        own->was_resumed = true;
-        remember(cell, std::move(own));
-        sending->start(cell, left);
-        sending->release();
-    });
-    post_call(actor, std::move(resume));
 }
 
 void cancel_delayed(DelayedSend* sending) noexcept

@@ -140,7 +140,7 @@ void destroy_incarnation(Cell& cell, AskError const* owed) noexcept
 }
 
 // Clears the monitors, timers and pending requests that the next incarnation must not inherit.
-void reset_incarnation_state(Cell& cell)
+void reset_incarnation_state(Cell& cell, ExitReason const& reason)
 {
     ColdState& cold_state = *cell.cold_state;
     for (auto const& [number, watched] : std::exchange(cold_state.watching, {})) {
@@ -148,7 +148,7 @@ void reset_incarnation_state(Cell& cell)
     }
     cold_state.postponed.clear();
     cold_state.awaiting_marker.clear();
-    cold_state.timers.cancel();
+    cold_state.resources.end_all(reason);
     for (Envelope* const envelope : std::exchange(cold_state.pending_callbacks, {})) {
         drop_silently(envelope, actor_crashed);
     }
@@ -196,6 +196,10 @@ void notify_watchers(Cell& cell, ExitReason const& reason)
     ColdState& cold_state = *cell.cold_state;
     for (auto const& [number, watcher] : std::exchange(cold_state.monitors, {})) {
         post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
+    }
+    // A link to a grain follows the grain from one activation to the next, until one crashes.
+    if (cold_state.grain != nullptr && !reason.is_abnormal()) {
+        return;
     }
     for (Address const linked : std::exchange(cold_state.links, {})) {
         post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
@@ -416,7 +420,7 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     cold_state->stop_requested = false;
     cold_state->stop_grace.reset();
     cold_state->full_target = {};
-    reset_incarnation_state(cell);
+    reset_incarnation_state(cell, reason);
     notify_watchers(cell, reason);
     if (cold_state->grain != nullptr) {
         cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);

@@ -34,7 +34,8 @@ Turn deliver_down(Cell& cell);
 Turn crash(Cell& cell, std::exception_ptr const& failure);
 // Destroys the incarnation's frames and object, and notifies its monitors, links and supervisor.
 Turn end_incarnation(Cell& cell, ExitReason const& reason);
-// Notifies the cell's monitors and links, and removes them.
+// Notifies the cell's monitors and links, and removes them. The links to a grain are notified and
+// removed only if the reason is abnormal.
 void notify_watchers(Cell& cell, ExitReason const& reason);
 // Ends the actor permanently and releases its cell.
 Turn dispose(Cell& cell, ExitReason const& reason);

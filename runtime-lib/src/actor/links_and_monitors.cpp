@@ -11,6 +11,31 @@
 
 namespace janus::detail {
 
+namespace {
+
+// A link that a grain has made itself. Unlike a link to the grain, it ends with the activation.
+class OwnLink final : public IncarnationResource {
+public:
+    OwnLink(Address grain, Address other) : grain_(*grain.cell), other_(other) {}
+
+    void end(ExitReason const& reason) noexcept override
+    {
+        if (std::erase(grain_.cold_state->links, other_) != 0) {
+            post_signal_about(other_, Signal::Kind::exit, address_of(grain_), 0, reason);
+        }
+    }
+    bool has_ended() const noexcept override
+    {
+        return std::ranges::count(grain_.cold_state->links, other_) == 0;
+    }
+
+private:
+    Cell& grain_;
+    Address const other_;
+};
+
+} // namespace
+
 void monitor_address(Address address, std::function<Behaviour(Pid, ExitReason const&)> handler)
 {
     Cell& cell = current_cell();
@@ -48,6 +73,9 @@ void link_address(Address address)
     own->from = address;
     post_signal(own_address(), std::move(own));
     post_signal_about(address, Signal::Kind::link, own_address());
+    if (own_address().is_grain()) {
+        post_resource(own_address(), std::make_unique<OwnLink>(own_address(), address));
+    }
 }
 
 void unlink_address(Address address)

@@ -130,7 +130,7 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
         outcome = cold_state.grain->hibernate() ? Turn::over : Turn::continues;
         return false;
     case Activation::Step::sleep:
-        cold_state.exit_reason = ExitReason{};
+        cold_state.exit_reason = cold_state.grain->exit_reason();
         outcome = begin_stop(cell);
         return false;
     }

@@ -23,21 +23,18 @@ std::string name_of_message(Envelope& envelope)
     return message_text(payload.type_name, payload.case_name(envelope.payload()));
 }
 
-// The messages in the private queue are admitted, and those in the inbox are new.
-template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_store)
+// Drops the selected messages from `*link` to the end of the mailbox.
+template <class Predicate>
+void drop_messages_if(Cell& cell, Envelope** link, AskError const& error, Predicate is_selected)
 {
-    Envelope** link = &cell.queue;
-    while (*link != nullptr) {
-        link = &(*link)->next;
-    }
     absorb(cell);
     // The refusals must not be held back for the commit that is waiting for the store.
     EffectBuffer* const effects = std::exchange(current().effects, nullptr);
     while (Envelope* const envelope = *link) {
-        if (is_ask(*envelope) && needs_store(*envelope)) {
+        if (is_selected(*envelope)) {
             *link = envelope->next;
             count_out(cell, *envelope);
-            drop_silently(envelope, AskError{AskError::StorageFailed{false}});
+            drop_silently(envelope, error);
         } else {
             link = &envelope->next;
         }
@@ -45,11 +42,38 @@ template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_s
     current().effects = effects;
 }
 
+// The messages in the private queue are admitted, and those in the inbox are new.
+template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_store)
+{
+    Envelope** link = &cell.queue;
+    while (*link != nullptr) {
+        link = &(*link)->next;
+    }
+    drop_messages_if(cell, link, AskError{AskError::StorageFailed{false}},
+                     [&](Envelope& message) { return is_ask(message) && needs_store(message); });
+}
+
 } // namespace
 
 void refuse_new_asks(Cell& cell)
 {
     refuse_new_asks_if(cell, [](Envelope&) { return true; });
+}
+
+void refuse_all_asks(Cell& cell)
+{
+    drop_messages_if(cell, &cell.queue, AskError{AskError::StorageFailed{false}}, &is_ask);
+}
+
+void drop_all_sends(GrainContext const& grain, AskError const& error)
+{
+    drop_messages_if(grain.cell(), &grain.cell().queue, error, [&](Envelope& message) {
+        bool const is_send = message.slot == 0;
+        if (is_send) {
+            log_dead_letter(grain, name_of_message(message), error);
+        }
+        return is_send;
+    });
 }
 
 void admit_while_stalled(Cell& cell, bool is_store_away)

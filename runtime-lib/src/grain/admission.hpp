@@ -19,6 +19,12 @@ inline bool is_ask(Envelope const& envelope) noexcept
 /// Sends and older asks stay in the mailbox.
 void refuse_new_asks(Cell& cell);
 
+/// Fails all asks in the mailbox with `StorageFailed`.
+void refuse_all_asks(Cell& cell);
+
+/// Turns the sends in the mailbox into dead letters, except those of timers.
+void drop_all_sends(GrainContext const& grain, AskError const& error);
+
 /// Looks at the new messages of a grain that is stalled by a repeated request to the store. New
 /// asks are refused if the store is away, and are otherwise admitted for good.
 void admit_while_stalled(Cell& cell, bool is_store_away);

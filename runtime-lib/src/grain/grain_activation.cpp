@@ -192,6 +192,19 @@ AskError GrainActivation::error_for_callers() const
     return incarnation_ ? incarnation_->error_for_callers() : AskError{AskError::ActorCrashed{}};
 }
 
+ExitReason GrainActivation::exit_reason() const
+{
+    switch (incarnation_->idle().reason()) {
+    case DeactivationReason::idle:
+    case DeactivationReason::memory:
+        return ExitReason{ExitReason::idle{}};
+    case DeactivationReason::migrating:
+        return ExitReason{ExitReason::migrated{}};
+    default:
+        return ExitReason{};
+    }
+}
+
 Behaviour GrainActivation::fire_reminder()
 {
     return reminders.fire(incarnation_->state());

@@ -52,6 +52,7 @@ public:
     bool has_unstored_turns() const noexcept override;
     std::exception_ptr failure() const override;
     AskError error_for_callers() const override;
+    ExitReason exit_reason() const override;
     Behaviour fire_reminder() override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;

@@ -91,9 +91,6 @@ void Grain::restore()
 void Grain::finish_activation()
 {
     activation_->runtime().metrics.activations.increment(activation_->type().name, "ok");
-    if (GrainRoute* const route = activation_->route()) {
-        route->activated();
-    }
     activation_->incarnation().finish_activation();
     activation_->listeners.notify(ActivationListeners::Event::activated);
 }
@@ -127,9 +124,6 @@ void Grain::finish_deactivation()
 {
     // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
     current().effects = nullptr;
-    if (GrainRoute* const route = activation_->route()) {
-        route->deactivated();
-    }
 }
 
 void Grain::keep_session(std::shared_ptr<void const> fields)

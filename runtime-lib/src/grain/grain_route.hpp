@@ -37,25 +37,22 @@ public:
     // Returns true if the route has no state to keep, so that the cell can be released.
     virtual bool try_release() = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
-    virtual bool expects_messages() = 0;
+    virtual bool expects_messages() const = 0;
 
     // -- While the grain is active
     // Loads the grain's row, or the row of one of its former names.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
-    // These are called after `on_activate` and `on_deactivate`, respectively.
-    virtual void activated() = 0;
-    virtual void deactivated() = 0;
     // Returns whether this node's lease allows the grain to reply.
     virtual Permit permit() = 0;
-    // Returns true if the grain must deactivate now in order to migrate. It is called between two
-    // messages, before the mailbox is checked.
-    virtual bool must_leave() = 0;
+    /// Begins a migration that has been requested, and returns true if the grain must now
+    /// deactivate for it. Call it between two messages, before the mailbox is checked.
+    virtual bool try_begin_migration() = 0;
     // Returns the name of the node that the grain is migrating to.
     virtual Option<String> destination() const = 0;
 
     // -- At any time
     virtual RecentReceivers& receivers() = 0;
-    virtual void on_control(GrainControl const& note) = 0;
+    virtual void on_control(GrainControl const& control) = 0;
     virtual void accept_transferred(OwnedEnvelope message) = 0;
     // Called when an incarnation ends, or when an inactive grain is killed.
     virtual void ended(ExitReason const& reason) = 0;

@@ -24,7 +24,7 @@ bool is_unattached(ColdState const& cold_state)
 {
     return cold_state.monitors.empty() && cold_state.watching.empty() && cold_state.links.empty() &&
            !has_notices(cold_state) && cold_state.pending_callbacks.empty() &&
-           cold_state.timers.are_over() && cold_state.full_target.cell == nullptr &&
+           cold_state.resources.have_ended() && cold_state.full_target.cell == nullptr &&
            !cold_state.traps_exits && !cold_state.awaits_token && !cold_state.stop_requested &&
            !cold_state.stop_grace && !cold_state.crashes && !cold_state.loose_tasks &&
            !cold_state.strand && cold_state.iterations == 0;

@@ -78,6 +78,7 @@ try {
 // nothing.
 void Incarnation::finish_activation()
 try {
+    bind_own_messages();
     if (check_lease()) {
         committer_.effects().release();
     }
@@ -93,6 +94,18 @@ try {
 } catch (...) {
     record_failure();
     throw;
+}
+
+// What `on_activate` sends to its own grain ends with the activation, because the next activation
+// sends it again.
+void Incarnation::bind_own_messages()
+{
+    Cell& cell = grain_.cell();
+    committer_.effects().for_each_message_to(address_of(cell), [&](Envelope& message) {
+        if (message.slot == 0) {
+            bind_message_to_incarnation(cell, message);
+        }
+    });
 }
 
 Incarnation::Step Incarnation::before_wait(Activation::Wait wait, bool has_listeners)
@@ -117,6 +130,7 @@ try {
         break;
     }
     if (grain_.phase() == Phase::starting) {
+        bind_own_messages();
         committer_.effects().release();
     } else {
         committer_.settle_wait();
@@ -229,6 +243,17 @@ Moment Incarnation::moment_in_receive() const
     return is_alone && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
 }
 
+// Returns whether the grain has no handler or notification to finish before it migrates. Tasks that
+// outlive their handler do not count, because they end with the activation.
+bool Incarnation::may_leave() const
+{
+    Cell const& cell = grain_.cell();
+    ColdState const& cold_state = *cell.cold_state;
+    return cell.next == cell.root && cold_state.interrupted.empty() &&
+           cold_state.scopes == nullptr && cold_state.pending_callbacks.empty() &&
+           !has_notices(cold_state) && grain_.phase() == Phase::running;
+}
+
 Incarnation::Step Incarnation::between_messages(bool has_listeners)
 {
     Moment const moment = moment_in_receive();
@@ -236,8 +261,7 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
     committer_.collect();
     bool const is_committing = committer_.queue() != nullptr;
     if (GrainRoute* const route = grain_.route()) {
-        if (moment == Moment::at_rest && !has_notices(*grain_.cell().cold_state) &&
-            grain_.phase() == Phase::running && route->must_leave()) {
+        if (may_leave() && route->try_begin_migration()) {
             idle_.set_reason(DeactivationReason::migrating);
             return is_committing ? Step::wait : Step::sleep;
         }

@@ -62,7 +62,9 @@ private:
     bool check_lease();
     void poll_store();
     void admit_messages();
+    void bind_own_messages();
     bool has_tasks() const;
+    bool may_leave() const;
     Moment moment_in_receive() const;
     Step between_messages(bool has_listeners);
     Step step_during_commit(Moment moment);

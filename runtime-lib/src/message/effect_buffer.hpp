@@ -29,6 +29,15 @@ public:
     void hold_message(Address to, Envelope* envelope, bool is_admitted);
     /// Returns how much the held messages will add to the mailbox of the receiver.
     Level held_for(Address receiver);
+    /// Calls `visit(envelope)` for each held message to the receiver.
+    template <class Visit> void for_each_message_to(Address receiver, Visit visit)
+    {
+        for (Effect const& effect : effects_) {
+            if (effect.envelope != nullptr && effect.to == receiver) {
+                visit(*effect.envelope);
+            }
+        }
+    }
     // Holds back a reply that is already stored in the slot, and keeps the slot alive.
     void hold_reply(ReplySlot& slot);
     // Moves the other buffer's effects to the end of this buffer.

@@ -9,50 +9,47 @@
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/protocols.hpp>
+#include <janus/option.hpp>
 
 #include "message/owned_envelope.hpp"
 
 namespace janus::detail {
 
-// A control message between the cells of one grain on two nodes; see placement/route.hpp.
+// A control message between the routes of one grain on two nodes. docs/internals/migration.md
+// describes each kind.
 struct GrainControl {
     enum Kind : std::uint8_t {
-        // These go to the node that may be hosting the grain.
-        subscribe = 1, // asks for a subscription
-        subscribe_if_hosted,
+        // The reply to `subscribe`, `offer`, `transferred` and `migrate`. `node` names the grain's
+        // host, or is 0 if that is unknown. A sender that names itself agrees to the request.
+        reply = 1,
+        // These manage a subscription.
+        subscribe,
+        revoke,  // from the host, which needs the subscription back
         release, // ends the subscription, after the last message
-        watch,   // asks for the next `ended`
-        // These come from the host.
-        granted,
-        redirect, // to `node`, or to the store if `node` is 0
-        revoke,
-        ended, // carries `reason`
-        // These are commands from the program.
+        watch,   // asks the host to send `ended`
+        ended,   // reports the end of an activation, with `reason`
+        // These go from the source of a migration to its target.
+        offer,
+        transferred, // follows the last transferred message
+        proceed,     // the source has finished, and the grain's own messages have arrived
+        // These are commands for the host.
         activate,
         deactivate,
         stop,
         kill,
         migrate, // to `node`
-        // These go between the old and the new host, to transfer a mailbox that is too long to
-        // drain.
-        offer,
-        accept,
-        transferred, // follows the last transferred message
-        arrived,
-        // These keep the messages that a migrating grain has sent in order; see Barrier.
-        hold,
-        holding,
-        proceed,
-        // From the reminder scan to the host: the row shows a reminder that should have fired.
-        overdue
+        overdue  // from the reminder scan: the row shows a reminder that should have fired
     };
 
     std::uint8_t kind = 0;
-    std::uint64_t subscription = 0;
+    std::uint64_t exchange = 0; // see ExchangeId; 0 for a command that needs no reply
     std::uint64_t node = 0;
-    std::uint64_t epoch = 0; // used by `offer`
-    ExitReason reason = {};
-    std::uint64_t from = 0; // the sending node, which the receiver fills in
+    std::uint64_t epoch = 0;        // of the row, in `offer` and in a grant
+    Option<ExitReason> reason = {}; // in `ended` and in a grant; see Hosting::recent_end
+    bool only_if_hosted = false;    // in `subscribe`: do not look the grain up
+    bool activates = false;         // in `offer`: activate the grain even without a message
+    bool is_target_too_old = false; // in the reply to `migrate`
+    std::uint64_t from = 0;         // the sending node, which the receiver fills in
 };
 
 // Identifies a grain across nodes.

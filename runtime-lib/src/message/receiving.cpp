@@ -228,7 +228,10 @@ bool has_wanted_message(Cell& cell) noexcept
         }
         cell.queue = envelope->next;
         count_out(cell, *envelope);
-        drop_silently(envelope, AskError{AskError::Timeout{}});
+        // A withdrawn message that is not a request, such as a timer's, may still hold a `Reply`.
+        drop_silently(envelope, request_slot(envelope->slot)->operations->is_request
+                                    ? AskError{AskError::Timeout{}}
+                                    : AskError{AskError::NoReply{}});
     }
     return cell.inbox.load(std::memory_order_relaxed) >= inbox_tags && refill(cell);
 }

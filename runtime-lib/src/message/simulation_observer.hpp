@@ -28,7 +28,7 @@ struct Crossing {
     Address receiver;
     Envelope const& envelope;
     std::string_view bytes;
-    std::int64_t delay; // see MessageHead
+    bool is_transferred; // see MessageHead
 };
 
 class SimulationObserver {

@@ -11,7 +11,8 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
       network_(options, net,
                [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); }),
       lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
-      placement_(host, peers_, lease_), balancer_(placement_),
+      placement_(host, peers_, lease_), drain_(placement_), rebalancer_(placement_),
+      operator_commands_(placement_),
       // In a simulation, routine lines would only bury the program's own output.
       log_(runtime_, network_.is_simulated() ? LogLevel::debug : LogLevel::info)
 {}
@@ -31,7 +32,7 @@ void ClusterMember::start()
     membership_->add_listener(watchers_);
     network_.net().after(0, [this] {
         membership_->start();
-        balancer_.start();
+        rebalancer_.start();
     });
 }
 
@@ -65,7 +66,7 @@ void ClusterMember::begin_draining()
     placement_.is_draining = true;
     network_.net().after(0, [this] {
         membership_->begin_draining();
-        balancer_.drain([this](bool is_empty) { has_drained_ = is_empty; });
+        drain_.start();
     });
 }
 
@@ -111,13 +112,18 @@ void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
     });
 }
 
+void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
+{
+    network_.net().after(0, [this, actor] { watchers_.remove(actor); });
+}
+
 // The peers are updated before the placement, because routes send to a member as soon as they see
 // it.
 void ClusterMember::on_view_changed(ViewChange const& change)
 {
     update_peers(change);
     placement_.set_membership(change.after);
-    balancer_.handle_command(change.after.settings);
+    operator_commands_.on_settings(change.after.settings);
     if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
         request_end();
     }
@@ -150,7 +156,7 @@ void ClusterMember::update_peers(ViewChange const& change)
 void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
                                   std::set<NodeId> const& overdue)
 {
-    placement_.set_loads(loads);
+    placement_.chooser.set_loads(loads);
     placement_.overdue.assign(overdue);
 }
 
@@ -158,7 +164,7 @@ NodeReport ClusterMember::report()
 {
     NodeReport report;
     report.disconnected = peers_.disconnected();
-    for (auto const& [type, count] : placement_.counts()) {
+    for (auto const& [type, count] : placement_.hosted.counts()) {
         report.grains.push({String(type), count});
     }
     return report;

@@ -10,7 +10,9 @@
 #include "node/cluster_network.hpp"
 #include "node/cluster_watchers.hpp"
 #include "node/membership_log.hpp"
-#include "placement/balancer.hpp"
+#include "placement/drain.hpp"
+#include "placement/operator_commands.hpp"
+#include "placement/rebalancer.hpp"
 
 namespace janus::detail {
 
@@ -30,7 +32,7 @@ public:
     void request_end();
     // Starts migrating this node's grains to other nodes.
     void begin_draining();
-    bool has_drained() const noexcept { return has_drained_; }
+    bool has_drained() const noexcept { return drain_.is_complete(); }
     void begin_leaving();
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
     void disconnect();
@@ -40,6 +42,7 @@ public:
     std::string readiness_problem();
     String name() { return log_.own_name(); }
     void add_watcher(ActorRef<ClusterEvent> const& actor);
+    void remove_watcher(ActorRef<ClusterEvent> const& actor);
     Peers& peers() noexcept { return peers_; }
     Placement& placement() noexcept { return placement_; }
 
@@ -61,13 +64,14 @@ private:
     Lease lease_;
     Peers peers_;
     Placement placement_;
-    Balancer balancer_;
+    Drain drain_;
+    Rebalancer rebalancer_;
+    OperatorCommands operator_commands_;
     MembershipLog log_;
     ClusterWatchers watchers_;
     std::unique_ptr<Membership> membership_;
 
     std::atomic<bool> is_ending_{false};
-    std::atomic<bool> has_drained_{false};
 };
 
 } // namespace janus::detail

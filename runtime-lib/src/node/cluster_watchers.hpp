@@ -14,6 +14,7 @@ class ClusterWatchers final : public MembershipListener {
 public:
     // Subscribes the actor, and sends it `Up` for each active member of `view`.
     void add(ActorRef<ClusterEvent> const& actor, MembershipView const& view);
+    void remove(ActorRef<ClusterEvent> const& actor) { std::erase(watchers_, actor); }
     void on_view_changed(ViewChange const& change) override;
 
 private:

@@ -3,6 +3,7 @@
 #include <janus/cluster.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/incarnation_resources.hpp"
 #include "node/cluster_member.hpp"
 #include "placement/route.hpp"
 
@@ -19,11 +20,11 @@ ClusterMember* own_member()
 }
 
 // Returns 0 if the host cannot be determined in time.
-Task<NodeId> host_of_grain(Address grain, Duration timeout)
+Task<NodeId> host_of_grain(Address grain)
 {
     Reply<NodeId> const reply = Reply<NodeId>::create();
     post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
-    auto waiting = reply.wait(timeout);
+    auto waiting = reply.wait();
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : 0;
 }
@@ -44,6 +45,21 @@ char const* migration_error(Placement& placement, Address grain, Member const* t
                                                  : nullptr;
 }
 
+// The subscription of a grain that has called `cluster.watch(self)`.
+class OwnClusterWatch final : public IncarnationResource {
+public:
+    OwnClusterWatch(ClusterMember& member, ActorRef<ClusterEvent> grain)
+        : member_(member), grain_(grain)
+    {}
+
+    void end(ExitReason const&) noexcept override { member_.remove_watcher(grain_); }
+    bool has_ended() const noexcept override { return false; }
+
+private:
+    ClusterMember& member_;
+    ActorRef<ClusterEvent> const grain_;
+};
+
 } // namespace
 
 Task<Option<String>> node_of(Address actor)
@@ -54,7 +70,7 @@ Task<Option<String>> node_of(Address actor)
     }
     NodeId node = member->home_of(actor);
     if (actor.is_grain()) {
-        auto finding = host_of_grain(actor, default_ask_timeout);
+        auto finding = host_of_grain(actor);
         node = co_await finding;
     }
     auto const membership = member->placement().membership();
@@ -70,16 +86,24 @@ Task<Result<void, Error>> migrate(Address grain, String node)
     }
     auto const membership = member->placement().membership();
     Member const* const target = membership->named(node.view());
-    if (char const* const readiness_problem = migration_error(member->placement(), grain, target)) {
-        co_return Error(String(std::string_view(readiness_problem)));
+    if (char const* const error = migration_error(member->placement(), grain, target)) {
+        co_return Error(String(std::string_view(error)));
     }
-    member->placement().host.tell(grain, {.kind = GrainControl::migrate, .node = target->id});
-    if (grain == own_address()) {
+    if (grain == own_address()) { // it cannot migrate before its handler has returned
+        member->placement().host.tell(grain, {.kind = GrainControl::migrate, .node = target->id});
         co_return Unit{};
     }
-    auto finding = host_of_grain(grain, seconds(600)); // a stalled migration aborts by itself
-    NodeId const host = co_await finding;
-    co_return host == target->id ? Outcome(Unit{}) : Outcome(Error("busy"));
+    // The host replies when the grain's current message has ended, which may take any time.
+    constexpr Duration max_wait = minutes(10);
+    Reply<MigrationOutcome> const reply = Reply<MigrationOutcome>::create();
+    post_to_route(grain, [reply, id = target->id](Route& route) { route.migrate(id, reply); });
+    auto waiting = reply.wait(max_wait);
+    Result<MigrationOutcome> const result = co_await waiting;
+    MigrationOutcome const outcome = result.is_ok() ? *result : MigrationOutcome::busy;
+    if (outcome == MigrationOutcome::migrated) {
+        co_return Unit{};
+    }
+    co_return Error(outcome == MigrationOutcome::not_capable ? "not_capable" : "busy");
 }
 
 } // namespace detail
@@ -91,10 +115,16 @@ String cluster::here()
 
 void cluster::watch(ActorRef<ClusterEvent> const& actor)
 {
-    if (detail::own_member() != nullptr) {
-        return detail::own_member()->add_watcher(actor);
+    detail::ClusterMember* const member = detail::own_member();
+    if (member == nullptr) {
+        actor.tell(ClusterEvent::Up{here()});
+        return;
     }
-    actor.tell(ClusterEvent::Up{here()});
+    member->add_watcher(actor);
+    if (actor.address().is_grain() && actor.address() == detail::own_address()) {
+        detail::post_resource(actor.address(),
+                              std::make_unique<detail::OwnClusterWatch>(*member, actor));
+    }
 }
 
 List<String> cluster::nodes()

@@ -101,14 +101,12 @@ struct TypesFrame {
 };
 
 struct MessageHead {
-    static constexpr std::int64_t overdue = -1; // the `delay` of a transferred mailbox's messages
-
     ActorName to;
     String type; // see `wire_names_of`
     std::uint32_t revision = 0;
-    List<ActorName> callers;  // see remote_chain.hpp
-    std::int64_t delay = 0;   // milliseconds left on a timer that migrates with its grain
-    bool is_admitted = false; // `try_send` has accepted the message, so it must not be refused
+    List<ActorName> callers;     // see remote_chain.hpp
+    bool is_transferred = false; // from the mailbox of a migrating grain
+    bool is_admitted = false;    // `try_send` has accepted the message, so it must not be refused
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -116,7 +114,7 @@ struct MessageHead {
         archive& boost::serialization::make_nvp("type", type);
         archive& boost::serialization::make_nvp("revision", revision);
         archive& boost::serialization::make_nvp("callers", callers);
-        archive& boost::serialization::make_nvp("delay", delay);
+        archive& boost::serialization::make_nvp("transferred", is_transferred);
         archive& boost::serialization::make_nvp("admitted", is_admitted);
     }
 };
@@ -176,10 +174,13 @@ struct ControlFrame {
     {
         archive& boost::serialization::make_nvp("grain", grain);
         archive& boost::serialization::make_nvp("kind", control.kind);
-        archive& boost::serialization::make_nvp("ticket", control.subscription);
+        archive& boost::serialization::make_nvp("exchange", control.exchange);
         archive& boost::serialization::make_nvp("node", control.node);
         archive& boost::serialization::make_nvp("epoch", control.epoch);
         archive& boost::serialization::make_nvp("reason", control.reason);
+        archive& boost::serialization::make_nvp("only_if_hosted", control.only_if_hosted);
+        archive& boost::serialization::make_nvp("activates", control.activates);
+        archive& boost::serialization::make_nvp("is_target_too_old", control.is_target_too_old);
     }
 };
 

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "actor/own_timers.hpp"
 #include "message/delivery.hpp"
 #include "message/grain_directory.hpp"
 #include "message/simulation_observer.hpp"
@@ -51,8 +50,8 @@ void MessageReceiver::on_message(std::string_view frame)
                                                               last_.type->name, message.reason));
     }
     if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
-        sim_observer->arrives(
-            {context_.node, context_.self, to, *message.envelope, content, last_.head.delay});
+        sim_observer->arrives({context_.node, context_.self, to, *message.envelope, content,
+                               last_.head.is_transferred});
     }
     deliver(message.envelope);
 }
@@ -85,7 +84,6 @@ void MessageReceiver::refuse_for_ended_actor(std::string_view content)
 
 void MessageReceiver::deliver(Envelope* envelope)
 {
-    constexpr std::int64_t max_delay = std::int64_t{1} << 42; // keeps the due time from overflowing
     Address const to = last_.to;
     MessageHead const& head = last_.head;
     ReplySlot* const request = request_slot(envelope->slot);
@@ -93,13 +91,10 @@ void MessageReceiver::deliver(Envelope* envelope)
         import_callers(*request, head.callers, context_.references);
     }
     growth_ = std::max(growth_, Growth::grown);
-    if (head.delay == MessageHead::overdue && to.is_grain()) {
+    if (head.is_transferred && to.is_grain()) {
         context_.runtime.grains->accept_transferred(to, OwnedEnvelope(envelope));
     } else if (request != nullptr) {
         post_request(to, envelope, *request);
-    } else if (head.delay > 0) {
-        resume_timer(to, {{envelope, {}},
-                          now_milliseconds(context_.cell) + std::min(head.delay, max_delay)});
     } else if ((head.is_admitted ? post_admitted(to, envelope) : post(to, envelope)) ==
                Delivery::overfull) {
         growth_ = Growth::overfilled;

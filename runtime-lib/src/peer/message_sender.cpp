@@ -25,7 +25,7 @@ void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options
     }
     if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
         sim_observer->departs(
-            {context_.self, context_.node, to, *envelope, message.bytes, options.delay});
+            {context_.self, context_.node, to, *envelope, message.bytes, options.is_transferred});
     }
     calls_.add(std::move(message.calls));
     List<ActorName> callers;
@@ -38,7 +38,8 @@ void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options
 
     bool const is_bulk = queue_.needs_bulk_lane(to, message.bytes.size());
     if (!is_bulk && to == last_.to && message.type == last_.type && callers == last_.head.callers &&
-        options.delay == last_.head.delay && options.is_admitted == last_.head.is_admitted) {
+        options.is_transferred == last_.head.is_transferred &&
+        options.is_admitted == last_.head.is_admitted) {
         queue_.reliable().send_message({}, message.bytes);
         if (request == nullptr && context_.runtime.should_inject(PlantedBug::delivers_twice)) {
             queue_.reliable().send_message({}, message.bytes);
@@ -47,7 +48,8 @@ void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options
         last_ = {to,
                  message.type,
                  {context_.references.name_of(to), wire_names_of(*message.type),
-                  message.type->revision, std::move(callers), options.delay, options.is_admitted}};
+                  message.type->revision, std::move(callers), options.is_transferred,
+                  options.is_admitted}};
         std::string frame;
         append_message(frame, encode(last_.head).unwrap(), message.bytes);
         if (queue_.needs_bulk_lane(to, frame.size())) {

@@ -13,7 +13,7 @@ namespace janus::detail {
 
 /// Says how the other node is to deliver a message; see the fields of MessageHead.
 struct DeliveryOptions {
-    std::int64_t delay = 0;
+    bool is_transferred = false;
     bool is_admitted = false;
 };
 

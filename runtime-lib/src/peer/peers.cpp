@@ -76,19 +76,10 @@ void Peers::tell(Address grain, GrainControl control)
     });
 }
 
-void Peers::send_timer(Address grain, SuspendedTimer timer)
-{
-    handle_of(*grain.cell).post([this, grain, timer = std::move(timer)](Peer& peer) mutable {
-        std::int64_t const left = timer.due - runtime_.elapsed_milliseconds();
-        peer.send_message(grain, timer.envelope.release(),
-                          {.delay = std::max<std::int64_t>(left, 0)});
-    });
-}
-
 void Peers::transfer_message(Address grain, OwnedEnvelope message)
 {
     handle_of(*grain.cell).post([grain, message = std::move(message)](Peer& peer) mutable {
-        peer.send_message(grain, message.release(), {.delay = MessageHead::overdue});
+        peer.send_message(grain, message.release(), {.is_transferred = true});
     });
 }
 

@@ -12,8 +12,8 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/seams/net.hpp>
 
-#include "actor/own_timers.hpp"
 #include "message/node_directory.hpp"
+#include "message/owned_envelope.hpp"
 #include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "peer/exported_actors.hpp"
@@ -60,7 +60,6 @@ public:
     /// Sends a control message to a grain on another node, after all earlier messages to that
     /// grain.
     void tell(Address grain, GrainControl control);
-    void send_timer(Address grain, SuspendedTimer timer);
     /// See GrainDirectory::accept_transferred.
     void transfer_message(Address grain, OwnedEnvelope message);
     /// Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.

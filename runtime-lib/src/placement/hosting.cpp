@@ -1,9 +1,9 @@
 #include "placement/hosting.hpp"
 
-#include <janus/mailbox.hpp>
+#include <algorithm>
 
-#include "message/inbox_level.hpp"
-#include "message/receiving.hpp"
+#include "actor/cold_state.hpp"
+#include "task/task_group.hpp"
 
 namespace janus::detail {
 
@@ -25,31 +25,46 @@ void claim_former_name(Store& store, std::shared_ptr<MembershipView const> membe
         }
         store.claim({key, found.row.owner, found.row.epoch, 0, owner == nullptr},
                     [=, &store](LoadResult taken) {
-                        taken.status == StoreStatus::conflict ||
-                                taken.status == StoreStatus::unknown
-                            ? claim_former_name(store, membership, key, done)
-                            : done(std::move(taken));
+                        if (taken.status == StoreStatus::conflict ||
+                            taken.status == StoreStatus::unknown) {
+                            claim_former_name(store, membership, key, done);
+                        } else {
+                            done(std::move(taken));
+                        }
                     });
     });
 }
 
+// Returns whether the grain holds a monitor, link, task, timer or reply, which would end with its
+// activation. A field that can hold a reply is assumed to hold one.
+bool holds_resources(GrainActivation const& grain)
+{
+    ColdState const& cold_state = *grain.cell().cold_state;
+    auto const* const tasks = static_cast<TaskGroup const*>(cold_state.loose_tasks.get());
+    return grain.is_active() &&
+           (grain.type().may_keep_replies || !cold_state.watching.empty() ||
+            !cold_state.resources.have_ended() || (tasks != nullptr && !tasks->is_empty()));
+}
+
 } // namespace
 
-Hosting::Hosting(RouteContext& context, LoadResult found, bool has_transferred_messages)
-    : context_(context), address_(address_of(context.cell)), type_(context.grain.type()),
-      epoch_(found.row.epoch), row_(std::make_unique<LoadResult>(std::move(found))),
-      has_granted_(has_transferred_messages)
+Hosting::Hosting(RouteContext& context, LoadResult row, Option<ExitReason> recent_end)
+    : context_(context), address_(address_of(context.cell())), type_(context.grain.type()),
+      epoch_(row.row.epoch), revision_(row.row.revision),
+      row_(std::make_unique<LoadResult>(std::move(row))), recent_end_(std::move(recent_end))
 {
-    context_.placement.add_hosted(address_, type_);
+    JANUS_ASSERT(row_->row.owner == context_.self);
+    context_.placement.hosted.add(address_, type_);
 }
 
 Hosting::~Hosting()
 {
-    context_.placement.remove_hosted(address_, type_);
+    context_.placement.hosted.remove(address_, type_);
 }
 
 void Hosting::load(StoreKey key, Store::Loaded done)
 {
+    revision_ = std::max(revision_, type_.revision); // any activation may write
     Store& store = context_.placement.host.store();
     if (key.type != type_.name) {
         return claim_former_name(store, context_.placement.membership(), key, std::move(done));
@@ -66,172 +81,127 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     });
 }
 
-void Hosting::grant(SubscriptionId subscription)
+void Hosting::grant(ExchangeId subscription)
 {
-    forget_lost_subscribers(); // they would accumulate otherwise
-    has_granted_ = true;
+    std::erase_if(subscribers_, [this](Subscriber const& subscriber) {
+        return context_.is_lost(subscriber.subscription.node);
+    });
     subscribers_.push_back({subscription});
-    context_.tell(subscription, {GrainControl::granted});
+    context_.send(subscription, {.kind = GrainControl::reply,
+                                 .node = context_.self,
+                                 .epoch = epoch_,
+                                 .reason = recent_end_});
 }
 
-void Hosting::unsubscribe(SubscriptionId subscription)
+void Hosting::on_release(ExchangeId subscription)
 {
-    std::erase_if(subscribers_,
-                  [&](Subscriber const& holder) { return holder.subscription == subscription; });
-}
-
-void Hosting::add_watcher(SubscriptionId subscription)
-{
-    for (Subscriber& holder : subscribers_) {
-        holder.watches = holder.watches || holder.subscription == subscription;
-    }
-}
-
-void Hosting::ended(ExitReason const& reason)
-{
-    for (Subscriber& holder : subscribers_) {
-        if (std::exchange(holder.watches, false)) {
-            context_.tell(holder.subscription, {.kind = GrainControl::ended, .reason = reason});
-        }
-    }
-}
-
-void Hosting::revoke()
-{
-    for (Subscriber const& holder : subscribers_) {
-        context_.tell(holder.subscription, {GrainControl::revoke});
-    }
-}
-
-void Hosting::revoke_once()
-{
-    if (!std::exchange(has_revoked_permanently_, true)) {
-        revoke();
-    }
-}
-
-void Hosting::forget_lost_subscribers()
-{
-    std::erase_if(subscribers_, [this](Subscriber const& holder) {
-        return is_node_lost(context_.on(holder.subscription.node));
+    std::erase_if(subscribers_, [&](Subscriber const& subscriber) {
+        return subscriber.subscription == subscription;
     });
 }
 
-bool Hosting::has_subscribers()
+void Hosting::on_watch(ExchangeId subscription)
 {
-    forget_lost_subscribers();
-    return !subscribers_.empty();
-}
-
-void Hosting::keep_mailbox_ahead()
-{
-    has_granted_ = true;
-    if (migration_ && stage_ == Stage::processing_backlog) {
-        absorb(context_.cell);
+    auto const found = std::ranges::find(subscribers_, subscription, &Subscriber::subscription);
+    if (found != subscribers_.end()) {
+        found->is_watching = true;
     }
 }
 
-void Hosting::begin(Migration move)
+void Hosting::revoke_subscriptions()
 {
-    if (migration_ || move.target == 0 || move.target == context_.self) {
-        return;
+    recent_end_ = none;
+    for (Subscriber& subscriber : subscribers_) {
+        if (!std::exchange(subscriber.is_revoked, true)) {
+            context_.send(subscriber.subscription, {GrainControl::revoke});
+        }
     }
-    migration_ = std::move(move);
-    migration_->epoch = epoch_;
-    migration_->begun = context_.runtime.elapsed_nanoseconds();
-    stage_ = Stage::revoking;
-    transfer_state_ = TransferState::none;
-    offer_ = {};
-    progress_ = context_.now();
-    revoke();
 }
 
-void Hosting::check_migration_timeout()
+bool Hosting::has_subscribers() const
 {
-    if (!migration_ || is_leaving()) {
-        return;
-    }
-    if (context_.now() - progress_ < 1'000) {
-        return context_.wake_within(RouteContext::soon);
-    }
-    abort_migration("busy");
+    return std::ranges::any_of(subscribers_, [this](Subscriber const& subscriber) {
+        return !context_.is_lost(subscriber.subscription.node);
+    });
 }
 
-void Hosting::abort_migration(std::string_view outcome)
+void Hosting::report_end(ExitReason const& reason)
 {
-    context_.runtime.metrics.migrations.increment(migration_->reason, outcome);
-    migration_.reset();
-    stage_ = Stage::revoking;
+    recent_end_ = reason;
+    for (Subscriber& subscriber : subscribers_) {
+        if (subscriber.is_watching) {
+            context_.send(subscriber.subscription, {.kind = GrainControl::ended, .reason = reason});
+            subscriber.is_watching = !reason.is_abnormal(); // see Subscription::on_ended
+        }
+    }
 }
 
-// The migration is aborted because messages from other nodes could be overtaken if they were
-// forwarded like local messages.
-bool Hosting::stays_for_lost_target()
+void Hosting::request_migration(PlacementReason reason, NodeId target, ExchangeId requester)
 {
-    if (transfer_state_ != TransferState::accepted ||
-        !is_node_lost(context_.on(migration_->target))) {
+    JANUS_ASSERT(reason != PlacementReason::activation);
+    JANUS_ASSERT(!migration_ || requester.number == 0);
+    if (!migration_) {
+        migration_.reset(new Migration{reason, target, requester});
+    }
+}
+
+bool Hosting::may_migrate(PlacementReason reason) const
+{
+    // A subscriber that has ignored an earlier revocation would make this attempt time out too.
+    bool const has_silent_subscriber =
+        std::ranges::any_of(subscribers_, [this](Subscriber const& subscriber) {
+            return subscriber.is_revoked && !context_.is_lost(subscriber.subscription.node);
+        });
+    if (has_silent_subscriber) {
         return false;
     }
-    abort_migration("failed");
-    return true;
+    if (reason == PlacementReason::requested) {
+        return type_.can_migrate;
+    }
+    if (reason == PlacementReason::rebalance &&
+        (!type_.can_migrate || (!type_.is_movable && holds_resources(context_.grain)))) {
+        return false;
+    }
+    return context_.now() >= paused_until_;
 }
 
-bool Hosting::must_leave()
+bool Hosting::try_begin_migration()
 {
-    if (!migration_ || is_leaving()) {
-        return is_leaving();
+    if (!migration_ || migration_->in_flight) {
+        return migration_ != nullptr;
     }
-    if (stage_ == Stage::revoking) {
-        if (has_subscribers() && !context_.runtime.should_inject(PlantedBug::leaves_early)) {
-            return false;
-        }
-        // Any later message comes from this node, and can be forwarded after the migration.
-        absorb(context_.cell);
-        stage_ = Stage::processing_backlog;
-    }
-    progress_ = context_.now();
-    constexpr std::int64_t grace_period = 250'000'000; // nanoseconds
-    if (context_.cell.queue == nullptr || !has_granted_ ||
-        (transfer_state_ == TransferState::accepted && !is_node_lost(context_.on(offer_.node)))) {
-        stage_ = Stage::leaving;
+    Placement& placement = context_.placement;
+    auto const membership = placement.membership();
+    HostQuery const query{type_, revision_, migration_->reason, migration_->target};
+    NodeId const target =
+        may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
+    if (target != 0) {
+        migration_->target = target;
         migration_->was_active = context_.grain.is_active();
-    } else if (transfer_state_ == TransferState::none &&
-               (context_.runtime.elapsed_nanoseconds() - migration_->begun > grace_period ||
-                context_.runtime.should_inject(Faults::Site::mailbox_is_long))) {
-        transfer_state_ = TransferState::offered;
-        offer_ = {migration_->target, context_.placement.peers.new_number()};
-        context_.tell(offer_, {.kind = GrainControl::offer, .epoch = epoch_});
-    }
-    return is_leaving();
-}
-
-void Hosting::on_reply(GrainControl const& control)
-{
-    if (offer_ == SubscriptionId{control.from, control.subscription}) {
-        transfer_state_ =
-            control.kind == GrainControl::accept ? TransferState::accepted : TransferState::arrived;
-    }
-}
-
-bool Hosting::transfer_mailbox()
-{
-    Address const target = context_.on(migration_->target);
-    if (Cell& cell = context_.cell;
-        transfer_state_ == TransferState::accepted && !is_node_lost(target)) {
-        while (cell.queue != nullptr && has_message(cell)) {
-            OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
-            count_out(cell, *message);
-            context_.placement.peers.transfer_message(target, std::move(message));
-        }
-        context_.tell(offer_, {GrainControl::transferred});
-        transfer_state_ = TransferState::sent;
-        migration_->has_transferred_mailbox = true;
-    }
-    if (transfer_state_ != TransferState::sent || is_node_lost(target)) {
+        migration_->in_flight.emplace(placement.migrations);
         return true;
     }
-    context_.wake_within(RouteContext::soon);
+    if (migration_->requester.number != 0) {
+        Member const* const named = membership->find(query.only);
+        bool const is_too_old = named != nullptr && named->revision_of(type_.name) < revision_;
+        context_.send(
+            migration_->requester,
+            {.kind = GrainControl::reply, .node = context_.self, .is_target_too_old = is_too_old});
+    }
+    migration_.reset();
     return false;
+}
+
+std::unique_ptr<Migration> Hosting::take_migration()
+{
+    JANUS_ASSERT(migration_ && migration_->in_flight);
+    return std::move(migration_);
+}
+
+void Hosting::pause_automatic_migrations()
+{
+    // An attempt can hold the messages for a second, so the grain gets at least half of the time.
+    paused_until_ = context_.now() + seconds(1);
 }
 
 } // namespace janus::detail

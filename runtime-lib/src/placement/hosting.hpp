@@ -1,9 +1,6 @@
 #pragma once
-// Hosting is the state of a grain whose row this node owns, including the nodes that are subscribed
-// to send to it. A migration first revokes the subscriptions. Each node releases its subscription
-// after its last message, and the grain leaves once it has handled those messages. If that takes
-// too long, the mailbox is transferred to the next host before the row. Either way, no message
-// overtakes another. Use it only in the grain's turns.
+// Hosting is the state of a grain whose row this node owns. It knows the subscribed nodes, and the
+// migration that has been requested. Use it only in the grain's turns.
 
 #include <optional>
 
@@ -11,87 +8,81 @@
 
 namespace janus::detail {
 
+/// A migration from its request until its end.
 struct Migration {
-    NodeId target = 0;
-    std::string_view reason;             // for metrics
-    std::shared_ptr<void const> token{}; // its use count tracks the migrations in progress
-    std::int64_t begun = 0;              // start time in nanoseconds
-    std::uint64_t epoch = 0;             // the row's epoch at the start
+    PlacementReason reason;
+    NodeId target = 0;      // 0 until the migration begins, unless the request names a node
+    ExchangeId requester{}; // waits for the outcome
     bool was_active = false;
-    bool has_transferred_mailbox = false;
+    std::optional<WorkCounter::Token> in_flight{}; // set when the migration begins
 };
 
 class Hosting {
 public:
-    // `has_transferred_messages` means that the mailbox already holds messages from other nodes.
-    Hosting(RouteContext& context, LoadResult found, bool has_transferred_messages);
+    /// `row` must name this node as its owner. See `recent_end` for the last parameter.
+    Hosting(RouteContext& context, LoadResult row, Option<ExitReason> recent_end);
     ~Hosting();
     Hosting(Hosting const&) = delete;
     Hosting& operator=(Hosting const&) = delete;
 
-    // See GrainRoute.
+    std::uint64_t epoch() const { return epoch_; }
+    /// See GrainRoute::load.
     void load(StoreKey key, Store::Loaded done);
-    bool must_leave();
-    void ended(ExitReason const& reason);
-
-    // Returns whether the row has turned out to belong to another node.
+    /// Returns whether the row has turned out to belong to another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
+    /// Returns whether a newer revision of the program has written the row.
+    bool has_newer_row() const { return revision_ > type_.revision; }
 
-    void grant(SubscriptionId subscription);
-    void unsubscribe(SubscriptionId subscription);
-    void add_watcher(SubscriptionId subscription);
-    void revoke();
-    void revoke_once();
-    bool has_subscribers();
-    // Ensures that the messages now in the mailbox are handled or transferred before the grain
-    // migrates, as is always done for messages from other nodes.
-    void keep_mailbox_ahead();
+    // -- Subscribers
 
-    // Starts a migration, unless another is in progress.
-    void begin(Migration move);
-    // Aborts the migration after one second without progress, because the grain may be waiting for
-    // an actor that the migration blocks.
-    void check_migration_timeout();
-    // Aborts the migration and returns true if the node that accepted the mailbox is lost. Call it
-    // after the grain has been deactivated.
-    bool stays_for_lost_target();
-    std::optional<Migration> const& move() const { return migration_; }
-    bool is_leaving() const { return stage_ == Stage::leaving; }
+    void grant(ExchangeId subscription);
+    void on_release(ExchangeId subscription);
+    void on_watch(ExchangeId subscription);
+    /// Revokes the subscriptions that have not been revoked yet.
+    void revoke_subscriptions();
+    /// Returns whether a node that is not lost may still send to the grain.
+    bool has_subscribers() const;
+    /// Notifies the watching subscribers that an activation has ended.
+    void report_end(ExitReason const& reason);
+    /// Returns the reason of an activation's end that a watcher may have missed because its
+    /// subscription was revoked, or nothing if no activation has ended since that revocation.
+    Option<ExitReason> const& recent_end() const { return recent_end_; }
 
-    // Transfers the remaining mailbox of a leaving grain. Returns false until the target has it.
-    bool transfer_mailbox();
-    // Handles `accept` or `arrived` from the target.
-    void on_reply(GrainControl const& control);
+    // -- Migration
 
-    // The messages of the timers that on_activate has set. They do not migrate, because on_activate
-    // sets them again on the next host.
-    std::vector<std::string_view> renewed_timers;
+    /// Records a request, unless an earlier one is still open. It holds no message back.
+    void request_migration(PlacementReason reason, NodeId target = 0, ExchangeId requester = {});
+    /// Returns the open request, or null.
+    Migration const* migration() const { return migration_.get(); }
+    /// Chooses the target and returns true, after which the grain must deactivate. If the migration
+    /// is impossible, declines the request and returns false. Call it only between two messages.
+    bool try_begin_migration();
+    /// Hands over a migration that has begun.
+    std::unique_ptr<Migration> take_migration();
+    /// Lets the grain work for a while after a failed migration, unless the program asks again.
+    void pause_automatic_migrations();
 
 private:
-    enum class Stage : std::uint8_t { revoking, processing_backlog, leaving };
-    enum class TransferState : std::uint8_t { none, offered, accepted, sent, arrived };
     struct Subscriber {
-        SubscriptionId subscription;
-        bool watches = false;
+        ExchangeId subscription;
+        bool is_watching = false;
+        bool is_revoked = false;
     };
 
-    void forget_lost_subscribers();
-    void abort_migration(std::string_view outcome);
+    bool may_migrate(PlacementReason reason) const;
 
     RouteContext& context_;
+    // The destructor needs these two, and runs after the cell has been released.
     Address const address_;
     GrainType const& type_;
     std::uint64_t const epoch_;
+    std::uint32_t revision_;          // the highest revision that the row can have
     std::unique_ptr<LoadResult> row_; // kept until the first activation
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
     std::vector<Subscriber> subscribers_;
-    bool has_granted_;
-    bool has_revoked_permanently_ = false;
-    std::optional<Migration> migration_;
-    Stage stage_ = Stage::revoking;
-    TransferState transfer_state_ = TransferState::none;
-    SubscriptionId offer_;
-    std::int64_t progress_ = 0; // when the migration last made progress
+    Option<ExitReason> recent_end_;
+    std::unique_ptr<Migration> migration_;
+    Duration paused_until_; // for automatic migrations
 };
 
 } // namespace janus::detail

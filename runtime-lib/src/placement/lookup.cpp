@@ -1,70 +1,202 @@
 #include "placement/lookup.hpp"
 
+#include <fmt/format.h>
+
+#include "grain/admission.hpp"
+
 namespace janus::detail {
 
-Lookup::Lookup(RouteContext& context, StoreClaim transfer) : context_(context)
-{
-    context_.placement.host.store().claim(std::move(transfer), expect_result());
-}
+namespace {
 
-Store::Loaded Lookup::expect_result()
-{
-    pending_ = std::make_shared<PendingResult>();
-    context_.runtime.begin_pending();
-    return
-        [shared = pending_, &cell = context_.cell, &runtime = context_.runtime](LoadResult result) {
-            shared->result = std::move(result);
-            shared->is_there.store(true, std::memory_order_release);
-            wake(cell);
-            runtime.end_pending();
-        };
-}
+// More attempts suggest that nodes disagree about the members, which takes a moment to resolve.
+constexpr int max_quick_attempts = 6;
+constexpr Duration attempt_pause = milliseconds(50);
+// A host delays its reply for as long as a migration takes. After that time the row is read again,
+// because the grain may have left a node that cannot be reached.
+constexpr Duration subscribe_timeout = seconds(2);
+// A member replies at once whether it hosts a grain, so a silent member is soon skipped.
+constexpr Duration member_timeout = milliseconds(500);
 
-Lookup::Outcome Lookup::advance()
+} // namespace
+
+PolledTask<Location> Lookup::run(NodeId hint)
 {
-    if (context_.now() < begins_) {
-        context_.wake_within(begins_ - context_.now());
-        return Outcome::pending;
-    }
-    if (pending_ != nullptr && !pending_->is_there.load(std::memory_order_acquire)) {
-        return Outcome::pending;
-    }
-    Placement& placement = context_.placement;
-    if (pending_ == nullptr || result().status == StoreStatus::conflict ||
-        result().status == StoreStatus::unknown) {
-        placement.host.store().locate(context_.key(), expect_result());
-        return Outcome::pending;
-    }
-    if (result().status != StoreStatus::done) {
-        return Outcome::store_failed;
-    }
-    // A node with a lease knows all members, because no node can join without its confirmation.
-    bool const knows_all = context_.has_lease();
-    auto const membership = placement.membership();
-    StoreRow const& row = result().row;
-    if (membership->is_live(row.owner) && membership->is_active(context_.self) &&
-        !context_.runtime.should_inject(PlantedBug::takes_from_living)) {
-        // The owner holds this row as the former name of a renamed grain.
-        if (row.owner != context_.self &&
-            membership->find(row.owner)->revision_of(context_.grain.type().name) == 0) {
-            result() = {StoreStatus::elsewhere, {}};
-            return Outcome::store_failed;
+    StoreRetry retry(context_.grain, StoreAccess::read);
+    bool is_store_away = context_.placement.host.outage().is_away(StoreAccess::read);
+    for (int attempt = 1; context_.is_needed(); ++attempt) {
+        if (attempt > max_quick_attempts) {
+            co_await context_.sleep(attempt_pause);
         }
-        return Outcome::found;
+        // Pending subscribers believe that the grain is here, which only the row can decide.
+        if (attempt > max_quick_attempts || hint == context_.self ||
+            context_.has_pending_subscribers() || !context_.placement.membership()->is_live(hint)) {
+            auto finding = find_owner();
+            LoadResult row = co_await finding;
+            if (is_transient(row)) {
+                auto asking = ask_all_members();
+                Attempt found = co_await asking;
+                if (auto* const subscription = std::get_if<Subscription>(&found)) {
+                    co_return *subscription;
+                }
+                if (std::exchange(is_store_away, false)) {
+                    refuse_all_asks(context_.cell()); // they have all arrived during the outage
+                }
+                auto waiting = context_.back_off(retry, row.failure);
+                co_await waiting;
+                hint = 0;
+                continue;
+            }
+            if (row.status != StoreStatus::done || row.row.owner == 0) {
+                refuse(row);
+                break;
+            }
+            if (row.row.owner == context_.self) {
+                // An earlier host may have ended an activation that no watcher has heard of.
+                ExitReason const unknown_end{ExitReason::migrated{}};
+                co_return std::make_unique<Hosting>(context_, std::move(row), unknown_end);
+            }
+            hint = row.row.owner;
+            context_.redirect_subscribers(hint);
+        }
+        auto subscribing = subscribe(hint, {GrainControl::subscribe}, subscribe_timeout);
+        Attempt found = co_await subscribing;
+        if (auto* const subscription = std::get_if<Subscription>(&found)) {
+            co_return *subscription;
+        }
+        hint = std::get<Unlocated>(found).hint;
     }
-    if (!knows_all) {
-        context_.wake_within(RouteContext::soon);
-        return Outcome::pending;
+    co_return Unlocated{};
+}
+
+// Yields the row once a living member owns it. The owner is 0 if no member can host the grain.
+PolledTask<LoadResult> Lookup::find_owner()
+{
+    Placement& placement = context_.placement;
+    GrainType const& type = context_.grain.type();
+    auto reading = context_.read_row();
+    LoadResult result = co_await reading;
+    while (result.status == StoreStatus::done) {
+        // A node with a lease knows all members, because no node can join without its confirmation.
+        bool const knows_all_members = context_.has_lease();
+        auto const membership = placement.membership();
+        Member const* const owner = membership->find(result.row.owner);
+        if (owner != nullptr && owner->is_live() && membership->is_active(context_.self) &&
+            !context_.runtime().should_inject(PlantedBug::takes_from_living)) {
+            // An owner that lacks the type holds this row as the former name of a renamed grain.
+            if (owner->id != context_.self && owner->revision_of(type.name) == 0) {
+                result = {StoreStatus::elsewhere, {}};
+            }
+            break;
+        }
+        if (!knows_all_members) {
+            co_await context_.sleep(RouteContext::poll_interval);
+            continue;
+        }
+        NodeId const chosen = placement.chooser.choose(
+            *membership, {type, result.row.revision, PlacementReason::activation});
+        if (chosen == 0) {
+            result.row.owner = 0;
+            break;
+        }
+        // An owner that was never a member is a tool, or a program without --cluster.
+        auto claiming = context_.claim_row({.key = row_of(context_.grain),
+                                            .from = result.row.owner,
+                                            .epoch = result.row.epoch,
+                                            .to = chosen,
+                                            .only_if_owner_dead = owner == nullptr});
+        result = co_await claiming;
     }
-    // An owner that was never a member is a tool, or a program without --cluster.
-    StoreClaim claim{context_.key(), row.owner, row.epoch,
-                     placement.choose(context_.grain.type(), row.revision),
-                     membership->find(row.owner) == nullptr};
-    if (claim.to == 0) {
-        return Outcome::no_capable_node;
+    co_return result;
+}
+
+// The request is given up as soon as another node waits for this one, so that no cycle of nodes can
+// wait for each other.
+PolledTask<Lookup::Attempt> Lookup::subscribe(NodeId node, GrainControl request, Duration timeout)
+{
+    JANUS_ASSERT(request_.number == 0 && node != context_.self);
+    request_ = context_.new_exchange(node);
+    context_.send(request_, std::move(request));
+    co_await context_.poll_until(
+        [&] {
+            return reply_ || request_.number == 0 || context_.is_lost(node) ||
+                   context_.has_pending_subscribers();
+        },
+        timeout);
+    if (!reply_) {
+        withdraw();
+        co_return Unlocated{};
     }
-    placement.host.store().claim(std::move(claim), expect_result());
-    return Outcome::pending;
+    ExchangeId const id = std::exchange(request_, {});
+    GrainControl const reply = *std::exchange(reply_, std::nullopt);
+    if (reply.node != node) {
+        co_return Unlocated{reply.node};
+    }
+    resume_watching(context_, reply.epoch, reply.reason);
+    co_return Subscription(id, context_.address_on(node), reply.epoch);
+}
+
+// While the store is away, the grain may still be active on some member.
+PolledTask<Lookup::Attempt> Lookup::ask_all_members()
+{
+    auto const membership = context_.placement.membership();
+    for (Member const& member : membership->members) {
+        context_.redirect_subscribers(0);
+        if (member.status != Member::active || member.id == context_.self ||
+            !membership->is_active(context_.self)) {
+            continue;
+        }
+        auto subscribing = subscribe(
+            member.id, {.kind = GrainControl::subscribe, .only_if_hosted = true}, member_timeout);
+        Attempt found = co_await subscribing;
+        if (std::holds_alternative<Subscription>(found)) {
+            co_return found;
+        }
+    }
+    co_return Unlocated{};
+}
+
+void Lookup::refuse(LoadResult const& result)
+{
+    GrainHost& host = context_.placement.host;
+    if (result.status == StoreStatus::done) {
+        host.report_once(
+            LogLevel::error,
+            fmt::format("cluster: no node offers what {} requires. Start a node with --offers",
+                        context_.grain.type().name));
+        context_.refuse_all(AskError{AskError::NoCapableNode{}});
+    } else if (result.status == StoreStatus::elsewhere) {
+        if (result.owner_process != 0) {
+            host.report_once(LogLevel::error,
+                             fmt::format("cluster: process {} uses the store without --cluster. "
+                                         "Calls to its grains fail until it ends",
+                                         result.owner_process));
+        }
+        context_.refuse_all(AskError{AskError::ActiveElsewhere{result.owner_process}});
+    } else {
+        context_.runtime().metrics.store_errors.increment("lookup");
+        host.outage().report_permanent(context_.grain.text(), result.failure);
+        context_.refuse_all(AskError{AskError::StorageFailed{false}});
+    }
+}
+
+void Lookup::on_control(GrainControl const& control)
+{
+    if (request_.number == 0 || ExchangeId::of(control) != request_) {
+        return;
+    }
+    if (control.kind == GrainControl::revoke) {
+        withdraw(); // the grant has been revoked before the protocol could see it
+    } else {
+        reply_ = control;
+    }
+}
+
+void Lookup::withdraw()
+{
+    reply_.reset();
+    if (request_.number != 0) {
+        context_.send(std::exchange(request_, {}), {GrainControl::release});
+    }
 }
 
 } // namespace janus::detail

@@ -1,39 +1,39 @@
 #pragma once
-// Lookup finds the member that owns a grain's row, and assigns an owner if there is none. The row
-// is the only directory. Its owner changes only through that owner's own write or after its death,
-// so a node that reads its own id there may activate the grain. Use it only in the grain's turns.
+// Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row is
+// the only directory. Its owner changes only through that owner's own write or after its death, so
+// a node that reads its own id there may activate the grain. Use it only in the grain's turns.
 
-#include "placement/route_context.hpp"
+#include "placement/location.hpp"
 
 namespace janus::detail {
 
 class Lookup {
 public:
-    enum class Outcome : std::uint8_t { pending, found, store_failed, no_capable_node };
+    /// `hint` is a node that probably knows the host, or 0.
+    Lookup(RouteContext& context, NodeId hint) : context_(context), task_(run(hint)) {}
+    Lookup(Lookup const&) = delete;
+    Lookup& operator=(Lookup const&) = delete;
 
-    // Starts the lookup after `pause` milliseconds.
-    Lookup(RouteContext& context, std::int64_t pause)
-        : context_(context), begins_(context.now() + pause)
-    {}
-    // Starts by transferring the row to another node.
-    Lookup(RouteContext& context, StoreClaim transfer);
-
-    Outcome advance();
-    // Returns the result of a finished lookup. It includes the stored state if this node is the
-    // owner.
-    LoadResult& result() { return pending_->result; }
+    /// Returns the protocol. It yields Unlocated if no work is left, or if the work was refused.
+    PolledTask<Location>& task() { return task_; }
+    /// Handles `reply` and `revoke`.
+    void on_control(GrainControl const& control);
+    /// Withdraws the request for a subscription, even if the host has granted it already.
+    void withdraw();
 
 private:
-    struct PendingResult {
-        LoadResult result;
-        std::atomic<bool> is_there{false};
-    };
+    using Attempt = std::variant<Unlocated, Subscription>; // a redirection, or a grant
 
-    Store::Loaded expect_result();
+    PolledTask<Location> run(NodeId hint);
+    PolledTask<LoadResult> find_owner();
+    PolledTask<Attempt> subscribe(NodeId node, GrainControl request, Duration timeout);
+    PolledTask<Attempt> ask_all_members();
+    void refuse(LoadResult const& result);
 
     RouteContext& context_;
-    std::int64_t const begins_ = 0;
-    std::shared_ptr<PendingResult> pending_;
+    ExchangeId request_; // empty unless a subscription has been requested
+    std::optional<GrainControl> reply_;
+    PolledTask<Location> task_;
 };
 
 } // namespace janus::detail

@@ -1,399 +1,474 @@
 #include "placement/route.hpp"
 
-#include <fmt/format.h>
+#include <algorithm>
 
 #include <janus/mailbox.hpp>
 
-#include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "message/backpressure.hpp"
-#include "message/delivery.hpp"
+#include "grain/admission.hpp"
+#include "message/signal.hpp"
 
 namespace janus::detail {
 
-namespace {
-
-// More attempts suggest that nodes disagree about the members, which takes a moment to resolve.
-constexpr std::uint32_t quick_attempts = 6;
-
-} // namespace
-
-bool Route::is_watched() const
+template <class T> T* Route::state_as() const
 {
-    return !context_.cell.cold_state->monitors.empty() || !context_.cell.cold_state->links.empty();
+    auto const* const state = std::get_if<std::unique_ptr<T>>(&state_);
+    return state != nullptr ? state->get() : nullptr;
 }
 
-bool Route::is_needed(bool is_wanted) const
+Hosting* Route::hosting() const
 {
-    return has_message(context_.cell) || is_wanted || is_watched() ||
-           context_.cell.cold_state->stop_requested || !commands_.empty() || !waiters_.empty() ||
-           !pending_subscribers_.empty() || incoming_transfer_ || !tokens_.empty();
+    if (auto const* const source = state_as<MigrationSource>()) {
+        return source->hosting();
+    }
+    if (auto const* const target = state_as<MigrationTarget>()) {
+        return target->hosting();
+    }
+    return state_as<Hosting>();
 }
 
-bool Route::is_settled() const
+Hosting& Route::active_hosting() const
 {
-    return !lookup_ && !incoming_transfer_ && !barrier_ && tokens_.empty() &&
-           pending_subscribers_.empty() && !(hosting_ && hosting_->move()) &&
-           (!subscription_ || subscription_->is_granted);
+    Hosting* const hosting = state_as<Hosting>();
+    JANUS_ASSERT(hosting != nullptr);
+    return *hosting;
 }
 
 bool Route::is_lost() const
 {
-    return context_.self != context_.placement.lease.holder() || (hosting_ && hosting_->is_lost());
+    Hosting const* const here = state_as<Hosting>();
+    return context_.self != context_.placement.lease.holder() || (here && here->is_lost());
 }
 
-bool Route::forget_all()
+bool Route::is_settled() const
 {
-    incoming_transfer_.reset();
-    if (hosting_) {
-        // Refuse the queued messages, because their senders have continued with the next host.
-        context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
-        if (context_.self == context_.placement.lease.holder() && hosting_->has_subscribers()) {
-            hosting_->revoke();
-            context_.wake_within(RouteContext::soon);
-            return false;
-        }
-        hosting_.reset();
-    } else if (subscription_) {
-        lose_host();
+    if (Hosting const* const here = state_as<Hosting>()) {
+        return here->migration() == nullptr && !context_.has_pending_subscribers();
     }
-    redirect_pending_subscribers(0);
-    lookup_.reset();
-    migration_.reset();
-    hint_ = 0;
-    context_.self = context_.placement.lease.holder();
-    return true;
+    return std::holds_alternative<Unlocated>(state_) ||
+           std::holds_alternative<Subscription>(state_);
+}
+
+// -- While the grain is inactive
+
+template <class Protocol>
+std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Protocol>& protocol)
+{
+    if (!protocol->task().poll()) {
+        if constexpr (std::is_same_v<Protocol, MigrationTarget>) {
+            if (Hosting* const here = protocol->hosting()) {
+                admit_waiters(*here);
+            }
+        }
+        return Place::unknown;
+    }
+    Location location = protocol->task().take();
+    std::visit([this](auto& next) { state_ = std::move(next); }, location);
+    if (Hosting const* const here = state_as<Hosting>()) {
+        resume_watching(context_, here->epoch(), here->recent_end());
+    }
+    return std::nullopt;
 }
 
 GrainRoute::Place Route::locate(bool is_wanted)
 {
-    watch_barrier();
-    for (;;) {
-        if (is_lost()) {
-            if (!forget_all()) {
-                return Place::unknown;
-            }
-        } else if (hosting_) {
-            serve();
-            if (is_held()) {
-                return Place::unknown;
-            }
-            if (!hosting_->must_leave()) {
-                return Place::here;
-            }
-            if (hosting_->stays_for_lost_target()) {
-                continue;
-            }
-            if (!raise_barrier() || !hosting_->transfer_mailbox() ||
-                context_.runtime.should_inject(PlantedBug::stalls_migration)) {
-                return Place::unknown;
-            }
-            hand_over();
-        } else if (lookup_) {
-            if (!look_up()) {
-                return Place::unknown;
-            }
-            is_wanted = is_wanted && (attempts_ != 0 || hosting_); // unless the lookup refused it
-        } else if (subscription_ && is_node_lost(subscription_->host)) {
-            lose_host();
-        } else if (subscription_ && subscription_->is_granted) {
-            return pass_on(is_wanted);
-        } else if (subscription_ && pending_subscribers_.empty()) {
-            context_.wake_within(RouteContext::soon);
+    context_.is_activation_wanted = is_wanted;
+    std::optional<Place> place;
+    while (!place) {
+        if (is_lost() && !try_reset()) {
             return Place::unknown;
-        } else if (subscription_) { // other nodes believe that the grain is here
-            unsubscribe();
-            hint_ = 0;
-        } else if (!is_needed(is_wanted)) {
-            attempts_ = 0;
-            return Place::elsewhere;
-        } else {
-            used_ = attempts_++ == 0 ? context_.now() : used_;
-            NodeId const hint = std::exchange(hint_, 0);
-            if (attempts_ <= quick_attempts && hint != context_.self &&
-                pending_subscribers_.empty() && context_.placement.membership()->is_live(hint)) {
-                subscribe(hint);
-            } else {
-                lookup_.emplace(context_, attempts_ <= quick_attempts ? 0 : 2 * RouteContext::soon);
-            }
+        }
+        place = std::visit([this](auto& state) { return this->advance(state); }, state_);
+    }
+    context_.release_pending_if_empty();
+    return *place;
+}
+
+std::optional<GrainRoute::Place> Route::advance(Unlocated const& unlocated)
+{
+    if (!context_.is_needed()) {
+        return Place::elsewhere;
+    }
+    state_ = std::make_unique<Lookup>(context_, unlocated.hint);
+    return std::nullopt;
+}
+
+std::optional<GrainRoute::Place> Route::advance(Subscription& subscription)
+{
+    if (subscription.is_host_lost()) {
+        subscription.report_lost_host(context_);
+        state_ = Unlocated{};
+        return std::nullopt;
+    }
+    bool const has_forwarded_all = subscription.forward(context_);
+    send_migration_calls(subscription.id().node);
+    return has_forwarded_all ? Place::elsewhere : Place::unknown;
+}
+
+std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hosting)
+{
+    serve(*hosting);
+    bool const has_work = has_message(context_.cell()) || context_.is_activation_wanted;
+    if (context_.placement.is_draining) {
+        hosting->request_migration(PlacementReason::drain);
+    } else if (has_work && hosting->has_newer_row()) {
+        hosting->request_migration(PlacementReason::revision);
+    }
+    Migration const* const migration = hosting->migration();
+    // A grain that has just arrived runs `on_activate` before it obeys the program's next request.
+    if (migration == nullptr ||
+        (migration->reason == PlacementReason::requested && !migration->in_flight && has_work)) {
+        return Place::here;
+    }
+    if (!hosting->try_begin_migration()) {
+        return Place::here;
+    }
+    state_ = std::make_unique<MigrationSource>(context_, std::move(hosting));
+    return std::nullopt;
+}
+
+bool Route::try_reset()
+{
+    NodeId const member = context_.placement.lease.holder();
+    bool const is_same_member = context_.self == member;
+    if (Hosting* const here = hosting()) {
+        // Refuse the queued messages, because their senders have continued with the next host.
+        context_.grain.refuse_messages(AskError{AskError::NodeLost{}});
+        if (is_same_member && here->has_subscribers()) {
+            here->revoke_subscriptions();
+            context_.wake_within(RouteContext::poll_interval);
+            return false;
+        }
+        if (is_same_member && here->migration() != nullptr) {
+            context_.reply(here->migration()->requester, 0);
+        }
+    } else if (auto const* const subscription = std::get_if<Subscription>(&state_)) {
+        subscription->report_lost_host(context_);
+    }
+    state_ = Unlocated{};
+    context_.redirect_subscribers(0);
+    if (!is_same_member && context_.self != 0) {
+        // Sends of this node's former grains would arrive after those from their next hosts.
+        drop_all_sends(grain(), AskError{AskError::NodeLost{}});
+        for (MigrationCall& call : context_.pending().migration_calls) {
+            call.command = {};
         }
     }
+    if (member == 0) {
+        return false; // other nodes may send to this node until it rejoins, which wakes the cell
+    }
+    context_.self = member;
+    return true;
 }
 
 bool Route::try_release()
 {
-    if (lookup_ || is_needed(false) || (hosting_ && hosting_->move()) || barrier_ || is_held()) {
+    if (!is_settled() || context_.is_needed()) {
         return false;
     }
-    if (!receivers_.are_reached()) {
-        context_.wake_within(RecentReceivers::max_transit_ms);
+    if (!context_.receivers.are_reached()) {
+        context_.wake_within(milliseconds(RecentReceivers::max_transit_ms));
         return false;
     }
-    bool const is_recent = context_.now() - used_ < RouteContext::much_later;
-    if (hosting_ ? hosting_->has_subscribers() || (is_pinned_ && is_recent)
-                 : subscription_ && is_recent) {
-        context_.wake_within(RouteContext::much_later);
+    if (std::holds_alternative<Unlocated>(state_)) {
+        return true;
+    }
+    Hosting const* const here = state_as<Hosting>();
+    if (context_.now() < context_.retain_until || (here != nullptr && here->has_subscribers())) {
+        context_.wake_within(RouteContext::retention_time);
         return false;
     }
-    if (std::exchange(hosting_, nullptr)) {
-        context_.placement.host.release(context_.key());
-    } else if (subscription_) {
-        unsubscribe();
+    if (here != nullptr) {
+        context_.placement.host.release(row_of(grain()));
+    } else {
+        std::get<Subscription>(state_).release(context_);
     }
+    state_ = Unlocated{};
     return true;
 }
 
-void Route::on_control(GrainControl const& control)
+bool Route::expects_messages() const
 {
-    SubscriptionId const subscription{control.from, control.subscription};
-    bool const is_ours = subscription_ && subscription_->subscription == subscription;
-    switch (control.kind) {
-    case GrainControl::subscribe_if_hosted:
-        return hosting_ ? pending_subscribers_.push_back(subscription)
-                        : context_.tell(subscription, {GrainControl::redirect});
-    case GrainControl::subscribe:
-        return pending_subscribers_.push_back(subscription);
-    case GrainControl::release:
-        std::erase(pending_subscribers_, subscription);
-        return hosting_ ? hosting_->unsubscribe(subscription) : void();
-    case GrainControl::watch:
-        return hosting_ ? hosting_->add_watcher(subscription) : void();
-    case GrainControl::granted:
-        if (!is_ours) {
-            return context_.tell(subscription, {GrainControl::release});
-        }
-        subscription_->is_granted = true;
-        incoming_transfer_.reset(); // the migration was aborted, or its source died
-        attempts_ = 0;
-        return;
-    case GrainControl::revoke:
-        return is_ours ? unsubscribe() : context_.tell(subscription, {GrainControl::release});
-    case GrainControl::redirect:
-        if (is_ours) {
-            subscription_.reset();
-            hint_ = control.node;
-        }
-        return;
-    case GrainControl::ended:
-        if (is_ours) {
-            subscription_->watches = false;
-        }
-        return hosting_ ? void() : notify_watchers(context_.cell, control.reason);
-    case GrainControl::offer:
-    case GrainControl::accept:
-    case GrainControl::transferred:
-    case GrainControl::arrived:
-        return on_transfer_message(control);
-    case GrainControl::hold:
-    case GrainControl::holding:
-    case GrainControl::proceed:
-        return on_barrier_message(control);
-    default:
-        return hosting_ && !is_held() ? handle_command(control) : commands_.push_back(control);
+    return context_.placement.is_leaving && hosting() != nullptr && hosting()->has_subscribers();
+}
+
+// -- While the grain is active
+
+void Route::load(StoreKey key, Store::Loaded done)
+{
+    active_hosting().load(std::move(key), std::move(done));
+}
+
+GrainRoute::Permit Route::permit()
+{
+    if (is_lost()) {
+        return Permit::lost;
     }
+    serve(active_hosting());
+    if (context_.has_lease() ||
+        context_.runtime().should_inject(PlantedBug::replies_without_lease)) {
+        return Permit::held;
+    }
+    context_.wake_within(RouteContext::poll_interval);
+    return Permit::lapsed;
+}
+
+bool Route::try_begin_migration()
+{
+    return active_hosting().try_begin_migration();
+}
+
+Option<String> Route::destination() const
+{
+    Migration const* const migration = active_hosting().migration();
+    if (migration == nullptr || !migration->in_flight) {
+        return none;
+    }
+    auto const membership = context_.placement.membership();
+    Member const* const target = membership->find(migration->target);
+    return target != nullptr ? Option<String>(target->name) : none;
+}
+
+// -- On the host
+
+void Route::serve(Hosting& hosting)
+{
+    if (context_.placement.is_leaving) {
+        // Other nodes keep their messages until this one has left, and then find a new host.
+        hosting.revoke_subscriptions();
+    }
+    if (context_.pending_if_any() == nullptr) {
+        return;
+    }
+    admit_waiters(hosting);
+    for (GrainControl const& command : std::exchange(context_.pending().commands, {})) {
+        run_command(hosting, command);
+    }
+    send_migration_calls(context_.self);
+    context_.release_pending_if_empty();
+}
+
+void Route::admit_waiters(Hosting& hosting)
+{
+    // The messages before the tokens are in the host's mailbox, which no later message overtakes.
+    context_.pending().tokens.clear();
+    if (context_.placement.is_leaving ||
+        context_.runtime().should_inject(PlantedBug::ignores_pending_subscriber)) {
+        return;
+    }
+    for (ExchangeId const subscriber : std::exchange(context_.pending().subscribers, {})) {
+        hosting.grant(subscriber);
+    }
+    context_.reply_to_host_queries(context_.self);
+}
+
+void Route::run_command(Hosting& hosting, GrainControl const& command)
+{
+    switch (command.kind) {
+    case GrainControl::activate:
+        return context_.request_activation();
+    case GrainControl::overdue:
+        return grain().note_overdue_row();
+    case GrainControl::deactivate:
+        return grain().request_deactivation(DeactivationReason::requested);
+    case GrainControl::stop:
+        return request_stop(address_of(context_.cell()), {});
+    case GrainControl::kill:
+        return request_kill(address_of(context_.cell()));
+    case GrainControl::migrate:
+        context_.retain_until = context_.now() + RouteContext::retention_time;
+        if (hosting.migration() != nullptr) {
+            context_.pending().commands.push_back(command); // it runs after that migration
+            context_.wake_within(RouteContext::poll_interval);
+        } else if (command.node == context_.self || command.node == 0) {
+            context_.reply(ExchangeId::of(command), context_.self);
+        } else {
+            hosting.request_migration(PlacementReason::requested, command.node,
+                                      ExchangeId::of(command));
+        }
+        return;
+    default:
+        return; // a command from a newer version
+    }
+}
+
+// -- Requests from this node
+
+void Route::find_host(Reply<NodeId> reply)
+{
+    context_.pending().host_queries.push_back(std::move(reply));
+}
+
+void Route::migrate(NodeId target, Reply<MigrationOutcome> reply)
+{
+    context_.pending().migration_calls.push_back({target, std::move(reply)});
+}
+
+// A command is sent again if its receiver is lost, which does no harm if it has been carried out.
+void Route::send_migration_calls(NodeId host)
+{
+    if (PendingWork* const pending = context_.pending_if_any()) {
+        for (MigrationCall& call : pending->migration_calls) {
+            if (call.command.number == 0 || context_.is_lost(call.command.node)) {
+                call.command = context_.new_exchange(host);
+                context_.send(call.command, {.kind = GrainControl::migrate, .node = call.target});
+            }
+            context_.wake_within(RouteContext::poll_interval);
+        }
+    }
+}
+
+void Route::request_migration(PlacementReason reason, NodeId target)
+{
+    if (Hosting* const here = state_as<Hosting>()) {
+        here->request_migration(reason, target);
+    }
+}
+
+void Route::follow_mailbox(Barrier::Token token)
+{
+    context_.pending().tokens.push_back(std::move(token));
 }
 
 void Route::ended(ExitReason const& reason)
 {
-    hosting_ ? hosting_->ended(reason) : commands_.push_back({GrainControl::kill});
-}
-
-void Route::redirect_pending_subscribers(NodeId host)
-{
-    for (SubscriptionId const subscription : std::exchange(pending_subscribers_, {})) {
-        context_.tell(subscription, {.kind = GrainControl::redirect, .node = host});
-    }
-}
-
-// The replies bypass the grain's held effects, because its turn may be waiting for a waiter.
-void Route::reply_to_waiters(NodeId host)
-{
-    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
-    for (Reply<NodeId>& reply : std::exchange(waiters_, {})) {
-        reply.send(host);
-        is_pinned_ = true;
-        used_ = context_.now();
-    }
-    current().effects = effects;
-}
-
-// -- looking for the host
-
-bool Route::look_up()
-{
-    Lookup::Outcome const outcome = lookup_->advance();
-    if (outcome == Lookup::Outcome::pending) {
-        return false;
-    }
-    LoadResult result = std::move(lookup_->result());
-    lookup_.reset();
-    if (migration_ && migration_->has_transferred_mailbox &&
-        context_.placement.membership()->is_active(migration_->target)) {
-        // The grain must follow its mailbox.
-        if (outcome == Lookup::Outcome::store_failed) {
-            lookup_.emplace(context_, 2 * RouteContext::soon);
-            return true;
-        }
-        if (result.row.owner == context_.self && result.row.epoch == migration_->epoch) {
-            lookup_.emplace(context_, StoreClaim{context_.key(), context_.self, migration_->epoch,
-                                                 migration_->target});
-            return true;
-        }
-    }
-    if (auto const move = std::move(migration_)) {
-        Metrics& metrics = context_.runtime.metrics;
-        metrics.migrations.increment(move->reason,
-                                     result.row.owner == move->target ? "migrated" : "failed");
-        metrics.migration_frozen.observe(
-            nanoseconds(context_.runtime.elapsed_nanoseconds() - move->begun));
-    }
-    if (outcome == Lookup::Outcome::found) {
-        found(std::move(result));
-    } else if (outcome == Lookup::Outcome::no_capable_node) {
-        context_.placement.host.report_once(
-            LogLevel::error,
-            fmt::format("cluster: no node offers what {} requires. Start a node with --offers",
-                        grain().type().name));
-        refuse(AskError{AskError::NoCapableNode{}});
-    } else if (result.status == StoreStatus::elsewhere) {
-        if (result.owner_process != 0) {
-            context_.placement.host.report_once(
-                LogLevel::error, fmt::format("cluster: process {} uses the store without "
-                                             "--cluster. Calls to its grains fail until it ends",
-                                             result.owner_process));
-        }
-        refuse(AskError{AskError::ActiveElsewhere{result.owner_process}});
+    if (Hosting* const here = state_as<Hosting>()) {
+        here->report_end(reason);
     } else {
-        store_failed(result);
-    }
-    return true;
-}
-
-void Route::found(LoadResult result)
-{
-    if (result.row.owner != context_.self) {
-        redirect_pending_subscribers(result.row.owner);
-        return subscribe(result.row.owner);
-    }
-    attempts_ = 0;
-    std::uint64_t const epoch = result.row.epoch;
-    hosting_ =
-        std::make_unique<Hosting>(context_, std::move(result), incoming_transfer_ != nullptr);
-    if (auto const transferred = std::move(incoming_transfer_)) {
-        transferred->put_into_mailbox(epoch);
-    }
-    if (context_.placement.is_draining) {
-        begin({context_.placement.choose_another(grain().type()), "drain",
-               context_.placement.migrations});
+        context_.pending().commands.push_back({GrainControl::kill});
     }
 }
 
-// The grain may still be active on some node, so the other members are asked in turn.
-void Route::store_failed(LoadResult const& result)
+// -- Control messages
+
+void Route::on_control(GrainControl const& control)
 {
-    context_.runtime.metrics.store_errors.increment("lookup");
-    context_.placement.host.outage().report_permanent(grain().text(), result.failure);
-    auto const membership = context_.placement.membership();
-    if (result.failure.is_row_specific || context_.now() - used_ > seconds(10).millis()) {
-        return refuse(AskError{AskError::StorageFailed{false}});
-    }
-    redirect_pending_subscribers(0);
-    std::vector<NodeId> others;
-    for (Member const& member : membership->members) {
-        if (member.status == Member::active && member.id != context_.self) {
-            others.push_back(member.id);
+    switch (control.kind) {
+    case GrainControl::subscribe:
+        return on_subscribe(control);
+    case GrainControl::reply:
+        return on_reply(control);
+    case GrainControl::revoke:
+        return on_revoke(control);
+    case GrainControl::release:
+        std::erase(context_.pending().subscribers, ExchangeId::of(control));
+        if (Hosting* const here = hosting()) {
+            here->on_release(ExchangeId::of(control));
         }
-    }
-    if (!others.empty() && membership->is_active(context_.self)) {
-        subscribe(others[attempts_ % others.size()], GrainControl::subscribe_if_hosted);
-    }
-}
-
-void Route::refuse(AskError const& error)
-{
-    incoming_transfer_.reset();
-    grain().refuse_messages(error);
-    notify_watchers(context_.cell, ExitReason{ExitReason::error{error.name()}});
-    context_.cell.cold_state->stop_requested = false;
-    redirect_pending_subscribers(0);
-    reply_to_waiters(0);
-    commands_.clear();
-    tokens_.clear();
-    attempts_ = 0;
-}
-
-// -- when another node is the host
-
-void Route::subscribe(NodeId node, GrainControl::Kind how)
-{
-    subscription_ = Subscription{{node, context_.placement.peers.new_number()}, context_.on(node)};
-    context_.tell(subscription_->subscription, {how});
-}
-
-void Route::unsubscribe()
-{
-    context_.tell(subscription_->subscription, {GrainControl::release});
-    hint_ = subscription_->subscription.node;
-    subscription_.reset();
-}
-
-void Route::lose_host()
-{
-    if (subscription_->watches) {
-        notify_watchers(context_.cell, node_lost());
-    }
-    subscription_.reset();
-}
-
-GrainRoute::Place Route::pass_on(bool is_wanted)
-{
-    Cell& cell = context_.cell;
-    auto& [subscription, host, is_granted, watches] = *subscription_;
-    used_ = is_needed(is_wanted) ? context_.now() : used_;
-    redirect_pending_subscribers(subscription.node);
-    if (is_watched()) {
-        context_.wake_within(10 * RouteContext::soon);
-        if (!std::exchange(watches, true)) {
-            context_.tell(subscription, {GrainControl::watch});
+        return;
+    case GrainControl::watch:
+        if (Hosting* const here = hosting()) {
+            here->on_watch(ExchangeId::of(control));
         }
-    }
-    if (is_wanted) {
-        context_.tell(subscription, {GrainControl::activate});
-    }
-    bool migrations = false;
-    // Hold commands back during a barrier, because the current subscription would be mistaken for a
-    // sign that the commands have completed.
-    for (GrainControl const& command :
-         barrier_ ? std::vector<GrainControl>() : std::exchange(commands_, {})) {
-        migrations = migrations || command.kind == GrainControl::migrate;
-        context_.tell(subscription, command);
-    }
-    for (SuspendedTimer& timer : std::exchange(timers_, {})) {
-        context_.placement.peers.send_timer(host, std::move(timer));
-    }
-    if (migrations) { // the next subscription is granted after the migration
-        unsubscribe();
-        return locate(false);
-    }
-    if (commands_.empty()) {
-        reply_to_waiters(subscription.node);
-    }
-    while (has_message(cell)) {
-        if (!has_capacity(host)) {
-            context_.runtime.add_waiting_sender(*host.cell, cell);
-            if (!has_capacity(host)) {
-                return Place::unknown;
-            }
+        return;
+    case GrainControl::ended:
+        return on_ended(control);
+    case GrainControl::offer:
+        return on_offer(control);
+    case GrainControl::transferred:
+    case GrainControl::proceed:
+        return on_migration_step(control);
+    default:
+        if (Hosting* const here = state_as<Hosting>()) {
+            return run_command(*here, control);
         }
-        forward_message(cell, host);
+        context_.pending().commands.push_back(control);
     }
-    for (Barrier::Token& token : std::exchange(tokens_, {})) {
-        context_.placement.peers.keep_until_acked(*host.cell, std::move(token));
+}
+
+void Route::on_subscribe(GrainControl const& control)
+{
+    if (control.only_if_hosted && hosting() == nullptr) {
+        context_.reply(ExchangeId::of(control), 0);
+    } else {
+        context_.pending().subscribers.push_back(ExchangeId::of(control));
     }
-    if (std::exchange(cell.cold_state->stop_requested, false)) {
-        context_.tell(subscription, {GrainControl::stop});
+}
+
+void Route::on_reply(GrainControl const& control)
+{
+    if (auto* const lookup = state_as<Lookup>()) {
+        lookup->on_control(control);
+    } else if (auto* const source = state_as<MigrationSource>()) {
+        source->on_control(control);
     }
-    return Place::elsewhere;
+    std::vector<MigrationCall>& calls = context_.pending().migration_calls;
+    auto const call = std::ranges::find(calls, ExchangeId::of(control), &MigrationCall::command);
+    if (call == calls.end()) {
+        return;
+    }
+    if (control.node == 0) {
+        call->command = {}; // the receiver was not the host, so the command is sent again
+        return;
+    }
+    reply_at_once(call->reply, control.node == call->target ? MigrationOutcome::migrated
+                               : control.is_target_too_old  ? MigrationOutcome::not_capable
+                                                            : MigrationOutcome::busy);
+    calls.erase(call);
+}
+
+// A revocation of any other subscription has crossed that subscription's release.
+void Route::on_revoke(GrainControl const& control)
+{
+    auto const* const subscription = std::get_if<Subscription>(&state_);
+    if (subscription != nullptr && subscription->id() == ExchangeId::of(control)) {
+        subscription->release(context_);
+        state_ = Unlocated{control.from};
+    } else if (auto* const lookup = state_as<Lookup>()) {
+        lookup->on_control(control);
+    }
+}
+
+void Route::on_ended(GrainControl const& control)
+{
+    if (!control.reason || hosting() != nullptr) {
+        return;
+    }
+    auto* const subscription = std::get_if<Subscription>(&state_);
+    if (subscription != nullptr && subscription->id() == ExchangeId::of(control)) {
+        subscription->on_ended(*control.reason);
+    }
+    notify_watchers(context_.cell(), *control.reason);
+}
+
+void Route::on_offer(GrainControl const& control)
+{
+    // The token exists before `is_draining` is read, so that a drain that starts now waits for it.
+    WorkCounter::Token const in_flight(context_.placement.migrations);
+    auto const* const subscription = std::get_if<Subscription>(&state_);
+    auto const* const earlier = state_as<MigrationTarget>();
+    bool const is_outdated = (subscription != nullptr && subscription->epoch() >= control.epoch) ||
+                             (earlier != nullptr && earlier->source_epoch() > control.epoch) ||
+                             hosting() != nullptr || state_as<MigrationSource>() != nullptr;
+    if (is_outdated || is_lost() || context_.placement.is_draining) {
+        return context_.reply(ExchangeId::of(control), 0);
+    }
+    if (subscription != nullptr) {
+        // The row has changed hands without a revocation, so the former host was declared dead.
+        subscription->report_lost_host(context_);
+        subscription->release(context_);
+    } else if (auto* const lookup = state_as<Lookup>()) {
+        lookup->withdraw();
+    }
+    state_ = std::make_unique<MigrationTarget>(context_, control, in_flight);
+}
+
+void Route::on_migration_step(GrainControl const& control)
+{
+    auto* const target = state_as<MigrationTarget>();
+    bool const is_current = target != nullptr && target->offer() == ExchangeId::of(control);
+    if (control.kind == GrainControl::transferred) {
+        context_.reply(ExchangeId::of(control), is_current ? context_.self : 0);
+    } else if (is_current) {
+        target->on_proceed();
+    }
+}
+
+void Route::accept_transferred(OwnedEnvelope message)
+{
+    if (auto* const target = state_as<MigrationTarget>()) {
+        target->add_transferred(std::move(message));
+    }
 }
 
 void post_to_route(Address grain, std::function<void(Route&)> work)

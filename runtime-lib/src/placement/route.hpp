@@ -1,15 +1,13 @@
 #pragma once
-// Route is one node's state for one grain in a cluster. It looks up the grain's owner, and then
-// either hosts the grain or subscribes to the host and forwards the mailbox. In the meantime,
-// messages wait in that mailbox, subject to its limits. Use it only in the grain's turns.
+// Route is one node's state for one grain in a cluster. Either it knows where the grain is, or it
+// runs one protocol that will tell: a lookup, or one side of a migration. In the meantime, messages
+// wait in the grain's local mailbox, subject to its limits. Use it only in the grain's turns.
 
-#include <janus/reply.hpp>
+#include <variant>
 
-#include "actor/own_timers.hpp"
-#include "placement/barrier.hpp"
-#include "placement/hosting.hpp"
 #include "placement/lookup.hpp"
-#include "placement/mailbox_transfer.hpp"
+#include "placement/migration_source.hpp"
+#include "placement/migration_target.hpp"
 
 namespace janus::detail {
 
@@ -19,93 +17,70 @@ public:
 
     Place locate(bool is_wanted) override;
     bool try_release() override;
-    bool expects_messages() override;
-    void load(StoreKey key, Store::Loaded done) override { hosting_->load(key, done); }
-    void activated() override;
-    void deactivated() override;
+    bool expects_messages() const override;
+    void load(StoreKey key, Store::Loaded done) override;
     Permit permit() override;
-    bool must_leave() override { return hosting_->must_leave(); }
+    bool try_begin_migration() override;
     Option<String> destination() const override;
-    RecentReceivers& receivers() override { return receivers_; }
+    RecentReceivers& receivers() override { return context_.receivers; }
     void on_control(GrainControl const& control) override;
     void accept_transferred(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
 
-    // Replies with the grain's host once all migrations that were requested so far have ended.
-    void find_host(Reply<NodeId> reply) { waiters_.push_back(std::move(reply)); }
-    // Queues the token after the messages that are in the mailbox now.
-    void follow(Barrier::Token token) { tokens_.push_back(std::move(token)); }
-    // Starts a migration. Does nothing unless the grain is hosted here.
-    void begin(Migration move);
-    // Returns whether no migration and no lookup is in progress.
+    /// Replies with the grain's host, or with 0 if it cannot have one.
+    void find_host(Reply<NodeId> reply);
+    /// Asks the grain's host to migrate it to `target`, and replies with the outcome.
+    void migrate(NodeId target, Reply<MigrationOutcome> reply);
+    /// Asks for a migration on behalf of this node. Does nothing unless the grain is hosted here.
+    void request_migration(PlacementReason reason, NodeId target = 0);
+    /// Keeps the token until the messages that are in the mailbox now have reached the host.
+    void follow_mailbox(Barrier::Token token);
+
+    /// Returns whether no migration and no lookup is in progress.
     bool is_settled() const;
-    // Returns whether the route's state is invalid. The grain's next turn then resets it.
+    /// Returns whether the route's state is invalid. The grain's next turn then resets it.
     bool is_lost() const;
     GrainActivation& grain() const { return context_.grain; }
 
 private:
-    struct Subscription {
-        SubscriptionId subscription;
-        Address host;
-        bool is_granted = false;
-        bool watches = false;
-    };
+    // The protocols are on the heap, so that they take no memory while the grain is idle.
+    using State =
+        std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>, std::unique_ptr<Lookup>,
+                     std::unique_ptr<MigrationSource>, std::unique_ptr<MigrationTarget>>;
 
-    bool is_watched() const;
-    bool is_needed(bool is_wanted) const;
-    // Resets the route. Returns false while other nodes may still send to this node.
-    bool forget_all();
-    void serve();
-    void handle_command(GrainControl const& command);
-    // Returns false while messages that the grain has sent from this node could be overtaken.
-    bool raise_barrier();
-    void watch_barrier();
-    // Returns whether messages that the grain sent from its previous host may still be in transit.
-    // If so, it also arms the timer for the end of the hold.
-    bool is_held();
-    void on_barrier_message(GrainControl const& control);
-    void hand_over();
-    void on_transfer_message(GrainControl const& control);
-    // Advances the lookup, and returns false while it is pending.
-    bool look_up();
-    void found(LoadResult result);
-    void store_failed(LoadResult const& result);
-    void refuse(AskError const& error);
-    void subscribe(NodeId node, GrainControl::Kind how = GrainControl::subscribe);
-    void unsubscribe();
-    void lose_host();
-    Place pass_on(bool is_wanted);
-    void redirect_pending_subscribers(NodeId host);
-    void reply_to_waiters(NodeId host);
+    // Returns null unless `state_` holds a pointer to a `T`.
+    template <class T> T* state_as() const;
+    // Returns null unless this node owns the row, which it also does during parts of a migration.
+    Hosting* hosting() const;
+    // Returns the state of an active grain.
+    Hosting& active_hosting() const;
+
+    // These return nothing if they have changed the state, which then needs to advance too.
+    std::optional<Place> advance(Unlocated const& unlocated);
+    std::optional<Place> advance(Subscription& subscription);
+    std::optional<Place> advance(std::unique_ptr<Hosting>& hosting);
+    template <class Protocol> std::optional<Place> advance(std::unique_ptr<Protocol>& protocol);
+    // Resets a lost route. Returns false while other nodes may still send to this node.
+    bool try_reset();
+
+    // Does the work that waits for the host, on the host.
+    void serve(Hosting& hosting);
+    void admit_waiters(Hosting& hosting);
+    void run_command(Hosting& hosting, GrainControl const& command);
+    void send_migration_calls(NodeId host);
+
+    void on_subscribe(GrainControl const& control);
+    void on_reply(GrainControl const& control);
+    void on_revoke(GrainControl const& control);
+    void on_ended(GrainControl const& control);
+    void on_offer(GrainControl const& control);
+    void on_migration_step(GrainControl const& control);
 
     RouteContext context_;
-    // At most one of these three is set.
-    std::optional<Lookup> lookup_;
-    std::optional<Subscription> subscription_;
-    std::unique_ptr<Hosting> hosting_;
-
-    std::vector<SubscriptionId> pending_subscribers_; // nodes that wait for a grant
-    std::vector<GrainControl> commands_;              // waiting until the host is known
-    std::vector<SuspendedTimer> timers_;              // waiting until the host is known
-    std::vector<Reply<NodeId>> waiters_;
-    std::unique_ptr<MailboxTransfer> incoming_transfer_;
-    std::unique_ptr<Migration> migration_; // set while the row is being transferred
-
-    RecentReceivers receivers_{context_.runtime};
-    std::unique_ptr<Barrier> barrier_;   // from the last migration away from here
-    std::vector<Barrier::Token> tokens_; // from migrating grains that sent to this one
-    SubscriptionId hold_;                // identifies the previous host's hold
-    std::int64_t held_until_ = 0;
-
-    NodeId hint_ = 0; // a node that probably knows the host; asked before the store
-    // Set when a caller was told that the grain is here. The row is then kept for a while after a
-    // deactivation.
-    bool is_pinned_ = false;
-    std::uint32_t attempts_ = 0; // lookups since the host was last known
-    std::int64_t used_ = 0;      // last use, or the start of the search for a host
+    State state_;
 };
 
-// Runs `work(route)` in the grain's turn. It may be called on any thread.
+/// Runs `work(route)` in the grain's turn. It may be called on any thread.
 void post_to_route(Address grain, std::function<void(Route&)> work);
 
 } // namespace janus::detail

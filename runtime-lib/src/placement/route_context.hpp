@@ -1,70 +1,112 @@
 #pragma once
-// RouteContext gives the parts of a Route access to their grain, to other nodes and to a timer. A
-// part that waits for a node also sets the timer, so that it notices if that node is gone. Use it
-// only in the grain's turns.
+// RouteContext is what all states of a Route share: the grain, the work that waits for its host,
+// and access to other nodes, to the store and to a timer. Use it only in the grain's turns.
 
 #include <janus/detail/message/timer.hpp>
 
+#include "grain/store_retry.hpp"
+#include "placement/pending_work.hpp"
 #include "placement/placement.hpp"
+#include "task/polled_task.hpp"
 
 namespace janus::detail {
 
-// Identifies a subscription, which is a node's right to send to a grain's host until the host
-// revokes it. The number is needed because control messages about an earlier subscription may still
-// be in transit. Mailbox transfers and holds are identified in the same way.
-struct SubscriptionId {
-    NodeId node = 0; // the other node
-    std::uint64_t number = 0;
-
-    friend bool operator==(SubscriptionId, SubscriptionId) = default;
-};
-
 class RouteContext {
 public:
-    // Polling intervals, in milliseconds.
-    static constexpr std::int64_t soon = 25;
-    static constexpr std::int64_t much_later = 60'000;
+    /// How often a waiting route checks what does not wake it, such as the loss of a node.
+    static constexpr Duration poll_interval = milliseconds(25);
+    /// How long a route keeps an unused subscription, or an inactive grain whose host a caller has
+    /// been told. It covers the pauses of interactive clients.
+    static constexpr Duration retention_time = minutes(1);
 
     RouteContext(Placement& its_placement, GrainActivation& its_grain)
-        : placement(its_placement), grain(its_grain), cell(grain.cell()), runtime(*cell.runtime),
-          self(placement.lease.holder())
+        : placement(its_placement), grain(its_grain), self(placement.lease.holder()),
+          receivers(runtime())
     {}
 
-    StoreKey key() const { return row_of(grain); }
-    std::int64_t now() const { return now_milliseconds(cell); }
+    Cell& cell() const { return grain.cell(); }
+    Runtime& runtime() const { return *cell().runtime; }
     bool has_lease() const { return placement.lease.is_held_by(self); }
 
-    // Returns the address of the grain on the given node.
-    Address on(NodeId node) const
+    // -- Waiting work
+
+    /// Returns the pending work, and allocates it if there is none.
+    PendingWork& pending();
+    /// Returns null if nothing waits.
+    PendingWork* pending_if_any() const { return pending_.get(); }
+    void release_pending_if_empty();
+    bool has_pending_subscribers() const { return pending_ && !pending_->subscribers.empty(); }
+    /// Returns whether an actor on this node monitors the grain or is linked to it.
+    bool is_watched() const;
+    /// Returns whether a message or any other work needs the grain's host.
+    bool is_needed() const;
+    void request_activation();
+    /// Tells the pending subscribers to try `host`, or the store if `host` is 0.
+    void redirect_subscribers(NodeId host);
+    void reply_to_host_queries(NodeId host);
+    /// Fails all waiting messages and all other work, because the grain cannot have a host.
+    void refuse_all(AskError const& error);
+
+    // -- Other nodes
+
+    /// Returns the address of the grain on another node.
+    Address address_on(NodeId node) const;
+    bool is_lost(NodeId node) const { return node != self && is_node_lost(address_on(node)); }
+    ExchangeId new_exchange(NodeId node) const { return {node, placement.peers.new_number()}; }
+    /// Sends a control message to the grain's route on `exchange.node`, which may be this node.
+    void send(ExchangeId exchange, GrainControl control) const;
+    void reply(ExchangeId request, NodeId host) const;
+
+    // -- Time, measured from the start of the runtime
+
+    Duration now() const { return milliseconds(now_milliseconds(cell())); }
+    void wake_within(Duration time);
+    /// Waits until `condition()` holds or `timeout` has passed.
+    template <class Condition> auto poll_until(Condition condition, Duration timeout = days(365))
     {
-        Address there = address_of(cell);
-        there.cell = &placement.peers.cell_for(node);
-        return there;
+        return until([this, condition, deadline = now() + timeout] {
+            if (condition() || now() >= deadline) {
+                return true;
+            }
+            wake_within(poll_interval);
+            return false;
+        });
     }
-    void tell(SubscriptionId subscription, GrainControl control) const
+    auto sleep(Duration time)
     {
-        control.subscription = subscription.number;
-        placement.peers.tell(on(subscription.node), std::move(control));
+        return poll_until([] { return false; }, time);
     }
 
-    void wake_within(std::int64_t milliseconds)
-    {
-        std::int64_t const due = now() + milliseconds;
-        if (timer_.fired.exchange(false, std::memory_order_acq_rel) || due < due_) {
-            disarm(timer_);
-            arm(timer_, cell, due_ = due);
-        }
-    }
+    // -- The store
+
+    /// Reads the grain's row. The result includes the stored state if this node is the owner.
+    PolledTask<LoadResult> read_row();
+    /// Tries to change the row's owner, and yields the row as it is afterwards.
+    PolledTask<LoadResult> claim_row(StoreClaim claim);
+    /// Waits before a failed request is repeated. New asks fail meanwhile if the store is away.
+    PolledTask<> back_off(StoreRetry& retry, StoreFailure const& failure);
 
     Placement& placement;
     GrainActivation& grain;
-    Cell& cell;
-    Runtime& runtime;
     NodeId self; // this node's member id when the route's state was established
+    RecentReceivers receivers;
+    /// The route does not release its subscription or its row before this time.
+    Duration retain_until;
+    bool is_activation_wanted = false; // even though there may be no message
 
 private:
+    std::unique_ptr<PendingWork> pending_;
     Timer timer_;
-    std::int64_t due_ = INT64_MAX;
+    std::optional<Duration> timer_due_;
 };
+
+/// Completes a reply at once. It bypasses the grain's held effects, because the grain's turn may be
+/// waiting for the actor that waits for this reply.
+template <class T> void reply_at_once(Reply<T>& reply, T value)
+{
+    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    reply.send(value);
+    current().effects = effects;
+}
 
 } // namespace janus::detail

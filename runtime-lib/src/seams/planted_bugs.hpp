@@ -32,6 +32,7 @@ enum class PlantedBug : std::uint8_t {
     stalls_migration,
     ignores_pending_subscriber,
     overtakes_itself,
+    misses_end_of_activation,
 
     // -- grain
     sends_before_commit,

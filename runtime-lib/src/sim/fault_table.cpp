@@ -95,11 +95,9 @@ std::string migrate_grains(World& world, SeededRandom& random)
 {
     std::size_t const from = any_node(world, random);
     std::uint32_t cursor = 0;
-    for (Address const grain : world.member(from).placement().hosted(cursor, 100)) {
+    for (Address const grain : world.member(from).placement().hosted.next(cursor, 100)) {
         post_to_route(grain, [target = world.peers(any_node(world, random)).self()](Route& route) {
-            if (route.grain().type().can_migrate) {
-                route.begin({target, "requested"});
-            }
+            route.request_migration(PlacementReason::requested, target);
         });
     }
     return fmt::format("the grains of {} migrate to random nodes", World::name_of(from));

@@ -115,7 +115,7 @@ std::string violated_invariant(std::span<Peers* const> nodes)
 std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows)
 {
     std::uint32_t cursor = 0;
-    for (Address const address : node.hosted(cursor, 100)) {
+    for (Address const address : node.hosted.next(cursor, 100)) {
         GrainActivation const& grain = activation_of(*address.cell);
         auto const row = rows.find(row_of(grain));
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
@@ -129,7 +129,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
 std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
 {
     std::uint32_t cursor = 0;
-    for (Address const address : node.hosted(cursor, 100)) {
+    for (Address const address : node.hosted.next(cursor, 100)) {
         GrainActivation const& grain = activation_of(*address.cell);
         if (!static_cast<Route const*>(grain.route())->is_lost() &&
             !served.insert(row_of(grain)).second) {

@@ -119,8 +119,6 @@ bool SimFaults::should_inject(Site site) noexcept
         return kinds_.has("deactivate") && chance(2);
     case Site::memory_pressure:
         return kinds_.has("deactivate") || kinds_.has("wake");
-    case Site::mailbox_is_long:
-        return chance(2);
     case Site::commit_is_late:
         return kinds_.has("store") && chance(2);
     case Site::outcome_unknown:

@@ -39,7 +39,7 @@ struct Grains : Cluster {
     }
     std::int64_t hosted(std::size_t node)
     {
-        return world.member(node).placement().counts()["world_test.Tally"];
+        return world.member(node).placement().hosted.counts()["world_test.Tally"];
     }
     std::size_t count(Member::Status status) { return world.store().membership().count(status); }
     std::int64_t now() { return clock.boot_nanoseconds() / 1'000'000; }

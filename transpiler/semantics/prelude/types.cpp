@@ -40,7 +40,9 @@ message ClusterEvent {
     Up { node: String }, Draining { node: String }, Down { node: String, reason: String }, Cut,
 }
 
-union ExitReason { normal, shutdown, killed, error(String), panic(String), noproc, pledge }
+union ExitReason {
+    normal, shutdown, killed, error(String), panic(String), noproc, pledge, idle, migrated
+}
 enum DeactivationReason { idle, memory, requested, shutdown, migrating }
 
 @cpp("janus::DelayedMessage")

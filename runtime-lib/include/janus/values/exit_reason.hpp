@@ -44,18 +44,36 @@ struct ExitReason {
     JANUS_PLAIN_CASE(noproc);
     /// The actor did something that its `@pledge` forbids.
     JANUS_PLAIN_CASE(pledge);
+    /// The grain was deactivated because it was idle.
+    JANUS_PLAIN_CASE(idle);
+    /// The grain was deactivated in order to migrate to another node.
+    JANUS_PLAIN_CASE(migrated);
 #undef JANUS_PLAIN_CASE
 #undef JANUS_NAMED_CASE
 
     /// Names the cases, in the order of the alternatives of `value`.
-    enum class Case : std::uint8_t { normal, shutdown, killed, error, panic, noproc, pledge };
+    enum class Case : std::uint8_t {
+        normal,
+        shutdown,
+        killed,
+        error,
+        panic,
+        noproc,
+        pledge,
+        idle,
+        migrated
+    };
 
     /// Holds the current case.
-    Variant<normal, shutdown, killed, error, panic, noproc, pledge> value;
+    Variant<normal, shutdown, killed, error, panic, noproc, pledge, idle, migrated> value;
 
-    /// Returns true for every reason except `normal` and `shutdown`.
-    bool is_abnormal() const { return value.index() >= 2; }
-    /// Returns `normal`, `shutdown`, `killed`, `error(name)`, `panic(code)`, `noproc` or `pledge`.
+    /// Returns true for every reason except `normal`, `shutdown`, `idle` and `migrated`.
+    bool is_abnormal() const
+    {
+        auto const which = static_cast<Case>(value.index());
+        return which >= Case::killed && which <= Case::pledge;
+    }
+    /// Returns the name of the case, such as `normal`, or else `error(name)` or `panic(code)`.
     String to_text() const;
 
     friend bool operator==(ExitReason const&, ExitReason const&) = default;
@@ -63,8 +81,8 @@ struct ExitReason {
 
 template <> struct type_info<ExitReason> {
     static constexpr std::string_view name = "ExitReason";
-    static constexpr std::array<std::string_view, 7> cases{"normal", "shutdown", "killed", "error",
-                                                           "panic",  "noproc",   "pledge"};
+    static constexpr std::array<std::string_view, 9> cases{
+        "normal", "shutdown", "killed", "error", "panic", "noproc", "pledge", "idle", "migrated"};
 };
 
 } // namespace janus

@@ -14,7 +14,7 @@ void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
     constexpr std::int64_t time_to_hear = 3'000; // allows for a slow network and reconnects
     Address const grain = message.receiver;
     // Requests, and messages under other mailbox policies, are refused instead of delayed.
-    if (!grain.is_grain() || message.delay != 0 || message.envelope.slot != 0 ||
+    if (!grain.is_grain() || message.is_transferred || message.envelope.slot != 0 ||
         has_capacity(grain) || grain.cell->kind.load()->limits.policy != MailboxPolicy::suspend) {
         return;
     }

@@ -65,9 +65,7 @@ std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)
     }
     InFlight const arrived = *found;
     sent.erase(sent.begin(), std::next(found));
-    if (message.delay <= 0) { // a timer is ordered only when it fires
-        stamps_[&message.envelope] = arrived.stamp;
-    }
+    stamps_[&message.envelope] = arrived.stamp;
     return arrived.left;
 }
 

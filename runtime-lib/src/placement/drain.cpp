@@ -1,0 +1,78 @@
+#include "placement/drain.hpp"
+
+#include <algorithm>
+
+#include "placement/route.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// As many migrations run at once as can share one transaction of the store.
+constexpr std::size_t max_concurrent_migrations = 256;
+// This is about the time that such a batch of migrations takes.
+constexpr Duration batch_interval = milliseconds(5);
+
+} // namespace
+
+PolledTask<> Drain::run()
+{
+    for (;;) {
+        // Keep asking, because a migration can be aborted, and more grains can arrive.
+        while (has_grains_to_migrate()) {
+            request_migrations();
+            co_await until([this, poll = polls_] { return polls_ != poll; });
+        }
+        co_await until([this] { return !has_work() || has_grains_to_migrate(); });
+        is_complete_ = !has_work();
+        co_await until([this] { return has_work(); });
+        is_complete_ = false;
+    }
+}
+
+void Drain::start()
+{
+    JANUS_ASSERT(placement_.is_draining);
+    if (polls_ == 0) {
+        poll_repeatedly();
+    }
+}
+
+void Drain::poll_repeatedly()
+{
+    ++polls_;
+    task_.poll();
+    placement_.peers.net().after(batch_interval.millis(), [this] { poll_repeatedly(); });
+}
+
+// A request counts as a migration until the grain has seen it. A grain that is in the middle of a
+// message does not count again until that message ends, so it delays no other grain.
+void Drain::request_migrations()
+{
+    std::size_t const running = std::min(placement_.migrations.count(), max_concurrent_migrations);
+    for (Address const grain :
+         placement_.hosted.next(cursor_, max_concurrent_migrations - running)) {
+        post_to_route(grain, [token = WorkCounter::Token(placement_.migrations)](Route& route) {
+            route.request_migration(PlacementReason::drain);
+        });
+    }
+}
+
+bool Drain::has_grains_to_migrate() const
+{
+    auto const membership = placement_.membership();
+    auto counts = placement_.hosted.counts();
+    return std::ranges::any_of(placement_.host.types(), [&](GrainType const* type) {
+        return counts[type->name] != 0 && placement_.chooser.has_successor(*membership, *type);
+    });
+}
+
+// The migrations are counted both before and after the grains, because other threads turn a
+// migration into a hosted grain, and a hosted grain into a migration.
+bool Drain::has_work() const
+{
+    return placement_.migrations.count() != 0 || has_grains_to_migrate() ||
+           placement_.migrations.count() != 0 || placement_.peers.pending_replies() != 0;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,37 @@
+#pragma once
+// Drain migrates all grains away from a node that is about to leave the cluster, and waits for the
+// replies that must still pass through it. It runs on the network thread.
+
+#include "placement/placement.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+class Drain {
+public:
+    explicit Drain(Placement& placement) : placement_(placement), task_(run()) {}
+    Drain(Drain const&) = delete;
+    Drain& operator=(Drain const&) = delete;
+
+    /// Starts the drain. `Placement::is_draining` must be set.
+    void start();
+    /// Returns whether the node can leave without failing a call. The result can change back,
+    /// because a node that has not yet seen the drain may still place a grain here. Any thread may
+    /// call it.
+    bool is_complete() const noexcept { return is_complete_; }
+
+private:
+    PolledTask<> run();
+    void poll_repeatedly();
+    void request_migrations();
+    bool has_grains_to_migrate() const;
+    bool has_work() const;
+
+    Placement& placement_;
+    std::uint32_t cursor_ = 0;
+    std::uint64_t polls_ = 0;
+    std::atomic<bool> is_complete_{false};
+    PolledTask<> task_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,62 @@
+#pragma once
+// HostChooser decides which member hosts a grain. Every assignment of a row goes through `choose`,
+// so that all of them obey the same rules. It is thread-safe.
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "grain/grain_route.hpp"
+#include "membership/lease.hpp"
+#include "membership/membership_view.hpp"
+#include "membership/overdue_members.hpp"
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+/// Says why a grain needs a host. Every reason but the first is a migration.
+enum class PlacementReason : std::uint8_t {
+    activation, // no living member owns the row
+    drain,
+    rebalance,
+    requested, // by `cluster.migrate` or by an operator
+    revision   // the row is of a newer revision than the program of its host
+};
+
+struct HostQuery {
+    GrainType const& type;
+    std::uint32_t revision; // of the grain's row
+    PlacementReason reason;
+    NodeId only = 0; // the only member to consider, or 0 for all members
+};
+
+class HostChooser {
+public:
+    HostChooser(Runtime& runtime, Lease const& lease, OverdueMembers const& overdue)
+        : runtime_(runtime), lease_(lease), overdue_(overdue)
+    {}
+
+    /// Returns the less loaded of two random members among the most suitable ones (Mitzenmacher,
+    /// "The power of two choices"), or 0 if no member is suitable.
+    NodeId choose(MembershipView const& membership, HostQuery const& query);
+    /// Returns whether another member can take over grains of the type, either now or as soon as
+    /// its heartbeat resumes.
+    bool has_successor(MembershipView const& membership, GrainType const& type) const;
+
+    /// Returns how many grains each member hosts.
+    std::map<NodeId, std::int64_t> loads();
+    void set_loads(std::map<NodeId, std::int64_t> loads);
+
+private:
+    // Returns nothing if the member is unsuitable. A higher rank is better.
+    std::optional<int> rank(Member const& member, HostQuery const& query) const;
+    NodeId pick_less_loaded(std::vector<NodeId> const& nodes);
+
+    Runtime& runtime_;
+    Lease const& lease_;
+    OverdueMembers const& overdue_;
+    Lock lock_;
+    std::map<NodeId, std::int64_t> loads_; // the reported loads plus the choices made since
+};
+
+} // namespace janus::detail

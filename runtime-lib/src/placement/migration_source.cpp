@@ -1,0 +1,156 @@
+#include "placement/migration_source.hpp"
+
+#include <janus/mailbox.hpp>
+
+#include "message/inbox_level.hpp"
+#include "message/receiving.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Subscribers and the target reply without running any code of the program, so a node that takes
+// longer than this is probably dead or cut off.
+constexpr Duration silence_timeout = seconds(1);
+
+std::string_view metric_label(PlacementReason reason)
+{
+    switch (reason) {
+    case PlacementReason::drain:
+        return "drain";
+    case PlacementReason::rebalance:
+        return "rebalance";
+    case PlacementReason::revision:
+        return "revision";
+    default:
+        return "requested";
+    }
+}
+
+} // namespace
+
+MigrationSource::MigrationSource(RouteContext& context, std::unique_ptr<Hosting> hosting)
+    : context_(context), hosting_(std::move(hosting)), migration_(hosting_->take_migration()),
+      offer_(context.new_exchange(migration_->target)),
+      started_(nanoseconds(context.runtime().elapsed_nanoseconds())), task_(run())
+{
+    JANUS_ASSERT(!context.grain.is_active() && offer_.node != context.self);
+}
+
+PolledTask<Location> MigrationSource::run()
+{
+    Runtime& runtime = context_.runtime();
+    std::uint64_t const epoch = hosting_->epoch();
+    // However this coroutine ends, the barrier sends `proceed` afterwards.
+    Barrier::Token const barrier = std::make_shared<Barrier>(
+        context_.placement, context_.address_on(offer_.node), offer_.number);
+
+    // Revoke the subscriptions, and offer the grain to the target.
+    hosting_->revoke_subscriptions();
+    context_.send(offer_, {.kind = GrainControl::offer,
+                           .epoch = epoch,
+                           .activates = migration_->was_active || context_.is_activation_wanted});
+    bool const skips_releases = runtime.should_inject(PlantedBug::leaves_early);
+    auto const are_released = [&] { return skips_releases || !hosting_->has_subscribers(); };
+    co_await context_.poll_until([&] { return has_target_replied() && are_released(); },
+                                 silence_timeout);
+    if (!has_target_agreed() || !are_released()) {
+        co_return abort("busy");
+    }
+    co_await until([&] { return !runtime.should_inject(PlantedBug::stalls_migration); });
+
+    // All messages from other nodes are in the mailbox now. Later ones come from this node, and are
+    // forwarded like any other once the grain has its new host.
+    absorb(context_.cell());
+    if (has_message(context_.cell())) {
+        transfer_mailbox();
+        // There is no timeout, because the messages cannot be taken back.
+        co_await context_.poll_until([&] { return has_target_replied(); });
+        if (!has_target_agreed()) {
+            co_return abort("failed");
+        }
+    }
+
+    // The migration does not wait for these tokens, because the receivers may be migrating too and
+    // be waiting for this grain.
+    std::vector<Address> const receivers = context_.receivers.take();
+    if (!runtime.should_inject(PlantedBug::overtakes_itself)) {
+        Barrier::follow_messages(barrier, receivers);
+    }
+
+    hosting_.reset();
+    if (context_.is_watched()) {
+        context_.pending().unwatched_since = epoch;
+    }
+    auto giving = give_row_away(epoch);
+    NodeId const owner = co_await giving;
+    finish(owner == offer_.node ? "migrated" : "failed", owner);
+    if (owner != context_.self) {
+        context_.redirect_subscribers(owner);
+    }
+    co_return Unlocated{owner};
+}
+
+void MigrationSource::transfer_mailbox()
+{
+    Cell& cell = context_.cell();
+    Address const target = context_.address_on(offer_.node);
+    // Checking for a message discards the withdrawn ones, such as the timers that have fired.
+    while (cell.queue != nullptr && has_message(cell)) {
+        OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
+        count_out(cell, *message);
+        context_.placement.peers.transfer_message(target, std::move(message));
+    }
+    reply_.reset();
+    context_.send(offer_, {GrainControl::transferred});
+}
+
+// Yields the row's next owner, or this node after a permanent error. The claim is repeated even if
+// the target dies, because an earlier attempt with an unknown outcome could still take effect.
+PolledTask<NodeId> MigrationSource::give_row_away(std::uint64_t epoch)
+{
+    StoreRetry retry(context_.grain, StoreAccess::read);
+    for (;;) {
+        auto claiming =
+            context_.claim_row({row_of(context_.grain), context_.self, epoch, offer_.node});
+        LoadResult const result = co_await claiming;
+        if (result.status == StoreStatus::done) {
+            if (result.row.owner != context_.self || result.row.epoch != epoch) {
+                co_return result.row.owner;
+            }
+            co_await context_.sleep(RouteContext::poll_interval); // the claim was lost on its way
+        } else if (is_transient(result)) {
+            auto waiting = context_.back_off(retry, result.failure);
+            co_await waiting;
+        } else {
+            co_return context_.self;
+        }
+    }
+}
+
+Location MigrationSource::abort(std::string_view outcome)
+{
+    finish(outcome, context_.self);
+    hosting_->pause_automatic_migrations();
+    if (migration_->was_active) {
+        context_.request_activation();
+    }
+    return std::move(hosting_);
+}
+
+void MigrationSource::finish(std::string_view outcome, NodeId host)
+{
+    Runtime& runtime = context_.runtime();
+    runtime.metrics.migrations.increment(metric_label(migration_->reason), outcome);
+    runtime.metrics.migration_frozen.observe(nanoseconds(runtime.elapsed_nanoseconds()) - started_);
+    context_.reply(migration_->requester, host);
+}
+
+void MigrationSource::on_control(GrainControl const& control)
+{
+    if (ExchangeId::of(control) == offer_) {
+        reply_ = control.node;
+    }
+}
+
+} // namespace janus::detail

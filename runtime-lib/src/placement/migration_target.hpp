@@ -1,0 +1,42 @@
+#pragma once
+// MigrationTarget is the part of a migration that runs on the grain's next host. A drain of this
+// node waits while it exists. Use it only in the grain's turns.
+
+#include "placement/location.hpp"
+
+namespace janus::detail {
+
+class MigrationTarget {
+public:
+    /// Accepts the `offer`. `in_flight` must count in `Placement::migrations`.
+    MigrationTarget(RouteContext& context, GrainControl const& offer,
+                    WorkCounter::Token const& in_flight);
+    MigrationTarget(MigrationTarget const&) = delete;
+    MigrationTarget& operator=(MigrationTarget const&) = delete;
+
+    /// Returns the protocol. It yields Unlocated if the source has aborted the migration.
+    PolledTask<Location>& task() { return task_; }
+    /// Returns null until this node owns the row.
+    Hosting* hosting() const { return hosting_.get(); }
+    ExchangeId offer() const { return offer_; }
+    /// Returns the row's epoch under the source.
+    std::uint64_t source_epoch() const { return source_epoch_; }
+
+    void add_transferred(OwnedEnvelope message) { transferred_.push_back(std::move(message)); }
+    void on_proceed() { may_proceed_ = true; }
+
+private:
+    PolledTask<Location> run(bool activates);
+    void prepend_transferred_messages();
+
+    RouteContext& context_;
+    WorkCounter::Token const in_flight_;
+    ExchangeId const offer_;
+    std::uint64_t const source_epoch_;
+    std::vector<OwnedEnvelope> transferred_;
+    bool may_proceed_ = false;
+    std::unique_ptr<Hosting> hosting_;
+    PolledTask<Location> task_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,122 @@
+#include "placement/subscription.hpp"
+
+#include <janus/mailbox.hpp>
+
+#include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
+#include "message/backpressure.hpp"
+#include "message/delivery.hpp"
+
+namespace janus::detail {
+
+bool Subscription::forward(RouteContext& context)
+{
+    // Watchers learn this late of a lost host, which is little beside the time to detect the loss.
+    constexpr Duration watch_interval = milliseconds(250);
+    if (!context.is_needed()) {
+        return true;
+    }
+    context.retain_until = context.now() + RouteContext::retention_time;
+    if (context.is_watched()) {
+        context.wake_within(watch_interval);
+        if (!std::exchange(is_watching_, true)) {
+            context.send(id_, {GrainControl::watch});
+        }
+    }
+    if (std::exchange(context.is_activation_wanted, false)) {
+        context.send({id_.node}, {GrainControl::activate});
+    }
+    PendingWork* const pending = context.pending_if_any();
+    if (pending != nullptr) {
+        context.redirect_subscribers(id_.node);
+        context.reply_to_host_queries(id_.node);
+        forward_commands(context);
+    }
+    if (!forward_messages(context.cell())) {
+        return false;
+    }
+    if (pending != nullptr) {
+        for (Barrier::Token& token : std::exchange(pending->tokens, {})) {
+            context.placement.peers.keep_until_acked(*host_.cell, std::move(token));
+        }
+    }
+    if (std::exchange(context.cell().cold_state->stop_requested, false)) {
+        context.send({id_.node}, {GrainControl::stop});
+    }
+    return true;
+}
+
+// A sender that waits for a reply is told to repeat its command, so that no reply has to pass
+// through this node.
+void Subscription::forward_commands(RouteContext& context) const
+{
+    for (GrainControl& command : std::exchange(context.pending().commands, {})) {
+        if (command.exchange != 0) {
+            context.reply(ExchangeId::of(command), 0);
+        } else {
+            context.send({id_.node}, std::move(command));
+        }
+    }
+}
+
+bool Subscription::forward_messages(Cell& cell) const
+{
+    while (has_message(cell)) {
+        if (!has_capacity(host_)) {
+            cell.runtime->add_waiting_sender(*host_.cell, cell);
+            if (!has_capacity(host_)) {
+                return false;
+            }
+        }
+        // The signal may be a monitor that was set before this message was sent.
+        if (cell.signals.load(std::memory_order_acquire) != nullptr) {
+            return false;
+        }
+        forward_message(cell, host_);
+    }
+    return true;
+}
+
+// Links survive every other reason, so the host keeps reporting until then.
+void Subscription::on_ended(ExitReason const& reason)
+{
+    if (reason.is_abnormal()) {
+        is_watching_ = false;
+    }
+}
+
+void Subscription::release(RouteContext& context) const
+{
+    context.send(id_, {GrainControl::release});
+    if (context.is_watched()) {
+        context.pending().unwatched_since = epoch_;
+    }
+}
+
+void Subscription::report_lost_host(RouteContext& context) const
+{
+    if (is_watching_) {
+        notify_watchers(context.cell(), node_lost());
+    }
+}
+
+void resume_watching(RouteContext& context, std::uint64_t epoch,
+                     Option<ExitReason> const& recent_end)
+{
+    PendingWork* const pending = context.pending_if_any();
+    if (pending == nullptr || !pending->unwatched_since) {
+        return;
+    }
+    bool const has_missed_a_host = epoch > *pending->unwatched_since + 1;
+    pending->unwatched_since.reset();
+    if (context.runtime().should_inject(PlantedBug::misses_end_of_activation)) {
+        return;
+    }
+    if (recent_end) {
+        notify_watchers(context.cell(), *recent_end);
+    } else if (has_missed_a_host) {
+        notify_watchers(context.cell(), ExitReason{ExitReason::migrated{}});
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,133 @@
+// Tests lookups, migrations and drains under slow handlers, silent nodes and store outages.
+// tests/driver/cluster.jan tests what a migration means for timers, monitors and links.
+
+#include <catch2.hpp>
+
+#include "sample_grains.hpp"
+
+namespace world_test {
+
+using janus::detail::PlacementReason;
+
+TEST_CASE("a grain with slow handlers leaves a draining node after one message", "[cluster]")
+{
+    Grains sim(1, 3);
+    REQUIRE(sim.move(1, "node-2") == "");
+    sim.flood(1, 0, 10, 1'500);
+    sim.pass(janus::milliseconds(100));
+    sim.world.drain(1);
+    sim.pass(janus::seconds(3));
+    CHECK(sim.count(Member::left) == 1);
+    CHECK(sim.ask(1, 0) == "10");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a grain continues where it was if the target or a subscriber is silent", "[cluster]")
+{
+    for (bool const is_target : {true, false}) {
+        CAPTURE(is_target);
+        Grains sim(2, 4);
+        REQUIRE(sim.move(1, "node-2") == "");
+        REQUIRE(sim.ask(1, 1, 3) == "1");
+        sim.world.cut(is_target ? 2 : 3, 1);
+        sim.flood(1, 0, 5, 100);
+        std::int64_t const started = sim.now();
+        CHECK(sim.move(1, "node-3") == "busy");
+        CHECK(sim.now() - started < 1'500);
+        CHECK(sim.ask(1, 0) == "6");
+        CHECK(sim.hosted(1) == 1);
+        sim.world.heal();
+        sim.pass(janus::seconds(3));
+        CHECK(sim.move(1, "node-3") == "");
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("a lookup outlasts a store outage, and keeps the sends", "[cluster]")
+{
+    Grains sim(3, 2);
+    sim.world.store().cut(0);
+    sim.world.store().cut(1);
+    sim.flood(1, 0, 3, 0);
+    sim.pass(janus::seconds(3));
+    CHECK(sim.ask(1, 0) == "StorageFailed");
+    CHECK(sim.ask(2, 0) == "StorageFailed");
+    sim.world.heal();
+    sim.pass(janus::seconds(2));
+    CHECK(sim.ask(1, 0) == "3");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a monitor fires for an activation that ended before its node found the new host",
+          "[cluster]")
+{
+    auto const notifications = [](std::optional<janus::detail::PlantedBug> bug) {
+        std::vector<std::string> notes;
+        Grains sim(4, 3, "none", bug);
+        REQUIRE(sim.move(1, "node-2") == "");
+        auto const grain = sim.world.node(0).grain<Tally>(1);
+        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{grain, {}});
+        sim.pass(janus::seconds(1));
+        sim.world.cut(0, 2);
+        REQUIRE(sim.move(1, "node-3") == "");
+        REQUIRE(sim.ask(1, 1, 2) == "1");
+        janus::deactivate(sim.world.node(2).grain<Tally>(1));
+        sim.pass(janus::milliseconds(500));
+        REQUIRE(notes.empty());
+        sim.world.heal();
+        sim.pass(janus::seconds(5));
+        return std::vector(notes);
+    };
+    CHECK(notifications({}) == std::vector<std::string>{"down normal"});
+    CHECK(notifications(janus::detail::PlantedBug::misses_end_of_activation).empty() ==
+          janus::detail::has_planted_bugs);
+}
+
+TEST_CASE("only activations and drains fall back to an unsuitable host", "[cluster]")
+{
+    Grains sim(5, 2);
+    janus::detail::Placement& placement = sim.world.member(0).placement();
+    janus::detail::GrainType const& type = janus::detail::grain_type<Tally>();
+    janus::detail::MembershipView view = *placement.membership();
+    std::erase_if(view.members,
+                  [&](Member const& one) { return one.id == placement.lease.holder(); });
+    janus::detail::NodeId const older = view.members.at(0).id;
+    auto const choose = [&](PlacementReason reason) {
+        return placement.chooser.choose(view, {type, 2, reason});
+    };
+    CHECK(choose(PlacementReason::activation) == older);
+    CHECK(choose(PlacementReason::drain) == older);
+    CHECK(choose(PlacementReason::rebalance) == 0);
+    CHECK(choose(PlacementReason::requested) == 0);
+
+    Member newer = view.members[0];
+    newer.id = 100;
+    newer.types = {{janus::String(type.name), 2}};
+    view.members.push_back(newer);
+    for (int i = 0; i < 10; ++i) {
+        CHECK(choose(PlacementReason::activation) == newer.id);
+        CHECK(choose(PlacementReason::drain) == newer.id);
+    }
+    placement.overdue.assign({newer.id});
+    CHECK(choose(PlacementReason::activation) == older);
+    CHECK(choose(PlacementReason::requested) == 0);
+}
+
+TEST_CASE("a host gives a newer row away before it activates the grain", "[cluster]")
+{
+    Grains sim(6, 2);
+    REQUIRE(sim.move(1, "node-1") == "");
+    REQUIRE(sim.ask(1, 1) == "1");
+    janus::deactivate(sim.world.node(0).grain<Tally>(1));
+    sim.pass(janus::seconds(200));
+    REQUIRE(sim.hosted(0) == 0); // the cell is released, so the row will be read again
+    sim.world.store().rows().begin()->second.revision = 2;
+    janus::detail::Placement& placement = sim.world.member(0).placement();
+    janus::detail::MembershipView view = *placement.membership();
+    view.find(sim.world.peers(1).self())->types = {{janus::String("world_test.Tally"), 2}};
+    placement.set_membership(view);
+    CHECK(sim.ask(1, 0) == "1");
+    CHECK((sim.hosted(0) == 0 && sim.hosted(1) == 1));
+}
+
+} // namespace world_test
