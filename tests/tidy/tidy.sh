@@ -125,7 +125,7 @@ store: values platform seams codec memory
 grain: values codec json seams memory scheduler message actor task store
 transport: platform seams
 membership: values codec seams message store peer
-placement: values message actor grain peer membership
+placement: values seams message actor task grain peer membership
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
