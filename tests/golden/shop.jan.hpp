@@ -180,6 +180,9 @@ template <> struct janus::actor_traits<shop::Shop> {
     using key = std::tuple<janus::String, std::int64_t>;
     static constexpr std::uint32_t revision = 1;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};
+    static constexpr std::array<std::string_view, 2> writing_messages{
+        "StockMsg.Add",
+        "StockMsg.Take"};
     static constexpr std::int64_t idle_timeout_ms = 30000;
 };
 extern template struct janus::grain_table<shop::Shop>;

@@ -206,6 +206,9 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (actor.is_movable) {
         facts += "static constexpr bool is_movable = true;\n";
     }
+    if (!actor.writing_messages.empty()) {
+        facts += names_text("writing_messages", actor.writing_messages);
+    }
     if (!actor.idle_timeout_ms.empty()) {
         facts += fmt::format("static constexpr std::int64_t idle_timeout_ms = {};\n",
                              actor.idle_timeout_ms);

@@ -130,8 +130,9 @@ struct Actor {
     std::vector<std::string> mailbox; // options that are not the default: ".capacity = 100"
     std::string reductions;
     bool shares_variables = false;
-    std::vector<std::string> pledges;   // "janus::Pledge::net_connect"
-    std::vector<std::string> reentrant; // messages: "PeerMsg.Get"
+    std::vector<std::string> pledges;          // "janus::Pledge::net_connect"
+    std::vector<std::string> reentrant;        // messages: "PeerMsg.Get"
+    std::vector<std::string> writing_messages; // those that may change a grain's stored state
     std::string idle_timeout_ms;
     std::string revision;
     std::string persist; // empty for the default, which persists after every turn

@@ -268,9 +268,10 @@ private:
         }
     }
 
-    /// Lists the messages that only `@reentrant` arms handle.
-    void reentrant()
+    /// Lists the messages that have an arm, and all of whose arms satisfy `holds`.
+    template <class Predicate> std::vector<std::string> messages_where(Predicate holds) const
     {
+        std::vector<std::string> messages;
         for (TypeRef protocol : actor_.protocols) {
             for (Case const& one : protocol->variants->cases) {
                 bool some = false;
@@ -279,20 +280,21 @@ private:
                     bool const takes =
                         std::find(arm.cases.begin(), arm.cases.end(), &one) != arm.cases.end();
                     some = some || takes;
-                    all = all && (!takes || arm.reentrant);
+                    all = all && (!takes || holds(arm));
                 }
                 if (some && all) {
-                    made_.reentrant.push_back(
-                        fmt::format("{}.{}", protocol->variants->name, one.name));
+                    messages.push_back(fmt::format("{}.{}", protocol->variants->name, one.name));
                 }
             }
         }
+        return messages;
     }
 
     void traits()
     {
         mailbox();
-        reentrant();
+        made_.reentrant = messages_where([](Arm const& arm) { return arm.reentrant; });
+        made_.writing_messages = messages_where([](Arm const& arm) { return arm.may_write; });
         for (std::string_view const pledge : actor_.options.pledges) {
             made_.pledges.push_back("janus::Pledge::" + std::string(pledge));
         }

@@ -160,6 +160,7 @@ void find_unchanged_state(Program& program)
         for (Arm& arm : actor.arms) {
             arm.keeps_state = arm.body && finder.keeps_state(arm.body) &&
                               (!arm.guard || finder.keeps_state(arm.guard));
+            arm.may_write = !arm.keeps_state;
         }
     }
 }

@@ -6,7 +6,7 @@
 
 namespace janus::semantics {
 
-/// Sets `Arm::keeps_state` in every grain that is persisted after each turn.
+/// Sets `Arm::keeps_state` and `Arm::may_write` in every grain that is persisted after each turn.
 void find_unchanged_state(Program& program);
 
 } // namespace janus::semantics

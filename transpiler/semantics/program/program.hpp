@@ -224,6 +224,7 @@ struct Arm {
     bool suspends = false;
     bool reentrant = false;   // @reentrant
     bool keeps_state = false; // the arm certainly leaves a grain's stored state unchanged
+    bool may_write = false;   // the arm may end with a commit of a grain's state
     std::optional<std::int64_t> reductions; // @reductions
     std::vector<TypeRef> resumes;           // @resume: errors that do not end the actor
     std::vector<Case const*> cases;         // the cases that the arm can match, in protocol order
