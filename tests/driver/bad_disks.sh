@@ -23,6 +23,7 @@ func main() -> !void do
         var stored := 0
         while Heap(0).ask(.Add).is_ok() do stored += 1 end
         fs.remove("disk/ballast")?
+        cluster.idle() // the write whose caller has timed out is repeated until it succeeds
         println(Heap(0).ask(.Add)? - stored)
     else do
         for number in 0..<50 do Heap(number).ask(.Add)? end
@@ -51,8 +52,8 @@ if [[ -z ${own_mounts:-} ]] || ! mount -t tmpfs -o size=3m none disk; then
 fi
 head -c 2500000 /dev/zero >disk/ballast
 run run heap.jan --store disk/heap.db -- overflow
-expect_code 0 "the disk is full" "Free some space"
-expect_output 1
+expect_code 0 "the disk is full" "Free some space" "the store works again"
+expect_output 2
 
 mount -o remount,ro,bind disk
 run run heap.jan --store disk/heap.db

@@ -267,7 +267,7 @@ constexpr FaultKind all_fault_kinds[] = {
     {"late", FaultKind::mild, "timers fire up to 10 ms late"},
     {"deactivate", FaultKind::mild, "grains are deactivated as soon as they are idle"},
     {"store", FaultKind::mild, "the store is slow, and may not report whether a write succeeded"},
-    {"refuse", FaultKind::harsh, "the store rejects writes"},
+    {"refuse", FaultKind::harsh, "the store rejects writes, which are then repeated"},
     {"net", FaultKind::mild, "links are cut briefly, and sockets stall", cut_briefly, 15},
     {"crash", FaultKind::harsh, "nodes crash and are replaced", crash_nodes, 6},
     {"freeze", FaultKind::mild, "nodes are suspended briefly", freeze_briefly, 15},

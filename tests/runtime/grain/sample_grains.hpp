@@ -154,6 +154,7 @@ template <> struct janus::actor_traits<sample::Account> {
     using message = sample::AccountMsg;
     using key = std::tuple<janus::String>;
     static constexpr std::string_view name = "sample.Account";
+    static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.DepositAndTell"};
     static constexpr bool grain = true;
     static constexpr bool hibernates = true;
 };

@@ -134,16 +134,17 @@ TEST_CASE("deactivations and a slow store with unknown outcomes lose nothing", "
     CHECK(slow > 0);
 }
 
-TEST_CASE("the balance contains exactly the writes that the store accepted", "[sim]")
+TEST_CASE("a write that the store refuses is delayed, and neither lost nor doubled", "[sim]")
 {
-    int refused = 0;
+    int delayed = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
-        Simulated world(seed, "refuse,store,deactivate");
+        Simulated world(seed, seed % 2 == 0 ? "refuse" : "refuse,store,deactivate");
         Deposits const made = world.run(&deposit_twice);
         REQUIRE(made.balance == made.acknowledged);
-        refused += made.acknowledged < 20 ? 1 : 0;
+        REQUIRE(made.acknowledged == 20);
+        delayed += seed % 2 == 0 && world.clock.boot_nanoseconds() >= 50'000'000 ? 1 : 0;
     }
-    CHECK(refused > 0);
+    CHECK(delayed > 0);
 }
 
 TEST_CASE("a seed gives the same run on every build", "[sim]")
