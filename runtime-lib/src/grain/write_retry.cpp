@@ -14,7 +14,8 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
     StoreRetry retry(grain, StoreAccess::write);
     bool may_be_stored = false;
     while (result.status != StoreStatus::done) {
-        bool is_permanent = !is_transient(result);
+        bool is_permanent =
+            !is_transient(result) || grain.runtime().should_inject(PlantedBug::drops_failed_write);
         may_be_stored = may_be_stored || result.status == StoreStatus::unknown;
         // A conflict may be a conflict with an earlier copy of this very write.
         if (result.status == StoreStatus::unknown || (may_be_stored && is_permanent)) {

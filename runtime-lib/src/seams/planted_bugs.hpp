@@ -36,6 +36,7 @@ enum class PlantedBug : std::uint8_t {
 
     // -- grain
     sends_before_commit,
+    drops_failed_write,
     reminds_early,
     forgets_reminder,
 

@@ -78,6 +78,7 @@ TEST_CASE("planted bugs of grains are found without the help of the program", "[
 {
     auto const workload = [](std::uint64_t seed, Planted bug) { return run_workload(seed, bug); };
     must_find(PlantedBug::sends_before_commit, "before its state was stored", workload);
+    must_find(PlantedBug::drops_failed_write, "is lost although", workload);
     must_find(PlantedBug::delivers_twice, "has arrived twice", workload);
     must_find(PlantedBug::leaves_early, "was overtaken", workload);
     must_find(PlantedBug::stalls_migration, "its messages wait too long", workload);
