@@ -184,6 +184,8 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     case What::interleave:
         return begin_interleaved(cell, std::exchange(signal->envelope, nullptr));
     case What::started:
+    case What::start_paused:
+    case What::start_resumed:
     case What::exited:
     case What::forward:
         return Turn::continues;

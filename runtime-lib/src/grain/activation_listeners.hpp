@@ -13,7 +13,11 @@ namespace janus::detail {
 
 class ActivationListeners {
 public:
-    enum class Event : std::uint8_t { activated, deactivated };
+    enum class Event : std::uint8_t {
+        loaded,    ///< The state is restored and the hooks begin. `activated` implies it.
+        activated, ///< The activation has succeeded or failed, or takes place on another node.
+        deactivated
+    };
 
     /// Runs `work` in the cell of `listener` after the next `event`.
     void add(Event event, Address listener, std::shared_ptr<Call> work)
@@ -24,7 +28,8 @@ public:
     void notify(Event event)
     {
         for (Listener& listener : std::exchange(listeners_, {})) {
-            if (listener.event == event) {
+            if (listener.event == event ||
+                (listener.event == Event::loaded && event == Event::activated)) {
                 post_call(listener.address, std::move(listener.work));
             } else {
                 listeners_.push_back(std::move(listener));

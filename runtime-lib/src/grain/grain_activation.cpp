@@ -8,6 +8,7 @@
 #include <janus/mailbox.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
 #include "grain/admission.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
@@ -241,6 +242,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
 void GrainActivation::request_activation()
 {
     is_activation_requested_ = !incarnation_ || phase() == Phase::stopping;
+    last_refusal_.reset();
 }
 
 void GrainActivation::request_deactivation(DeactivationReason reason)
@@ -254,6 +256,27 @@ void GrainActivation::deactivate_if_idle(Duration time)
 {
     if (incarnation_ && !has_message(cell()) && time >= incarnation_->idle().timeout_at()) {
         request_deactivation(DeactivationReason::idle);
+    }
+}
+
+void GrainActivation::halt()
+{
+    if (incarnation_) {
+        request_deactivation(DeactivationReason::shutdown);
+        return;
+    }
+    is_activation_requested_ = false;
+    notify_watchers(cell(), ExitReason{});
+    if (route() != nullptr) {
+        route()->ended(ExitReason{});
+    }
+}
+
+void GrainActivation::notify_when_loaded(Address listener, std::shared_ptr<Call> work)
+{
+    listeners.add(ListenerEvent::loaded, listener, std::move(work));
+    if (incarnation_ && incarnation_->is_loaded() && !is_activation_requested_) {
+        listeners.notify(ListenerEvent::loaded);
     }
 }
 
@@ -283,6 +306,7 @@ void GrainActivation::note_overdue_row()
 
 void GrainActivation::refuse_messages(AskError const& error)
 {
+    last_refusal_ = which(error);
     refuse_all_messages(*this, error);
 }
 

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "actor/activation.hpp"
@@ -66,6 +67,11 @@ public:
     /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at
     /// `time`, which is a time of `now()`.
     void deactivate_if_idle(Duration time);
+    /// Deactivates the grain for its supervisor. The grain's monitors fire even if it is inactive,
+    /// which tells a supervisor on another node that the grain has stopped.
+    void halt();
+    /// Runs `work` in the cell of `listener` once only the grain's hooks can delay its activation.
+    void notify_when_loaded(Address listener, std::shared_ptr<Call> work);
     /// Runs `work` in the cell of `listener` once the grain is active, or has failed to activate.
     void notify_when_active(Address listener, std::shared_ptr<Call> work);
     /// Runs `work` in the cell of `listener` once the grain is inactive.
@@ -78,6 +84,8 @@ public:
     bool is_active() const { return incarnation_ != nullptr; }
     /// Returns true while a reminder is being delayed after a failure.
     bool delays_reminders() const { return reminders.is_backing_off(); }
+    /// Returns the error of the last `refuse_messages` since `request_activation`, if any.
+    std::optional<AskError::Case> last_refusal() const { return last_refusal_; }
     /// The grain must be active.
     Incarnation& incarnation() const { return *incarnation_; }
     /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
@@ -94,6 +102,7 @@ private:
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
     std::uint32_t const former_generation_;
+    std::optional<AskError::Case> last_refusal_;
     bool is_activation_requested_ = false;
 };
 

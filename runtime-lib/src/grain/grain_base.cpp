@@ -86,6 +86,7 @@ void Grain::set_activation(GrainActivation* activation)
 void Grain::restore()
 {
     activation_->incarnation().restore();
+    activation_->listeners.notify(ActivationListeners::Event::loaded);
 }
 
 void Grain::finish_activation()

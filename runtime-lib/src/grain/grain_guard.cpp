@@ -1,3 +1,7 @@
+// A GrainGuard stands for a grain among the children of a supervisor. It reports only failures of
+// the grain itself, and waits while the store, a lost node or a missing capability keeps the grain
+// from running (decision 131).
+
 #include <memory>
 #include <utility>
 
@@ -17,84 +21,86 @@ namespace janus::detail {
 
 namespace {
 
-class NextMessage : Waiter {
-public:
-    explicit NextMessage(Cell& cell) : Waiter{&NextMessage::is_ready, true}, cell_(cell) {}
-    NextMessage(NextMessage const&) = delete;
-    NextMessage& operator=(NextMessage const&) = delete;
+// Each attempt reads the store, and a node takes longer than this to join.
+constexpr Duration activation_retry_delay = seconds(1);
 
-    // Always suspends, so that the turn can yield to other actors.
-    bool await_ready() const noexcept
+// Waits until `is_ready()` returns true. It always suspends, so that the turn can yield.
+template <class Ready> class GuardWait : Waiter {
+public:
+    GuardWait(Cell& cell, Waiter how, Ready is_ready)
+        : Waiter(how), cell_(cell), is_ready_(is_ready)
     {
-        spend_message(cell_);
-        return false;
+        ready = [](Waiter const& self) noexcept {
+            return static_cast<GuardWait const&>(self).is_ready_();
+        };
     }
-    void await_suspend(std::coroutine_handle<> caller) noexcept { suspend(cell_, caller, *this); }
-    void await_resume() const noexcept {}
-
-private:
-    static bool is_ready(Waiter const& waiter) noexcept
-    {
-        return has_message(static_cast<NextMessage const&>(waiter).cell_);
-    }
-
-    Cell& cell_;
-};
-
-// The grain posts this call back to the guard once it has been activated or deactivated.
-class Notification final : public Call {
-public:
-    bool has_arrived = false;
-    void run(Cell&) override { has_arrived = true; }
-};
-
-class NotificationWait : Waiter {
-public:
-    NotificationWait(Cell& cell, Notification const& notification)
-        : Waiter{&NotificationWait::is_ready}, cell_(cell), notification_(notification)
-    {}
-    NotificationWait(NotificationWait const&) = delete;
-    NotificationWait& operator=(NotificationWait const&) = delete;
+    GuardWait(GuardWait const&) = delete;
+    GuardWait& operator=(GuardWait const&) = delete;
 
     bool await_ready() const noexcept { return false; }
     void await_suspend(std::coroutine_handle<> caller) noexcept { suspend(cell_, caller, *this); }
     void await_resume() const noexcept {}
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept
-    {
-        return static_cast<NotificationWait const&>(waiter).notification_.has_arrived;
-    }
-
     Cell& cell_;
-    Notification const& notification_;
+    Ready is_ready_;
 };
 
-enum class Wanted : std::uint8_t { active, inactive };
+constexpr Waiter plain_wait{nullptr};
+constexpr Waiter message_wait{.ready = nullptr, .receives = true};
+// A stop of the guard cuts this wait short.
+constexpr Waiter interruptible_wait{.ready = nullptr, .waits_for = WaitsFor::others};
 
+// What the guard has heard from the grain about one command. Only the guard's turns use it.
+struct GuardProgress {
+    bool is_loaded = false; // the grain's hooks begin, or will not run on this node
+    bool is_done = false;
+    bool must_retry = false; // the grain was not activated, through no fault of its own
+};
+
+bool is_unavailability(String const& error_name)
+{
+    return error_name.view() == "NoCapableNode" || error_name.view() == "ActiveElsewhere";
+}
+
+// Runs in the grain's cell. It asks for an activation or a deactivation, and reports the progress.
 class GuardCommand final : public Call {
 public:
-    GuardCommand(Wanted wanted, Address guard, std::shared_ptr<Notification> notification)
-        : wanted_(wanted), guard_(guard), notification_(std::move(notification))
+    enum class Kind : std::uint8_t { activate, deactivate };
+
+    GuardCommand(Kind kind, Address guard, std::shared_ptr<GuardProgress> progress)
+        : kind_(kind), guard_(guard), progress_(std::move(progress))
     {}
 
     void run(Cell& cell) override
     {
-        GrainActivation& activation = activation_of(cell);
-        if (wanted_ == Wanted::active) {
-            activation.request_activation();
-            activation.notify_when_active(guard_, notification_);
-        } else {
-            activation.request_deactivation(DeactivationReason::shutdown);
-            activation.notify_when_inactive(guard_, notification_);
+        GrainActivation& grain = activation_of(cell);
+        if (kind_ == Kind::deactivate) {
+            grain.request_deactivation(DeactivationReason::shutdown);
+            grain.notify_when_inactive(guard_, report({true, true}));
+            return;
         }
+        grain.request_activation();
+        grain.notify_when_loaded(guard_, report({true, false}));
+        grain.notify_when_active(
+            address_of(cell), make_call([command = *this](Cell& own) {
+                auto const refusal = activation_of(own).last_refusal();
+                bool const must_retry = refusal == AskError::Case::NoCapableNode ||
+                                        refusal == AskError::Case::ActiveElsewhere;
+                post_call(command.guard_, command.report({true, true, must_retry}));
+            }));
     }
-    void refuse() noexcept override { post_call(guard_, notification_); }
+    void refuse() noexcept override { post_call(guard_, report({true, true})); }
 
 private:
-    Wanted wanted_;
+    std::shared_ptr<Call> report(GuardProgress reached) const
+    {
+        return make_call([progress = progress_, reached](Cell&) { *progress = reached; });
+    }
+
+    Kind kind_;
     Address guard_;
-    std::shared_ptr<Notification> notification_;
+    std::shared_ptr<GuardProgress> progress_;
 };
 
 class GrainGuard final : public Body {
@@ -104,50 +110,119 @@ public:
     {}
 
     std::string_view name() const noexcept override { return type_.name; }
+
+    // The next child starts only after the grain is active. The start timeout applies to the
+    // grain's hooks, but not to the search for its node or to loading its state.
     Behaviour on_start() override
     {
         monitor_address(grain_);
-        return until(Wanted::active); // the next child starts only after this
+        for (;;) {
+            tell_supervisor(Signal::Kind::start_paused);
+            auto const progress = command(GuardCommand::Kind::activate);
+            GuardWait loading(cell_, interruptible_wait, [&] { return progress->is_loaded; });
+            co_await loading;
+            if (!progress->is_loaded) {
+                co_return;
+            }
+            tell_supervisor(Signal::Kind::start_resumed);
+            GuardWait activating(cell_, plain_wait, [&] { return progress->is_done; });
+            co_await activating;
+            if (!progress->must_retry) {
+                co_return;
+            }
+            tell_supervisor(Signal::Kind::start_paused);
+            arm_retry();
+            GuardWait pausing(cell_, interruptible_wait, [this] { return is_retry_due(); });
+            co_await pausing;
+            if (cell_.phase.load(std::memory_order_relaxed) != Phase::starting) {
+                co_return;
+            }
+        }
     }
-    Behaviour on_stop(ExitReason const&) override { return until(Wanted::inactive); }
-    Behaviour run() override { return forward_messages(); }
+
+    Behaviour run() override
+    {
+        for (;;) {
+            spend_message(cell_);
+            GuardWait next(cell_, message_wait,
+                           [this] { return is_retry_due() || has_message(cell_); });
+            co_await next;
+            if (retry_.fired.exchange(false, std::memory_order_acquire)) {
+                reactivate();
+            } else {
+                forward_message(cell_, grain_);
+            }
+        }
+    }
+
     // A deactivation is not an exit. If the grain crashes, the guard ends with the same reason, so
     // that the supervisor restarts it.
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
-        // A lost node is not reported, because it would count against the supervisor's restart
-        // intensity once for each grain.
-        bool const is_lost = reason == node_lost();
-        if (reason.is_abnormal() && !is_lost) {
+        auto const* const error = get_if<ExitReason::error>(&reason.value);
+        if (reason == node_lost()) {
+            reactivate();
+        } else if (error != nullptr && is_unavailability(error->item0)) {
+            arm_retry();
+        } else if (reason.is_abnormal()) {
             throw PropagatedExit{reason};
-        }
-        monitor_address(grain_);
-        if (is_lost) {
-            activate_grain(grain_);
+        } else {
+            monitor_address(grain_);
         }
         return {};
     }
 
-private:
-    Behaviour until(Wanted wanted)
+    // A node that ends leaves the grains on other nodes alone. It has just migrated its own grains
+    // there to keep them running, and the supervisors of those nodes may still want them.
+    Behaviour on_stop(ExitReason const&) override
     {
-        auto const notification = std::make_shared<Notification>();
-        post_call(grain_, std::make_shared<GuardCommand>(wanted, address_of(cell_), notification));
-        NotificationWait until(cell_, *notification);
-        co_await until;
+        Runtime& runtime = *cell_.runtime;
+        if (runtime.nodes == nullptr || runtime.is_ending() || runtime.is_stopping()) {
+            auto const progress = command(GuardCommand::Kind::deactivate);
+            GuardWait deactivating(cell_, plain_wait, [&] { return progress->is_done; });
+            co_await deactivating;
+            co_return;
+        }
+        ensure_monitor();
+        runtime.grains->tell(grain_, {GrainControl::halt});
+        GuardWait halting(cell_, plain_wait, [this] { return !is_monitoring(); });
+        co_await halting;
     }
-    Behaviour forward_messages()
+
+private:
+    std::shared_ptr<GuardProgress const> command(GuardCommand::Kind kind)
     {
-        for (;;) {
-            NextMessage next(cell_);
-            co_await next;
-            forward_message(cell_, grain_);
+        auto progress = std::make_shared<GuardProgress>();
+        post_call(grain_, std::make_shared<GuardCommand>(kind, address_of(cell_), progress));
+        return progress;
+    }
+    void tell_supervisor(Signal::Kind kind)
+    {
+        post_signal_about(cold_state_of(cell_).supervisor, kind, address_of(cell_));
+    }
+    bool is_monitoring() const { return !cell_.cold_state->watching.empty(); }
+    void ensure_monitor()
+    {
+        if (!is_monitoring()) {
+            monitor_address(grain_);
         }
     }
+    void reactivate()
+    {
+        ensure_monitor();
+        activate_grain(grain_);
+    }
+    void arm_retry()
+    {
+        disarm(retry_);
+        arm(retry_, cell_, now_milliseconds(cell_) + activation_retry_delay.millis());
+    }
+    bool is_retry_due() const { return retry_.fired.load(std::memory_order_acquire); }
 
     Cell& cell_;
     GrainType const& type_;
     Address grain_;
+    Timer retry_;
 };
 
 } // namespace

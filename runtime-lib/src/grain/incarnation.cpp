@@ -44,7 +44,7 @@ void Incarnation::begin_load()
 
 bool Incarnation::is_loaded() const
 {
-    return !load_ || std::holds_alternative<LoadedRow>(*load_);
+    return load_ ? std::holds_alternative<LoadedRow>(*load_) : grain_.phase() != Phase::starting;
 }
 
 void Incarnation::check_row()

@@ -37,6 +37,7 @@ struct GrainControl {
         deactivate,
         stop,
         kill,
+        halt,    // from a supervisor; see GrainActivation::halt
         migrate, // to `node`
         overdue  // from the reminder scan: the row shows a reminder that should have fired
     };

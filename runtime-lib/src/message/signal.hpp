@@ -16,25 +16,27 @@ class Call;
 
 struct Signal : Pooled {
     enum class Kind : std::uint8_t {
-        start,       // from the supervisor: make a new incarnation
-        stop,        // accept no new messages, and end after the queued ones
-        halt,        // from the supervisor: end after the running message, keep the mailbox
-        notify_stop, // announces a stop or its deadline; see `begin_stop_grace`
-        kill,        // end now
-        discard,     // from the supervisor: the cell is not needed any more
-        started,     // to the supervisor: on_start has returned
-        exited,      // to the supervisor: the incarnation is over
-        monitor,     // notify `from` when this actor ends
-        demonitor,   // remove the monitor `monitor`
-        link,        // link this actor with `from`
-        unlink,      // remove the link with `from`
-        down,        // the actor `pid`, watched by `monitor`, has ended
-        exit,        // the linked actor `pid` ended
-        reached,     // the messages that came before the end marker `marker` are handled
-        trim,        // drop the oldest messages until the limits are met
-        call,        // run `work` in the cell's turn
-        interleave,  // handle `envelope`, though another message waits
-        forward      // to a peer: send `envelope` to the remote actor `to`
+        start,         // from the supervisor: make a new incarnation
+        stop,          // accept no new messages, and end after the queued ones
+        halt,          // from the supervisor: end after the running message, keep the mailbox
+        notify_stop,   // announces a stop or its deadline; see `begin_stop_grace`
+        kill,          // end now
+        discard,       // from the supervisor: the cell is not needed any more
+        started,       // to the supervisor: on_start has returned
+        start_paused,  // to the supervisor: the start waits for something outside the child
+        start_resumed, // to the supervisor: the start timeout begins again
+        exited,        // to the supervisor: the incarnation is over
+        monitor,       // notify `from` when this actor ends
+        demonitor,     // remove the monitor `monitor`
+        link,          // link this actor with `from`
+        unlink,        // remove the link with `from`
+        down,          // the actor `pid`, watched by `monitor`, has ended
+        exit,          // the linked actor `pid` ended
+        reached,       // the messages that came before the end marker `marker` are handled
+        trim,          // drop the oldest messages until the limits are met
+        call,          // run `work` in the cell's turn
+        interleave,    // handle `envelope`, though another message waits
+        forward        // to a peer: send `envelope` to the remote actor `to`
     };
 
     explicit Signal(Kind what) : kind(what) {}

@@ -271,6 +271,8 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         return grain().note_overdue_row();
     case GrainControl::deactivate:
         return grain().request_deactivation(DeactivationReason::requested);
+    case GrainControl::halt:
+        return grain().halt();
     case GrainControl::stop:
         return request_stop(address_of(context_.cell()), {});
     case GrainControl::kill:

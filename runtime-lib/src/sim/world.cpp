@@ -132,7 +132,9 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types)
     if (settings_.nodes > 1) {
         made.stores = store_.open(number);
         made.net = network_.open(number);
-        options.cluster.offers = std::move(offers);
+        if (!offers.is_empty()) {
+            options.cluster.offers = std::move(offers);
+        }
         options.cluster.name = "sim";
         options.cluster.node = options.cluster.listen = name_of(number);
     }

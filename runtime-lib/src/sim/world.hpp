@@ -79,7 +79,8 @@ public:
     void crash(std::size_t number, bool with_machine = false);
     // Drains the node, which ends when its grains have migrated.
     void drain(std::size_t number);
-    // Starts another node and returns its number. If `offers` is empty, it has every capability.
+    // Starts another node and returns its number. If `offers` is empty, the node offers what
+    // the settings say, which by default is every capability.
     // If `types` is set, the node runs that version of the program instead of `Settings::types`.
     std::size_t start_another(List<String> offers = {}, ProgramTypes const* types = nullptr);
     // Suspends the node for the given time, as if its process were stopped.

@@ -59,6 +59,7 @@ private:
     bool is_root() noexcept;
 
     // Events
+    void reset_start_limit(Signal const& signal);
     void child_started(ChildRecord& child);
     void child_exited(ChildRecord& child, ExitReason const& reason);
     void child_failed(ChildRecord& child, ExitReason const& reason, bool was_starting);

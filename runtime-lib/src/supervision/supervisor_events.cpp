@@ -10,6 +10,7 @@
 #include "actor/signals.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/runtime.hpp"
+#include "message/simulation_observer.hpp"
 #include "supervision/restart_delay.hpp"
 #include "supervision/supervisor_body.hpp"
 
@@ -32,6 +33,10 @@ Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
         if (ChildRecord* const child = find(signal->from)) {
             child_started(*child);
         }
+        return Turn::continues;
+    case What::start_paused:
+    case What::start_resumed:
+        reset_start_limit(*signal);
         return Turn::continues;
     case What::exited:
         if (ChildRecord* const child = find(signal->from)) {
@@ -65,6 +70,24 @@ void SupervisorBody::announce_stop_of(ChildRecord const& child)
 {
     announce_stop(child.address);
     announce_stop(child.grain);
+}
+
+// A supervisor that is itself starting waits for its child, so its own timeout must pause too.
+void SupervisorBody::reset_start_limit(Signal const& signal)
+{
+    ChildRecord* const child = find(signal.from);
+    if (child == nullptr || child->state != State::starting) {
+        return;
+    }
+    child->limit = signal.kind == Signal::Kind::start_paused
+                       ? ChildRecord::never
+                       : now() + child->spec.start_limit().millis();
+    if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) {
+        sim_observer->resets_start_limit(cell(), child->spec.id().view(), child->limit);
+    }
+    if (initial_ && !is_root()) {
+        post_signal_about(cell().cold_state->supervisor, signal.kind, address_of(cell()));
+    }
 }
 
 void SupervisorBody::child_started(ChildRecord& child)

@@ -75,6 +75,13 @@ void Checks::supervises(Cell& cell, SupervisorRules const& rules, std::vector<Ch
     supervisors_.try_emplace(&cell, rules, std::move(children));
 }
 
+void Checks::resets_start_limit(Cell& cell, std::string_view child, std::int64_t limit)
+{
+    if (auto const model = supervisors_.find(&cell); model != supervisors_.end()) {
+        model->second.reset_start_limit(child, limit);
+    }
+}
+
 void Checks::supervisor_event(Cell& cell, TraceEvent const& event)
 {
     auto const model = supervisors_.find(&cell);

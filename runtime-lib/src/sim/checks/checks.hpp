@@ -37,6 +37,7 @@ public:
     void supervises(Cell& cell, SupervisorRules const& rules,
                     std::vector<ChildRules> children) override;
     void supervisor_event(Cell& cell, TraceEvent const& event) override;
+    void resets_start_limit(Cell& cell, std::string_view child, std::int64_t limit) override;
 
     // These are public because World also reports events to them.
     OrderCheck order;

@@ -27,6 +27,13 @@ ReferenceModel::Child* ReferenceModel::find(std::string_view id)
     return found == children_.end() ? nullptr : &*found;
 }
 
+void ReferenceModel::reset_start_limit(std::string_view id, std::int64_t limit)
+{
+    if (Child* const child = find(id)) {
+        child->limit = limit;
+    }
+}
+
 ReferenceModel::Step ReferenceModel::stop_step(Child const& child) const
 {
     return {child.rules->shutdown == 0 ? Kind::child_killed : Kind::child_stopping, child.id};

@@ -34,6 +34,8 @@ public:
     void see(TraceEvent const& event);
     // Declares that nothing else happened until `now`. Throws Difference if an event was due.
     void must_be_calm(std::int64_t now) const;
+    // Moves the start deadline of a child that has had to wait for a grain's node or state.
+    void reset_start_limit(std::string_view id, std::int64_t limit);
     bool is_over() const { return over_; }
 
 private:
