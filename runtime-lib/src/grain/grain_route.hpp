@@ -51,6 +51,10 @@ public:
     virtual Option<String> destination() const = 0;
 
     // -- At any time
+    /// Returns whether no migration and no lookup is in progress.
+    virtual bool is_settled() const = 0;
+    /// Returns whether the route's state is invalid. The grain's next turn then resets it.
+    virtual bool is_lost() const = 0;
     virtual RecentReceivers& receivers() = 0;
     virtual void on_control(GrainControl const& control) = 0;
     virtual void accept_transferred(OwnedEnvelope message) = 0;

@@ -23,6 +23,8 @@ public:
     bool try_begin_migration() override;
     Option<String> destination() const override;
     RecentReceivers& receivers() override { return context_.receivers; }
+    bool is_settled() const override;
+    bool is_lost() const override;
     void on_control(GrainControl const& control) override;
     void accept_transferred(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
@@ -36,10 +38,6 @@ public:
     /// Keeps the token until the messages that are in the mailbox now have reached the host.
     void follow_mailbox(Barrier::Token token);
 
-    /// Returns whether no migration and no lookup is in progress.
-    bool is_settled() const;
-    /// Returns whether the route's state is invalid. The grain's next turn then resets it.
-    bool is_lost() const;
     GrainActivation& grain() const { return context_.grain; }
 
 private:

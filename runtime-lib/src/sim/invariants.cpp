@@ -118,7 +118,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
     for (Address const address : node.hosted.next(cursor, 100)) {
         GrainActivation const& grain = activation_of(*address.cell);
         auto const row = rows.find(row_of(grain));
-        if (!static_cast<Route const*>(grain.route())->is_lost() &&
+        if (!grain.route()->is_lost() &&
             (row == rows.end() || row->second.owner != node.lease.holder())) {
             return fmt::format("{} is active on a node that does not own its row", grain.text());
         }
@@ -131,8 +131,7 @@ std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
     std::uint32_t cursor = 0;
     for (Address const address : node.hosted.next(cursor, 100)) {
         GrainActivation const& grain = activation_of(*address.cell);
-        if (!static_cast<Route const*>(grain.route())->is_lost() &&
-            !served.insert(row_of(grain)).second) {
+        if (!grain.route()->is_lost() && !served.insert(row_of(grain)).second) {
             return fmt::format("{} is active on two nodes that hold a lease", grain.text());
         }
     }
@@ -144,7 +143,7 @@ std::string unsettled_route(Runtime& node)
     std::string found;
     node.for_each_cell([&](Cell& cell) {
         if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr &&
-            !static_cast<Route const*>(activation_of(cell).route())->is_settled()) {
+            !activation_of(cell).route()->is_settled()) {
             found =
                 fmt::format("{} is still being migrated or looked up", activation_of(cell).text());
         }
