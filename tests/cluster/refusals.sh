@@ -74,7 +74,7 @@ expect "b>" shop --node b
 end_node a KILL
 await prints "node 'a' sends no heartbeats" janusc cluster doctor
 start_node a shop --serve
-await has_said a "still runs, for up to 120 s. .* evict a"
+await has_said a "still runs, for up to 12 s. .* evict a"
 # A node handles signals even before it joins. Otherwise a signal just after joining would end it
 # without a drain.
 kill "${process[a]}"
