@@ -88,6 +88,13 @@ std::string ClusterMember::describe(NodeId node)
     return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
 }
 
+bool ClusterMember::has_grains_without_lease()
+{
+    return !lease_.is_held() &&
+           std::ranges::any_of(placement_.hosted.counts(),
+                               [](auto const& count) { return count.second != 0; });
+}
+
 std::string ClusterMember::readiness_problem()
 {
     if (is_ending_) {

@@ -37,7 +37,9 @@ public:
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
     void disconnect();
 
-    bool is_member() { return placement_.membership()->is_live(peers_.self()); }
+    NodeId member_id() const noexcept { return peers_.self(); }
+    bool is_member() { return placement_.membership()->is_live(member_id()); }
+    bool has_grains_without_lease();
     // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
     String name() { return log_.own_name(); }

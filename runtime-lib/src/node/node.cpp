@@ -25,6 +25,11 @@ namespace janus::detail {
 
 namespace {
 
+// A member gets these times even when --drain is used up, to deliver its last messages and to
+// record that it has left.
+constexpr Duration last_messages_time = seconds(1);
+constexpr Duration min_leaving_time = seconds(2);
+
 std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
 {
     if (seams.log != nullptr) {
@@ -157,6 +162,11 @@ Duration Node::end_of_drain() const
            options_.cluster.drain_delay;
 }
 
+Duration Node::time_until(Duration instant) const
+{
+    return instant - milliseconds(runtime_->elapsed_milliseconds());
+}
+
 void Node::stop_programs(std::span<Node* const> nodes)
 {
     std::vector<GrainHost*> hosts;
@@ -174,40 +184,71 @@ void Node::stop_programs(std::span<Node* const> nodes)
     }
 }
 
+void Node::drain(Duration give_up_at)
+{
+    cluster_->begin_draining();
+    // The time for stopping the actors counts towards --drain.
+    Duration const left = time_until(give_up_at);
+    wait_until([this] { return cluster_->has_drained(); },
+               std::max((left - options_.shutdown).millis(), left.millis() / 2));
+    if (!cluster_->has_drained()) {
+        runtime_->log().write(
+            LogLevel::error,
+            "cluster: --drain is over, and some grains have not migrated; messages "
+            "that they cannot handle within --shutdown are lost. Increase --drain");
+    }
+}
+
+// Returns false, and logs why, if work may have been lost.
+bool Node::stop_as_member(Duration give_up_at)
+{
+    NodeId const member = cluster_->member_id();
+    drain(give_up_at);
+    stop_all_actors();
+    // Without a lease no grain can deactivate, because its last effects would be held back.
+    wait_until([this] { return !cluster_->has_grains_without_lease(); },
+               time_until(give_up_at).millis());
+    if (!cluster_->has_grains_without_lease()) {
+        std::array const hosts{grains_.get()};
+        deactivate_grains(hosts, give_up_at);
+        // Nodes that stop at the same time may still need the grains that live here.
+        cluster_->placement().is_leaving = true;
+        deactivate_grains(hosts, give_up_at);
+    }
+    close_grains(*grains_);
+    wait_until([this] { return runtime_->is_idle(); }, last_messages_time.millis());
+
+    bool const was_evicted = cluster_->member_id() != member;
+    if (was_evicted) {
+        runtime_->log().write(LogLevel::error,
+                              "cluster: this node lost its membership while it was draining, so "
+                              "the messages that were waiting for its grains are lost");
+    }
+    cluster_->begin_leaving();
+    wait_until([this] { return !cluster_->is_member(); },
+               std::max(time_until(give_up_at), min_leaving_time).millis());
+    bool const has_left = !cluster_->is_member();
+    if (!has_left) {
+        runtime_->log().write(LogLevel::error,
+                              "cluster: --drain is over, and the store has not recorded that this "
+                              "node has left; its grains are unavailable until it is evicted");
+    }
+    return has_left && !was_evicted;
+}
+
 void Node::stop()
 {
     if (stopped_) {
         return;
     }
     Duration const give_up_at = end_of_drain();
-    bool const is_member = cluster_ && cluster_->is_member();
-    if (is_member) {
-        cluster_->begin_draining();
-        // The time for stopping the actors counts towards --drain.
-        std::int64_t const left =
-            options_.cluster.drain.millis() - options_.cluster.drain_delay.millis();
-        wait_until([this] { return cluster_->has_drained(); },
-                   std::max(left - options_.shutdown.millis(), left / 2));
-        if (!cluster_->has_drained()) {
-            runtime_->log().write(
-                LogLevel::error,
-                "cluster: --drain is over, and some grains have not migrated; messages "
-                "that they cannot handle within --shutdown are lost. Increase --drain");
-        }
-    }
-    stop_all_actors();
-    std::array const hosts{grains_.get()};
-    deactivate_grains(hosts, give_up_at);
-    if (is_member) {
-        // Nodes that stop at the same time may still need the grains that live here.
-        cluster_->placement().is_leaving = true;
+    if (cluster_ && cluster_->is_member()) {
+        has_lost_work_ = !stop_as_member(give_up_at);
+    } else {
+        stop_all_actors();
+        std::array const hosts{grains_.get()};
         deactivate_grains(hosts, give_up_at);
-    }
-    close_grains(*grains_);
-    if (is_member) {
-        wait_until([this] { return runtime_->is_idle(); }, 1'000);
-        cluster_->begin_leaving();
-        wait_until([this] { return !cluster_->is_member(); }, 2'000);
+        close_grains(*grains_);
     }
     if (cluster_) {
         cluster_->disconnect();
@@ -216,7 +257,9 @@ void Node::stop()
     runtime_->stop_threads();
     finish_backtraces();
     grains_->close();
-    has_lost_work_ = abandon_unstored_work(*grains_);
+    if (abandon_unstored_work(*grains_)) {
+        has_lost_work_ = true;
+    }
 }
 
 void Node::end_on_signals()

@@ -36,7 +36,7 @@ public:
     /// calls it for a member of a cluster. Throws ClusterError.
     void open_admin_port();
     void stop();
-    // Returns whether `stop` had to discard changes or messages because the store was away.
+    // Returns whether `stop` had to discard changes or messages, or could not leave the cluster.
     bool has_lost_work() const { return has_lost_work_; }
     /// For simulations: ends the actors and grains of all these nodes, which stay members.
     static void stop_programs(std::span<Node* const> nodes);
@@ -51,6 +51,9 @@ public:
 
 private:
     Duration end_of_drain() const;
+    Duration time_until(Duration instant) const;
+    bool stop_as_member(Duration give_up_at);
+    void drain(Duration give_up_at);
     void stop_all_actors();
     void wait_until(std::function<bool()> const& holds, std::int64_t milliseconds);
 
