@@ -51,6 +51,14 @@ std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated
     };
 }
 
+std::function<void()> ModelStore::copy_timeline()
+{
+    return [this, timeline = primary_.timeline, snapshot = primary_.snapshot()] {
+        promote(snapshot);
+        primary_.timeline = timeline;
+    };
+}
+
 void ModelStore::lose_standby(Duration time, bool takes_over)
 {
     JANUS_ASSERT(replication == Replication::synchronous);

@@ -40,6 +40,7 @@ public:
 
     /// Returns the store as the given node sees it.
     std::unique_ptr<Stores> open(std::size_t node);
+    bool has_session(std::size_t node) const { return sessions_.contains(node); }
     /// Returns the session of a node that has opened the store and has not ended.
     ModelSession& session(std::size_t node) { return *sessions_.at(node); }
 
@@ -57,6 +58,11 @@ public:
     /// Does the same, but the `isolated` nodes keep using the old primary for the given time after
     /// the failover. The old primary accepts their writes, which are then lost.
     std::function<void()> copy_to_standby(std::set<std::size_t> isolated, Duration time);
+    /// Takes a snapshot and returns a function that makes it the primary again on its present
+    /// timeline, as when a former primary takes over once more.
+    std::function<void()> copy_timeline();
+    /// Fails over to a standby that has received nothing.
+    void fail_over_to_empty_standby() { promote({}); }
     /// Takes the synchronous standby away. Commits become visible, but are not acknowledged. After
     /// `time` the standby catches up, or with `takes_over` it is promoted without those commits.
     void lose_standby(Duration time, bool takes_over);
@@ -83,7 +89,7 @@ public:
     MembershipView const& membership() const noexcept { return primary_.table.membership; }
     ModelLocks& locks() noexcept { return locks_; }
 
-    Replication const replication;
+    Replication replication;
     /// If it is positive, the response to the membership transaction with this number is lost.
     std::int64_t failing_exchange = 0;
 

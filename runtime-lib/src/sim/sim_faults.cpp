@@ -134,6 +134,11 @@ bool SimFaults::should_inject(PlantedBug bug) noexcept
     switch (bug) {
     case PlantedBug::hides_full_mailbox: // always injected, or a retry would hide the bug
     case PlantedBug::sends_no_heartbeats:
+    case PlantedBug::serves_alone:
+    case PlantedBug::votes_during_lease_grant:
+    case PlantedBug::trusts_server_clock:
+    case PlantedBug::adopts_timeline_early:
+    case PlantedBug::counts_old_votes:
     case PlantedBug::stalls_migration:
     case PlantedBug::forgets_reminder:
     case PlantedBug::ignores_pending_subscriber:

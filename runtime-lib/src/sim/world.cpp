@@ -223,7 +223,9 @@ void World::crash(std::size_t number, bool with_machine)
     Observing const observing(&check_.observer); // the checks must see the dropped messages
     check_.checks.backpressure.forget(*runtime);
     network_.close(number, with_machine);
-    store_.session(number).close();
+    if (store_.has_session(number)) { // a node that has stopped has closed its store
+        store_.session(number).close();
+    }
     gone.system->node().crash();
     gone.system = nullptr;
     executor_.forget(runtime); // the destruction has made some cells ready
