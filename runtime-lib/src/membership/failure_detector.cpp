@@ -192,7 +192,7 @@ void FailureDetector::on_reply(NodeId member, ProbeFrame const& reply)
     }
 }
 
-// A lost connection is no reason to vote, because a proxy or a firewall can refuse connections for
+// A lost connection does not cause a vote, because a proxy or a firewall can refuse connections for
 // a node that is still serving.
 void FailureDetector::on_lost(NodeId member)
 {

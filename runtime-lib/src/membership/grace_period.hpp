@@ -29,7 +29,7 @@ public:
     // Returns how long the lease may last after a heartbeat.
     Duration for_lease() const noexcept { return for_lease_; }
     // Returns the longest period that a node with this node's options may have recorded.
-    Duration longest_possible() const noexcept
+    Duration max_possible() const noexcept
     {
         return configured_ != Duration() ? configured_ : with_asynchronous_standby;
     }

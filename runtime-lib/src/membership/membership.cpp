@@ -25,10 +25,10 @@ constexpr char const* lost_writes = "the store has lost its last writes";
 
 // Returns the longest time for which a member that `stored` lacks may still serve. Such a member
 // joined last, so its period is likely that of the newest entry, even if that member is gone.
-Duration longest_grace_period(MembershipView const& stored, GracePeriod const& own)
+Duration max_grace_period(MembershipView const& stored, GracePeriod const& own)
 {
     if (stored.members.empty()) {
-        return own.longest_possible();
+        return own.max_possible();
     }
     Duration longest = std::max(own.to_record(), stored.members.back().grace_period);
     for (Member const& member : stored.members) {
@@ -374,7 +374,7 @@ void Membership::on_new_timeline(TableState const& previous)
         // The former primary may have recorded this node's eviction (decision 91).
         invalidate_view(LogLevel::warning, "a standby has taken over while this node had no lease");
     }
-    Duration const wait = Heartbeats::time_to_outlast(longest_grace_period(stored, grace_period_));
+    Duration const wait = Heartbeats::time_to_outlast(max_grace_period(stored, grace_period_));
     failover_.begin_timeline(knows_all_members ? Duration() : wait, self_.last_serving_id());
 }
 
