@@ -8,8 +8,8 @@ cut=proxy
 
 host_of() { echo "127.0.0.$(($1 + 1))"; } # NODE
 
-# A node always returns to the same port, which proves to it that its predecessor is dead. The others
-# would otherwise wait 3 s after each kill, until their lease grants have expired.
+# A node always returns to the same port, which proves to it that its predecessor is dead. The
+# others would otherwise wait 3 s after each kill, until their lease grants have expired.
 start_writer() { # NODE
     local addresses=(--listen "$(host_of "$1"):7470")
     if [[ $cut == proxy ]]; then
