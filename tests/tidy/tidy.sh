@@ -124,7 +124,7 @@ peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
 grain: values codec json seams memory scheduler message actor task store
 transport: platform seams
-membership: values codec seams message store peer
+membership: values codec seams message task store peer
 placement: values seams message actor task grain peer membership
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
