@@ -14,8 +14,11 @@ namespace janus::detail {
 class ActivationListeners {
 public:
     enum class Event : std::uint8_t {
-        loaded,    ///< The state is restored and the hooks begin. `activated` implies it.
-        activated, ///< The activation has succeeded or failed, or takes place on another node.
+        loaded,      ///< The state is restored and the hooks begin.
+        unavailable, ///< No node can host the grain now, or another process owns it.
+        /// The activation has succeeded or failed, or takes place on another node. This also
+        /// removes the listeners of the two events above.
+        activated,
         deactivated
     };
 
@@ -28,10 +31,9 @@ public:
     void notify(Event event)
     {
         for (Listener& listener : std::exchange(listeners_, {})) {
-            if (listener.event == event ||
-                (listener.event == Event::loaded && event == Event::activated)) {
+            if (listener.event == event) {
                 post_call(listener.address, std::move(listener.work));
-            } else {
+            } else if (event != Event::activated || listener.event == Event::deactivated) {
                 listeners_.push_back(std::move(listener));
             }
         }

@@ -242,7 +242,6 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
 void GrainActivation::request_activation()
 {
     is_activation_requested_ = !incarnation_ || phase() == Phase::stopping;
-    last_refusal_.reset();
 }
 
 void GrainActivation::request_deactivation(DeactivationReason reason)
@@ -306,7 +305,10 @@ void GrainActivation::note_overdue_row()
 
 void GrainActivation::refuse_messages(AskError const& error)
 {
-    last_refusal_ = which(error);
+    if (which(error) == AskError::Case::NoCapableNode ||
+        which(error) == AskError::Case::ActiveElsewhere) {
+        listeners.notify(ListenerEvent::unavailable);
+    }
     refuse_all_messages(*this, error);
 }
 

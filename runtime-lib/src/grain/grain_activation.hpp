@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "actor/activation.hpp"
@@ -70,7 +69,7 @@ public:
     /// Deactivates the grain for its supervisor. The grain's monitors fire even if it is inactive,
     /// which tells a supervisor on another node that the grain has stopped.
     void halt();
-    /// Runs `work` in the cell of `listener` once only the grain's hooks can delay its activation.
+    /// Runs `work` in the cell of `listener` once the grain's state is restored on this node.
     void notify_when_loaded(Address listener, std::shared_ptr<Call> work);
     /// Runs `work` in the cell of `listener` once the grain is active, or has failed to activate.
     void notify_when_active(Address listener, std::shared_ptr<Call> work);
@@ -84,8 +83,6 @@ public:
     bool is_active() const { return incarnation_ != nullptr; }
     /// Returns true while a reminder is being delayed after a failure.
     bool delays_reminders() const { return reminders.is_backing_off(); }
-    /// Returns the error of the last `refuse_messages` since `request_activation`, if any.
-    std::optional<AskError::Case> last_refusal() const { return last_refusal_; }
     /// The grain must be active.
     Incarnation& incarnation() const { return *incarnation_; }
     /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
@@ -102,7 +99,6 @@ private:
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
     std::uint32_t const former_generation_;
-    std::optional<AskError::Case> last_refusal_;
     bool is_activation_requested_ = false;
 };
 

@@ -53,7 +53,7 @@ constexpr Waiter interruptible_wait{.ready = nullptr, .waits_for = WaitsFor::oth
 
 // What the guard has heard from the grain about one command. Only the guard's turns use it.
 struct GuardProgress {
-    bool is_loaded = false; // the grain's hooks begin, or will not run on this node
+    bool is_loaded = false; // the grain's hooks begin
     bool is_done = false;
     bool must_retry = false; // the grain was not activated, through no fault of its own
 };
@@ -77,25 +77,21 @@ public:
         GrainActivation& grain = activation_of(cell);
         if (kind_ == Kind::deactivate) {
             grain.request_deactivation(DeactivationReason::shutdown);
-            grain.notify_when_inactive(guard_, report({true, true}));
+            grain.notify_when_inactive(guard_, report(&GuardProgress::is_done));
             return;
         }
         grain.request_activation();
-        grain.notify_when_loaded(guard_, report({true, false}));
-        grain.notify_when_active(
-            address_of(cell), make_call([command = *this](Cell& own) {
-                auto const refusal = activation_of(own).last_refusal();
-                bool const must_retry = refusal == AskError::Case::NoCapableNode ||
-                                        refusal == AskError::Case::ActiveElsewhere;
-                post_call(command.guard_, command.report({true, true, must_retry}));
-            }));
+        grain.listeners.add(ActivationListeners::Event::unavailable, guard_,
+                            report(&GuardProgress::must_retry));
+        grain.notify_when_loaded(guard_, report(&GuardProgress::is_loaded));
+        grain.notify_when_active(guard_, report(&GuardProgress::is_done));
     }
-    void refuse() noexcept override { post_call(guard_, report({true, true})); }
+    void refuse() noexcept override { post_call(guard_, report(&GuardProgress::is_done)); }
 
 private:
-    std::shared_ptr<Call> report(GuardProgress reached) const
+    std::shared_ptr<Call> report(bool GuardProgress::* reached) const
     {
-        return make_call([progress = progress_, reached](Cell&) { *progress = reached; });
+        return make_call([progress = progress_, reached](Cell&) { (*progress).*reached = true; });
     }
 
     Kind kind_;
@@ -119,9 +115,10 @@ public:
         for (;;) {
             tell_supervisor(Signal::Kind::start_paused);
             auto const progress = command(GuardCommand::Kind::activate);
-            GuardWait loading(cell_, interruptible_wait, [&] { return progress->is_loaded; });
+            GuardWait loading(cell_, interruptible_wait,
+                              [&] { return progress->is_loaded || progress->is_done; });
             co_await loading;
-            if (!progress->is_loaded) {
+            if (!progress->is_loaded && !progress->is_done) {
                 co_return;
             }
             tell_supervisor(Signal::Kind::start_resumed);

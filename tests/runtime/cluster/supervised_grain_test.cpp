@@ -36,6 +36,7 @@ template <> struct janus::actor_traits<world_test::Lighthouse> {
     using key = std::tuple<std::int64_t>;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"lamp"};
     static constexpr std::string_view name = "world_test.Lighthouse";
+    static constexpr bool grain = true;
 };
 
 template <> struct janus::actor_traits<world_test::Coast> {
@@ -74,7 +75,7 @@ TEST_CASE("a supervisor waits for a node that can host its grain", "[cluster][su
     janus::SupervisorRef const coast = sim.world.node(0).start<Coast>();
     REQUIRE(coast.is_alive());
     sim.pass(janus::seconds(3));
-    CHECK(Lighthouse::activations == 1);
+    REQUIRE(Lighthouse::activations == 1);
 
     sim.world.crash(2);
     sim.pass(janus::seconds(60));
