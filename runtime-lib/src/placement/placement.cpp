@@ -36,6 +36,15 @@ void Placement::set_membership(MembershipView membership)
 {
     LockGuard const guard(lock_);
     membership_ = std::make_shared<MembershipView>(std::move(membership));
+    if (membership_->is_active(peers.self())) {
+        active_ids_.insert(peers.self());
+    }
+}
+
+bool Placement::has_been_active_as(NodeId id)
+{
+    LockGuard const guard(lock_);
+    return active_ids_.contains(id);
 }
 
 } // namespace janus::detail

@@ -2,6 +2,8 @@
 // Placement opens the routes of one node's grains, and holds what these routes share. It is
 // thread-safe. docs/internals/migration.md describes the protocols of this folder.
 
+#include <set>
+
 #include "grain/grain_host.hpp"
 #include "grain/grain_route.hpp"
 #include "peer/peers.hpp"
@@ -23,6 +25,8 @@ public:
 
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);
+    /// Returns whether this node has been an active member under the id, and so could host grains.
+    bool has_been_active_as(NodeId id);
 
     GrainHost& host;
     Peers& peers;
@@ -39,6 +43,7 @@ public:
 private:
     Lock lock_;
     std::shared_ptr<MembershipView const> membership_ = std::make_shared<MembershipView>();
+    std::set<NodeId> active_ids_; // one for each time that this node has joined
 };
 
 } // namespace janus::detail

@@ -147,9 +147,11 @@ bool Route::try_reset()
     }
     state_ = Unlocated{};
     context_.redirect_subscribers(0);
-    if (!is_same_member && context_.self != 0) {
+    if (!is_same_member && context_.placement.has_been_active_as(context_.self)) {
         // Sends of this node's former grains would arrive after those from their next hosts.
         drop_all_sends(grain(), AskError{AskError::NodeLost{}});
+    }
+    if (!is_same_member) {
         for (MigrationCall& call : context_.pending().migration_calls) {
             call.command = {};
         }
