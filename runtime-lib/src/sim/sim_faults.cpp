@@ -142,6 +142,8 @@ bool SimFaults::should_inject(PlantedBug bug) noexcept
     case PlantedBug::stalls_migration:
     case PlantedBug::forgets_reminder:
     case PlantedBug::ignores_pending_subscriber:
+    case PlantedBug::misses_end_of_activation:
+    case PlantedBug::overtakes_itself:
         return kinds_.planted == bug;
     default:
         return kinds_.planted == bug && chance(4);

@@ -106,6 +106,8 @@ TEST_CASE("after a power cut all callers may arrive at once", "[cluster]")
     }
     CHECK(sim.now() < 225'000);
     CHECK(sim.count(Member::dead) == 2);
+    // The unused rows go, because the end of the simulation looks up every row from every node.
+    std::erase_if(rows, [old = row.owner](auto const& one) { return one.second.owner == old; });
 }
 
 // erlang/otp#11308

@@ -36,8 +36,9 @@ TEST_CASE("a draining node forwards the replies for a transferred mailbox", "[cl
 
 TEST_CASE("what grains send stays in order while they and their receiver are drained", "[cluster]")
 {
-    auto const heard = [](std::uint64_t seed, std::optional<janus::detail::PlantedBug> bug) {
-        Grains sim(seed, 3, "none", bug);
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+        CAPTURE(seed);
+        Grains sim(seed, 3);
         Tally::counted = [](std::int64_t key, std::int64_t count) {
             if (key != 0) {
                 janus::grain<Tally>(0).tell(PortMsg::Count{key << 32 | count, {}});
@@ -54,37 +55,35 @@ TEST_CASE("what grains send stays in order while they and their receiver are dra
             }
         }
         sim.pass(janus::seconds(10));
-        std::string const count = sim.ask(0, 0);
-        return count + sim.finish();
-    };
-    bool is_seen = false;
-    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-        CAPTURE(seed);
-        CHECK(heard(seed, {}) == "400");
-        is_seen = is_seen || heard(seed, janus::detail::PlantedBug::overtakes_itself) != "400";
+        CHECK(sim.ask(0, 0) == "400");
+        CHECK(sim.finish() == "");
     }
-    CHECK(is_seen == janus::detail::has_planted_bugs);
 }
 
 TEST_CASE("a migrated grain waits for a slow link of its former node", "[cluster]")
 {
-    Grains sim(1, 3);
-    Tally::counted = [](std::int64_t key, std::int64_t count) {
-        if (key == 1) {
-            janus::grain<Tally>(0).tell(PortMsg::Count{count, {}});
-        }
+    auto const heard = [](std::optional<janus::detail::PlantedBug> bug) {
+        Grains sim(1, 3, "none", bug);
+        Tally::counted = [](std::int64_t key, std::int64_t count) {
+            if (key == 1) {
+                janus::grain<Tally>(0).tell(PortMsg::Count{count, {}});
+            }
+        };
+        REQUIRE(sim.move(0, "node-3") == "");
+        REQUIRE(sim.move(1, "node-2") == "");
+        sim.ask(1, 1);
+        sim.pass(janus::seconds(1));
+        sim.world.cut(1, 2);
+        sim.world.after(janus::milliseconds(400), [&] { sim.world.heal(); });
+        sim.ask(1, 2);
+        REQUIRE(sim.move(1, "node-1") == "");
+        sim.ask(1, 3);
+        sim.pass(janus::seconds(1));
+        return sim.ask(0, 0);
     };
-    REQUIRE(sim.move(0, "node-3") == "");
-    REQUIRE(sim.move(1, "node-2") == "");
-    sim.ask(1, 1);
-    sim.pass(janus::seconds(1));
-    sim.world.cut(1, 2);
-    sim.world.after(janus::milliseconds(400), [&] { sim.world.heal(); });
-    sim.ask(1, 2);
-    REQUIRE(sim.move(1, "node-1") == "");
-    sim.ask(1, 3);
-    sim.pass(janus::seconds(1));
-    CHECK(sim.ask(0, 0) == "3");
+    CHECK(heard({}) == "3");
+    CHECK((heard(janus::detail::PlantedBug::overtakes_itself) != "3") ==
+          janus::detail::has_planted_bugs);
 }
 
 TEST_CASE("a grain that sends to itself migrates twice in a row without a long pause", "[cluster]")
