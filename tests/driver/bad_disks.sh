@@ -8,7 +8,7 @@ fi
 export JANUS_CACHE_DIR=$work/cache
 
 cat >heap.jan <<'TEXT'
-message HeapMsg { Add(Reply[i64]) }
+message HeapMsg { Add(Reply[i64]), Fill }
 grain Heap(number: i64) implements HeapMsg do
     var lines: [String]
     receive do
@@ -16,6 +16,7 @@ grain Heap(number: i64) implements HeapMsg do
             lines.push("x".repeat(10000))
             reply.send(lines.len)
         end
+        | Fill => lines.push("x".repeat(10000))
     end
 end
 func main() -> !void do
@@ -25,6 +26,8 @@ func main() -> !void do
         fs.remove("disk/ballast")?
         cluster.idle() // the write whose caller has timed out is repeated until it succeeds
         println(Heap(0).ask(.Add)? - stored)
+    else if args() == ["flood"] do
+        for _ in 0..<500 do Heap(1).send(.Fill) end
     else do
         for number in 0..<50 do Heap(number).ask(.Add)? end
     end
@@ -54,6 +57,9 @@ head -c 2500000 /dev/zero >disk/ballast
 run run heap.jan --store disk/heap.db -- overflow
 expect_code 0 "the disk is full" "Free some space" "the store works again"
 expect_output 2
+
+run run heap.jan --store disk/heap.db -- --drain 1s flood
+expect_code 1 "the program ends while the store is away" "Heap(1)"
 
 mount -o remount,ro,bind disk
 run run heap.jan --store disk/heap.db

@@ -174,7 +174,10 @@ void check_values(CLI::App const& app, Options const& options)
 void check_together(CLI::App const& app, ClusterOptions const& cluster)
 {
     for (CLI::Option const* const option : app.get_options()) {
-        if (cluster.name.empty() && option->get_group() == "Cluster" && option->count() != 0) {
+        // A single node uses --drain too, as the limit of its wait for the store.
+        bool const needs_cluster =
+            option->get_group() == "Cluster" && option->get_name() != "--drain";
+        if (cluster.name.empty() && needs_cluster && option->count() != 0) {
             throw CLI::ValidationError(option->get_name(), "needs --cluster NAME");
         }
     }
