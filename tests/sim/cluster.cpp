@@ -4,8 +4,34 @@
 
 #include <CLI/CLI.hpp>
 
+#include "../runtime/cluster/upgrade.hpp"
 #include "../runtime/cluster/workload.hpp"
 #include "program/number_option.hpp"
+
+namespace {
+
+// Each of these seeds also runs two versions of a program side by side.
+constexpr std::uint64_t upgrade_every = 10;
+
+std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
+                     std::vector<std::string>* log)
+{
+    std::string const problem = world_test::run_workload(seed, planted, log, true);
+    if (!problem.empty() || seed % upgrade_every != 0) {
+        return problem;
+    }
+    std::vector<std::string> upgrade_log;
+    std::string const upgrade_problem = world_test::run_upgrade(seed, &upgrade_log);
+    if (upgrade_problem.empty()) {
+        return {};
+    }
+    if (log != nullptr) {
+        *log = std::move(upgrade_log);
+    }
+    return "with two versions, " + upgrade_problem;
+}
+
+} // namespace
 
 int main(int argc, char** argv)
 {
@@ -24,8 +50,7 @@ int main(int argc, char** argv)
     int failed = 0;
     std::vector<std::string> log;
     for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-        if (std::string const problem =
-                world_test::run_workload(seed, planted, seeds == 1 ? &log : nullptr, true);
+        if (std::string const problem = run_seed(seed, planted, seeds == 1 ? &log : nullptr);
             !problem.empty()) {
             std::cout << "seed " << seed << ": " << problem << std::endl;
             ++failed;
