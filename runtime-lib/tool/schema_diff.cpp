@@ -166,9 +166,13 @@ void compare_keys(Schema const& before, Schema const& now, std::vector<Differenc
                          "found; keep the old grain and add a new one",
                          before.key().name(), now.key().name())});
     }
+    bool const is_revised = now.revision() > before.revision();
     for (std::string const& place : keys.new_numbers) {
-        all.push_back({false, place,
-                       "is a new case in the key; use it only after the last old node has left"});
+        all.push_back(
+            {!is_revised, place,
+             fmt::format(
+                 "is a new case in the key; old nodes can neither host nor refer to such a grain{}",
+                 is_revised ? "" : ", so raise the grain's @revision")});
     }
 }
 

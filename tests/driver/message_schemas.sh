@@ -62,7 +62,8 @@ changed "$named" 1 '@name("bank.Account")' accounts.jan
 changed "$named"'; s/^grain/@name("bank.Account") &/' 0 '' accounts.jan
 
 changed 's/North, South/North, East, South/' 1 'write `South = 1`'
-changed 's/North, South/North, South, East/' 0 'East: is a new case in the key'
+changed 's/North, South/North, South, East/' 1 "raise the grain's @revision"
+changed 's/North, South/North, South, East/; s/^grain/@revision(2) &/' 0 'East: is a new case'
 changed 's/South }/South { far: bool } }/' 1 'its key has changed'
 
 finish

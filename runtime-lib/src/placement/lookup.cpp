@@ -92,8 +92,12 @@ PolledTask<LoadResult> Lookup::find_owner()
             co_await context_.sleep(RouteContext::poll_interval);
             continue;
         }
-        NodeId const chosen = placement.chooser.choose(
-            *membership, {type, result.row.revision, PlacementReason::activation});
+        // An older revision might not be able to read the key of a grain that was never stored.
+        std::uint32_t const revision = result.row.has_state
+                                           ? result.row.revision
+                                           : std::max(result.row.revision, type.revision);
+        NodeId const chosen =
+            placement.chooser.choose(*membership, {type, revision, PlacementReason::activation});
         if (chosen == 0) {
             result.row.owner = 0;
             break;
@@ -159,10 +163,17 @@ void Lookup::refuse(LoadResult const& result)
 {
     GrainHost& host = context_.placement.host;
     if (result.status == StoreStatus::done) {
+        GrainType const& type = context_.grain.type();
+        bool const is_own_type = std::ranges::count(host.types(), &type) != 0;
         host.report_once(
             LogLevel::error,
-            fmt::format("cluster: no node offers what {} requires. Start a node with --offers",
-                        context_.grain.type().name));
+            is_own_type
+                ? fmt::format(
+                      "cluster: no node offers what {} requires. Start a node with --offers",
+                      type.name)
+                : fmt::format(
+                      "cluster: no node can host {}, which only another version of the program has",
+                      type.name));
         context_.refuse_all(AskError{AskError::NoCapableNode{}});
     } else if (result.status == StoreStatus::elsewhere) {
         if (result.owner_process != 0) {
