@@ -1,5 +1,5 @@
 #pragma once
-// ForeignTypes stands in for the grain types that only other versions of the program have. A
+// ForeignTypes represents the grain types that only other versions of the program have. A
 // reference to such a grain is just a type name and a key, so this node can give it a cell and
 // forward its messages like those of any remote grain. The node never hosts such a grain, because
 // it does not announce the type to the cluster. Any thread may use this class.
