@@ -50,17 +50,25 @@ std::uint32_t EnumNames::tag_of(std::uint64_t bits) const
 
 void EnumNames::append(std::string& out, std::uint64_t bits) const
 {
-    std::string body;
+    std::size_t const start = out.size();
+    out += '\0';
     if (is_flags) {
-        append_flags(body, *this, bits);
+        append_flags(out, *this, bits);
     } else {
         std::uint32_t const tag = tag_of(bits);
-        append_varint(body, tag);
+        append_varint(out, tag);
         if (tag == unnamed_tag) {
-            append_varint(body, bits);
+            append_varint(out, bits);
         }
     }
-    append_counted(out, body);
+    std::size_t const size = out.size() - start - 1;
+    if (size < 0x80) {
+        out[start] = static_cast<char>(size);
+    } else {
+        std::string length;
+        append_varint(length, size);
+        out.replace(start, 1, length);
+    }
 }
 
 bool EnumNames::read(ByteCursor& from, std::uint64_t& bits) const
@@ -71,8 +79,8 @@ bool EnumNames::read(ByteCursor& from, std::uint64_t& bits) const
         if (is_flags && tag == unnamed_tag) {
             return read_unnamed_flags(from, *this, bits) && from.at_end();
         }
-        auto const found = std::ranges::find(cases, tag, &Case::tag);
-        if (found == cases.end()) {
+        auto const found = std::ranges::find(cases, static_cast<std::uint32_t>(tag), &Case::tag);
+        if (found == cases.end() || found->tag != tag) {
             return false;
         }
         bits |= found->bits;

@@ -173,6 +173,26 @@ template <> struct janus::type_info<Tree> {
     static constexpr std::array<std::string_view, 2> cases{"Node", "Leaf"};
 };
 
+TEST_CASE("varints of every length are read back, whatever follows them")
+{
+    using namespace janus::detail;
+    for (int bits = 0; bits < 128; ++bits) {
+        for (janus::u128 const value : {janus::u128{1} << bits, (janus::u128{2} << bits) - 1}) {
+            std::string bytes;
+            append_varint(bytes, value);
+            CHECK(bytes.size() == static_cast<std::size_t>(bits / 7 + 1));
+            for (std::string const& input : {bytes, bytes + "\x01\xFF\x7F\x80\x01"}) {
+                ByteCursor cursor(input);
+                CHECK((cursor.varint() == value));
+                CHECK(cursor.rest().size() == input.size() - bytes.size());
+            }
+        }
+    }
+    ByteCursor padded(std::string_view("\x81\x00\x01\x01\x01", 5));
+    padded.varint();
+    CHECK(padded.failed());
+}
+
 TEST_CASE("every kind of value survives encoding", "[codec]")
 {
     State const state = full_state();
