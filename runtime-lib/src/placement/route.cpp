@@ -270,6 +270,9 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
     case GrainControl::activate:
         return context_.request_activation();
     case GrainControl::overdue:
+        if (hosting.has_newer_row() && !grain().is_active()) {
+            hosting.request_migration(PlacementReason::revision); // this node may not read the row
+        }
         return grain().note_overdue_row();
     case GrainControl::deactivate:
         return grain().request_deactivation(DeactivationReason::requested);
