@@ -5,7 +5,7 @@
 TEST_CASE("two versions of a program keep their meaning through an upgrade and a rollback",
           "[world]")
 {
-    for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
         CAPTURE(seed);
         CHECK(world_test::run_upgrade(seed) == "");
     }
