@@ -141,6 +141,8 @@ janus::Task<std::string> ask_to_call_archive(std::int64_t key)
     co_return answer.is_ok() ? answer->to_std() : answer.error().name().to_std();
 }
 
+} // namespace
+
 class Upgrade {
 public:
     explicit Upgrade(std::uint64_t seed)
@@ -249,8 +251,6 @@ private:
     std::set<std::int64_t> were_on_hold_; // the ledgers that have stored a case of version 2
     world_test::Cluster sim_;
 };
-
-} // namespace
 
 } // namespace two_versions
 
