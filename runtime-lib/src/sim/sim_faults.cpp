@@ -139,6 +139,7 @@ bool SimFaults::should_inject(PlantedBug bug) noexcept
     case PlantedBug::trusts_server_clock:
     case PlantedBug::adopts_timeline_early:
     case PlantedBug::counts_old_votes:
+    case PlantedBug::leaves_early:
     case PlantedBug::stalls_migration:
     case PlantedBug::forgets_reminder:
     case PlantedBug::ignores_pending_subscriber:
