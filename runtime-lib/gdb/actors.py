@@ -116,7 +116,8 @@ class JanusActors:
         depth = 0
         for envelope in newest, cell["queue"]:
             # Skip the in-place message, which is already being handled.
-            while envelope and int(envelope) != int(cell["in_place"]) and depth < JANUS_MAX_MESSAGES:
+            in_place = int(cell["in_place"])
+            while envelope and int(envelope) != in_place and depth < JANUS_MAX_MESSAGES:
                 self.add_request(envelope["slot"], cell)
                 envelope = envelope["next"]
                 depth += 1

@@ -10,6 +10,9 @@ shift
 lines_per_file_max=500
 lines_per_function_max=60
 columns_max=100
+methods_per_class_max=40
+fields_per_class_max=16
+source_files_per_class_max=2
 
 # Prints the project's files below the given folders that have one of the given endings.
 own_files() { # FOLDER... -- ENDING...
@@ -36,7 +39,7 @@ find_in_code() { # EXPRESSION COMPLAINT
 }
 
 check_lengths() {
-    own_files . -- .cpp .hpp .sh .cmake .in CMakeLists.txt dev | xargs -r awk \
+    own_files . -- .cpp .hpp .py .sh .cmake .in CMakeLists.txt dev | xargs -r awk \
         -v lines_max=$lines_per_file_max -v columns_max=$columns_max '
         { text = $0; gsub(/[\200-\277]/, "", text) }
         length(text) > columns_max { print FILENAME ":" FNR ": " length(text) " columns" }
@@ -70,6 +73,52 @@ check_function_lengths() {
         start && /^ *(case .*|default):/ { row = 1; next }
         start && row { row = 0; next }
         start && !/^ *\}$/ { ++lines }'
+}
+
+# These classes are exempt from the limits on classes. The first line has the library's value types,
+# whose methods are the language's. The others are older than the limits; add no class to them.
+large_classes='
+List String Sequence HttpRequest
+Runtime Scheduler SupervisorBody SimExecutor GrainRows
+Builder Dumper Lexer TypeReader Calls Channels Coercions FunctionCalls Intrinsics Literals
+Operators Patterns Places Statements'
+
+# Formatted code indents the members of a class by four more columns than the class. Overloads count
+# as one method. Only private fields count, because public ones make up a record of data.
+check_class_sizes() {
+    local exempt=" ${large_classes//$'\n'/ } " part
+    own_files transpiler runtime-lib -- .cpp .hpp | xargs -r awk -v exempt="$exempt" \
+        -v methods_max=$methods_per_class_max -v fields_max=$fields_per_class_max '
+        { sub(/ *\/\/.*/, "") }
+        FNR == 1 { start = 0 }
+        { sub(/^template <.*> class/, "class") }
+        !start && /^(class|struct) .*\{$/ && !index(exempt, " " $2 " ") {
+            start = FNR
+            methods = fields = 0
+            split("", seen)
+        }
+        start && /^\}/ {
+            if (methods > methods_max) print FILENAME ":" start ": a class of " methods " methods"
+            if (fields > fields_max) print FILENAME ":" start ": a class of " fields " fields"
+            start = 0
+        }
+        !start || !/^    [^ ]/ || /operator|^    (friend|using|static constexpr) / { next }
+        /[a-z0-9]_( = .*|\{.*|\[.*\])?;$/ && !/^[^=<]*\(/ { ++fields; next }
+        match($0, /[ &*][a-z_][a-z_0-9]*\(/) && !seen[substr($0, RSTART + 1, RLENGTH - 1)]++ {
+            ++methods
+        }'
+    for part in transpiler runtime-lib; do
+        own_files $part -- .cpp |
+            xargs -r awk -v exempt="$exempt" -v files_max=$source_files_per_class_max '
+            /^[^ \/#]/ && match($0, /^[^(=]*[A-Z][A-Za-z]*::[a-z_0-9]*\(/) {
+                class = substr($0, 1, RLENGTH)
+                sub(/::[a-z_0-9]*\($/, "", class)
+                sub(/.*[^A-Za-z:]/, "", class)
+                if (index(exempt, " " class " ")) next
+                if (!seen[class, FILENAME]++ && ++files[class] > files_max)
+                    print FILENAME ":" FNR ": " class " has methods in " files[class] " files"
+            }'
+    done
 }
 
 check_names() {
@@ -347,8 +396,8 @@ check_leftovers() {
     done
 }
 
-checks=(lengths function_lengths names layers architecture libraries seams platform alignment
-    leftovers)
+checks=(lengths function_lengths class_sizes names layers architecture libraries seams platform
+    alignment leftovers)
 (($# == 0)) || checks=("$@")
 
 complaints=""

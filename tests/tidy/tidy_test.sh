@@ -30,6 +30,10 @@ put transpiler/source/tall.cpp "$(repeat 500 '\n')"
 put transpiler/source/blank.cpp 'int x; '
 put transpiler/source/tab.cpp '\tint x;'
 put transpiler/source/long_function.cpp "void f()\n{\n$(repeat 61 'x();\n')}"
+put transpiler/source/many_methods.hpp "class A {\n$(printf '    void f%d();\\n' {1..41})};"
+put transpiler/source/many_fields.hpp "class A {\n$(printf '    int f%d_ = 0;\\n' {1..17})};"
+put transpiler/source/many_overloads.hpp "class A {\n$(printf '    void f(T%d);\\n' {1..41})};"
+for number in 1 2 3; do put transpiler/source/spread_$number.cpp 'void Spread::f()'; done
 put transpiler/source/util.cpp ''
 put transpiler/source/CamelCase.cpp ''
 put transpiler/source/upwards.cpp '#include "syntax/ast.hpp"'
@@ -101,6 +105,9 @@ transpiler/source/blank.cpp:1
 transpiler/source/CamelCase.cpp:1
 transpiler/source/linux_path.cpp:1
 transpiler/source/long_function.cpp:2
+transpiler/source/many_fields.hpp:1
+transpiler/source/many_methods.hpp:1
+transpiler/source/spread_3.cpp:1
 transpiler/source/tab.cpp:1
 transpiler/source/tall.cpp:501
 transpiler/source/todo.cpp:1
