@@ -20,6 +20,7 @@
 
 #include "actor/crash_report.hpp"
 #include "actor/incarnation_resources.hpp"
+#include "actor/linked_actors.hpp"
 #include "actor/scope.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/signal.hpp"
@@ -74,7 +75,7 @@ struct ColdState : Pooled {
     };
     std::map<std::uint64_t, Address> monitors; // the actors that monitor this actor
     std::map<std::uint64_t, Watched> watching; // the actors that this actor monitors
-    std::vector<Address> links;
+    LinkedActors links;
     bool traps_exits = false;
 
     // A notification that another actor has ended. It is delivered between two messages.

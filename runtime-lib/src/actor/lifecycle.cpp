@@ -201,9 +201,9 @@ void notify_watchers(Cell& cell, ExitReason const& reason)
     if (cold_state.grain != nullptr && !reason.is_abnormal()) {
         return;
     }
-    for (Address const linked : std::exchange(cold_state.links, {})) {
+    cold_state.links.remove_each([&](Address linked) {
         post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
-    }
+    });
 }
 
 Cell& open_cell(Runtime& runtime)

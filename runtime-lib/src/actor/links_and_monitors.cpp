@@ -20,14 +20,11 @@ public:
 
     void end(ExitReason const& reason) noexcept override
     {
-        if (std::erase(grain_.cold_state->links, other_) != 0) {
+        if (grain_.cold_state->links.remove(other_)) {
             post_signal_about(other_, Signal::Kind::exit, address_of(grain_), 0, reason);
         }
     }
-    bool has_ended() const noexcept override
-    {
-        return std::ranges::count(grain_.cold_state->links, other_) == 0;
-    }
+    bool has_ended() const noexcept override { return !grain_.cold_state->links.contains(other_); }
 
 private:
     Cell& grain_;

@@ -70,20 +70,11 @@ Turn halt(Cell& cell, Signal& signal)
     return Turn::continues;
 }
 
-void add_link(Cell& cell, Address other)
-{
-    ColdState& cold_state = cold_state_of(cell);
-    if (std::find(cold_state.links.begin(), cold_state.links.end(), other) ==
-        cold_state.links.end()) {
-        cold_state.links.push_back(other);
-    }
-}
-
 Turn linked_exit(Cell& cell, Signal& signal)
 {
     ColdState& cold_state = cold_state_of(cell);
     // Ignore the exit if the link was removed or belonged to an earlier incarnation.
-    if (std::erase(cold_state.links, signal.from) == 0) {
+    if (!cold_state.links.remove(signal.from)) {
         return Turn::continues;
     }
     // A child that waits for its restart has no incarnation to end.
@@ -165,10 +156,10 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         cold_state_of(cell).monitors.erase(signal->monitor);
         return Turn::continues;
     case What::link:
-        add_link(cell, signal->from);
+        cold_state_of(cell).links.add(signal->from);
         return Turn::continues;
     case What::unlink:
-        std::erase(cold_state_of(cell).links, signal->from);
+        cold_state_of(cell).links.remove(signal->from);
         return Turn::continues;
     case What::exit:
         return linked_exit(cell, *signal);

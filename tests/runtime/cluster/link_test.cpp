@@ -259,47 +259,36 @@ TEST_CASE("try_send is false for an actor whose node is lost", "[link]")
     CHECK_FALSE(far.tell(PortMsg::Count{1, {}}));
 }
 
-TEST_CASE("ending a link or a monitor does not search all the others", "[link]")
+TEST_CASE("links and monitors take time in proportion to their number", "[link]")
 {
     using What = SignalFrame::What;
-    constexpr std::uint32_t count = 10'000;
-    // Returns the CPU time in which the node ends `count` entries, beginning with the newest.
-    auto const time_to_end = [](What begin, What end) {
+    // Returns the CPU time in which `count` remote actors attach to one actor and detach again.
+    auto const time_for = [](std::uint32_t count, What attach, What detach) {
         MuteMember other;
-        auto const frames_of = [&](What what, auto target_of) {
+        Address const actor = other.sim.world.node(0).spawn<world_test::Port>().address();
+        other.sim.world.peers(0).exported().add(actor);
+        ActorName const target{1, actor.number, actor.generation, {}, {}};
+        std::clock_t const begun = std::clock();
+        for (What const what : {attach, detach}) {
             std::string frames;
             for (std::uint32_t i = 1; i <= count; ++i) {
-                std::uint32_t const number = what == begin ? i : count + 1 - i;
-                frames += to_frame(SignalFrame{static_cast<std::uint8_t>(what),
-                                               target_of(number),
-                                               {9, number, 1, {}, {}},
-                                               number,
-                                               {}});
+                std::uint32_t const number = what == attach ? i : count + 1 - i;
+                ActorName const from{9, number, 1, {}, {}};
+                frames += to_frame(
+                    SignalFrame{static_cast<std::uint8_t>(what), target, from, number, {}});
             }
-            return frames;
-        };
-        std::vector<ActorName> targets;
-        for (std::uint32_t i = 0; i < count / 20; ++i) {
-            Address const actor = other.sim.world.node(0).spawn<world_test::Port>().address();
-            other.sim.world.peers(0).exported().add(actor);
-            targets.push_back({1, actor.number, actor.generation, {}, {}});
-        }
-        std::array<std::clock_t, 2> times{};
-        for (What const what : {begin, end}) {
-            other.stream->write(
-                frames_of(what, [&](std::uint32_t i) { return targets[i % targets.size()]; }));
-            std::clock_t const begun = std::clock();
+            other.stream->write(frames);
             other.sim.pass(seconds(1));
-            times[what == end] = std::clock() - begun;
             Peer::Open const open = other.sim.world.peers(0).all().at(9)->open();
-            CHECK(open.links + open.watched == (what == begin ? count : 0));
+            CHECK(open.links + open.watched == (what == attach ? count : 0));
         }
-        return times;
+        return std::clock() - begun;
     };
-    for (auto const [to_begin, to_end] :
-         {time_to_end(What::link, What::unlink), time_to_end(What::monitor, What::demonitor)}) {
-        CHECK(to_end < 4 * to_begin);
-    }
+    // Twenty times as many would take 400 times as long if each searched all the others.
+    CHECK(time_for(10'000, What::link, What::unlink) <
+          60 * time_for(500, What::link, What::unlink));
+    CHECK(time_for(10'000, What::monitor, What::demonitor) <
+          60 * time_for(500, What::monitor, What::demonitor));
 }
 
 TEST_CASE("a feature's frames arrive in order at its handler, whatever their size", "[link]")
