@@ -2,6 +2,7 @@
 
 import asyncio
 import signal
+import subprocess
 import time
 from dataclasses import dataclass
 
@@ -108,6 +109,12 @@ class Lab:
 
     def succeeds(self, node, path):
         return self.call(node, path).startswith("ok")
+
+    def doctor(self, node):
+        """Returns what `janusc cluster doctor` prints on the node's machine."""
+        command = [*self.network.prefix(node), self._programs / "janusc", "cluster", "doctor"]
+        command += ["--store", self.database.url]
+        return subprocess.run(command, capture_output=True, text=True).stdout
 
     def place(self, grain, node):
         wait_until(lambda: self.succeeds(node, f"/migrate/{grain}/{node}"), f"{grain} is placed")

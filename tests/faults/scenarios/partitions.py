@@ -34,8 +34,11 @@ def one_idle_link(lab):
         lab.network.cut(caller, host)
         lab.call(caller, f"/items/{host}")
         sleep(10)
+        complaint = f"node '{caller}' has no data connection to '{host}'"
+        wait_until(lambda: complaint in lab.doctor(caller), "doctor reports the link")
         lab.heal()
         wait_until(lambda: lab.succeeds(caller, f"/items/{host}"), "the link works again", 15)
+    wait_until(lambda: "no problems" in lab.doctor("a"), "doctor finds no problem")
 
 
 @scenario(loses_node=True)
