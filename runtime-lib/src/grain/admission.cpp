@@ -8,6 +8,7 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "grain/grain_host.hpp"
+#include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
@@ -68,7 +69,7 @@ void refuse_all_asks(Cell& cell)
 void drop_all_sends(GrainContext const& grain, AskError const& error)
 {
     drop_messages_if(grain.cell(), &grain.cell().queue, error, [&](Envelope& message) {
-        bool const is_send = message.slot == 0;
+        bool const is_send = message.slot == 0 || is_admitted_mark(*request_slot(message.slot));
         if (is_send) {
             log_dead_letter(grain, name_of_message(message), error);
         }

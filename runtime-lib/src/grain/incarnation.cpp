@@ -11,6 +11,7 @@
 #include "grain/admission.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/state_restoring.hpp"
+#include "message/admitted_mark.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
@@ -102,6 +103,7 @@ void Incarnation::bind_own_messages()
 {
     Cell& cell = grain_.cell();
     committer_.effects().for_each_message_to(address_of(cell), [&](Envelope& message) {
+        remove_admitted_mark(message); // the message does not leave this node
         if (message.slot == 0) {
             bind_message_to_incarnation(cell, message);
         }

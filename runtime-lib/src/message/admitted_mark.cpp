@@ -19,6 +19,14 @@ void add_admitted_mark(Envelope& envelope)
     envelope.slot = reinterpret_cast<std::uintptr_t>(mark);
 }
 
+void remove_admitted_mark(Envelope& envelope) noexcept
+{
+    if (ReplySlot* const slot = request_slot(envelope.slot); slot && is_admitted_mark(*slot)) {
+        envelope.slot = 0;
+        drop_owner(*slot);
+    }
+}
+
 bool is_admitted_mark(ReplySlot const& slot) noexcept
 {
     return slot.operations == &admitted_operations;

@@ -10,6 +10,8 @@ namespace janus::detail {
 
 /// Marks a message that is not a request.
 void add_admitted_mark(Envelope& envelope);
+/// Does nothing if the message has no mark.
+void remove_admitted_mark(Envelope& envelope) noexcept;
 bool is_admitted_mark(ReplySlot const& slot) noexcept;
 
 } // namespace janus::detail
