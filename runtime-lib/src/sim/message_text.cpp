@@ -82,6 +82,11 @@ public:
         }
         write_any_value(out_, value, type);
     }
+    void renamed_field(std::string_view name, std::string_view, void* value,
+                       WireType const& type) override
+    {
+        field(name, value, type);
+    }
     bool element(void* value, WireType const& type) override
     {
         if (out_.size() <= max_message_text) {
