@@ -40,7 +40,12 @@ public:
     // Returns for how long every call from this node has had to succeed.
     Duration promised_time(std::size_t node) const
     {
-        return serving_.contains(node) ? std::max(now() - recovered_by_, Duration()) : Duration();
+        if (!serving_.contains(node)) {
+            return {};
+        }
+        Duration const rejoined_by =
+            std::min(observed_.at(node).last_outside, last_change_ + time_to_rejoin);
+        return std::max(now() - std::max(recovered_by_, rejoined_by), Duration());
     }
     // Returns for how long the cluster has been free of faults and of their after-effects.
     Duration undisturbed_time() const
@@ -65,9 +70,12 @@ private:
     // Without such a majority, the cluster must wait for the grace period.
     static constexpr Duration time_without_majority = janus::seconds(16);
     static constexpr Duration time_with_asynchronous_standby = janus::seconds(71);
+    // A node that could not join during a fault backs off for up to 15 s.
+    static constexpr Duration time_to_rejoin = janus::seconds(16);
 
     struct Observed {
         NodeId id = 0;
+        Duration last_outside; // when the node was last not an active member
         std::set<NodeId> known_dead;
     };
 
@@ -81,6 +89,7 @@ private:
             NodeId const former = std::exchange(seen.id, world_.peers(node).self());
             bool has_lost = former != 0 && (former != seen.id || placement.lease.holder() == 0);
             auto const view = placement.membership();
+            seen.last_outside = view->is_active(seen.id) ? seen.last_outside : now();
             for (Member const& member : view->members) {
                 has_lost |=
                     member.status == Member::dead && seen.known_dead.insert(member.id).second;
@@ -174,6 +183,7 @@ private:
         is_slow_ = (is_slow_ && now() < recovered_by_) || !can_recover_by_votes();
         bool const is_asynchronous =
             world_.store().replication == janus::detail::Replication::asynchronous;
+        last_change_ = now();
         recovered_by_ = now() + (!is_slow_         ? time_to_vote
                                  : is_asynchronous ? time_with_asynchronous_standby
                                                    : time_without_majority);
@@ -186,6 +196,7 @@ private:
     std::set<janus::StoreKey> locked_;
     std::uint64_t changes_ = 0;
     bool is_slow_ = false; // the current recovery must wait for the grace period
+    Duration last_change_;
     Duration recovered_by_;
     Duration last_disturbed_;
     Duration last_loss_ = janus::seconds(-1);
