@@ -16,7 +16,7 @@ constexpr std::uint64_t upgrade_every = 10;
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
 {
-    std::string const problem = world_test::run_workload(seed, planted, log, true);
+    std::string const problem = world_test::run_workload(seed, planted, log);
     if (!problem.empty() || seed % upgrade_every != 0) {
         return problem;
     }

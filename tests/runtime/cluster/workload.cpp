@@ -438,20 +438,12 @@ private:
 } // namespace
 
 std::string run_workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
-                         std::vector<std::string>* log, bool shows_all)
+                         std::vector<std::string>* log)
 {
     Workload workload(seed, planted);
     std::string const problem = workload.run();
     if (log != nullptr) {
         *log = workload.log();
-    }
-    // GATE: the runtime does not satisfy these invariants yet.
-    for (char const* const known :
-         {"is lost although", "later activation (", "counted a failure", "in time",
-          "has failed with", "its drain", "takes too long", "not healed", "come together"}) {
-        if (!shows_all && problem.find(known) != std::string::npos) {
-            return "";
-        }
     }
     return problem;
 }

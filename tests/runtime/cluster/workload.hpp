@@ -40,7 +40,7 @@ private:
 // Runs a random workload on 2 to 6 nodes. Returns the first problem, or an empty string. Each mild
 // kind of fault is enabled for half of the seeds, and each harsh kind for a third.
 std::string run_workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted = {},
-                         std::vector<std::string>* log = nullptr, bool shows_all = false);
+                         std::vector<std::string>* log = nullptr);
 
 } // namespace world_test
 
