@@ -133,19 +133,26 @@ PolledTask<> Membership::join()
     }
 }
 
+bool Membership::Applying::is_backing_off(BootTime now, MembershipView const& view) const
+{
+    auto const is_live = [&view](NodeId member) { return view.is_live(member); };
+    return now < backoff_until &&
+           (unreachable.is_empty() || std::any_of(unreachable.begin(), unreachable.end(), is_live));
+}
+
 PolledTask<> Membership::withdraw()
 {
+    List<NodeId> const unreachable = detector_->missing_grants();
     context_.log_once(
         LogLevel::warning,
         fmt::format("cannot join yet: no two-way contact between {} and{}. Check --advertise, "
                     "--tls and firewalls; if a node is gone, run `janusc cluster evict`",
-                    self_.description.address.view(),
-                    names_and_addresses(detector_->missing_grants(), view_)));
+                    self_.description.address.view(), names_and_addresses(unreachable, view_)));
     co_await leave("unconfirmed");
     auto const spread = static_cast<std::uint64_t>(2 * min_join_backoff.millis());
     auto const jitter = context_.peers.runtime().random().next() % spread;
     Duration const backoff = min_join_backoff + milliseconds(static_cast<std::int64_t>(jitter));
-    phase_ = Applying{context_.now() + backoff};
+    phase_ = Applying{context_.now() + backoff, unreachable};
 }
 
 // A lease that lapses does not end this phase. The grains hold their replies until it is renewed.
@@ -231,7 +238,7 @@ void Membership::tick()
         metrics.lease_grants_missing.set(static_cast<double>(detector_->missing_grants().len()));
     }
     Applying const* const applying = std::get_if<Applying>(&phase_);
-    bool const is_joining = applying != nullptr ? context_.now() >= applying->not_before
+    bool const is_joining = applying != nullptr ? !applying->is_backing_off(context_.now(), view_)
                                                 : std::holds_alternative<Joining>(phase_);
     context_.peers.net().after((is_joining ? joining_tick_interval : tick_interval).millis(),
                                [this] { tick(); });
@@ -301,7 +308,7 @@ TableRequest Membership::propose()
     } else if (!is_adopted) {
         // No node joins or votes on a timeline that the table has not adopted.
     } else if (Applying const* const applying = std::get_if<Applying>(&phase_)) {
-        if (context_.now() >= applying->not_before) {
+        if (!applying->is_backing_off(context_.now(), view_)) {
             if (auto const why = proposal.apply_to_join(grace_period_.to_record()); !why.empty()) {
                 notify_listeners([&](auto& listener) { listener.on_join_refused(why); });
             }

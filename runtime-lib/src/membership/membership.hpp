@@ -40,9 +40,13 @@ public:
     bool is_cut_off_from_store() const noexcept { return is_cut_off_from_store_; }
 
 private:
-    // The node is not listed in the view, and applies to join when `not_before` has passed.
+    // The node is not listed in the view, and applies to join unless it is backing off.
     struct Applying {
-        BootTime not_before;
+        BootTime backoff_until;
+        List<NodeId> unreachable; // the members that made the last attempt fail
+
+        // The backoff ends early when all those members have been removed.
+        bool is_backing_off(BootTime now, MembershipView const& view) const;
     };
     // The node is listed as joining, and waits for every member to confirm it.
     struct Joining {};
@@ -101,7 +105,7 @@ private:
 
     MembershipView view_;       // the newest view that this node has seen in the table or a probe
     bool is_view_valid_ = true; // false once the store may have lost a part of that view's history
-    Phase phase_;
+    Phase phase_ = Applying{};
     Goal goal_ = Goal::serve;
     std::atomic<bool> is_cut_off_from_store_{false};
     PolledTask<> life_ = run();

@@ -43,6 +43,16 @@ TEST_CASE("nodes with new addresses replace a killed cluster after one grace per
     }
 }
 
+TEST_CASE("a node that could not join tries again once the dead members are gone", "[cluster]")
+{
+    StoreCluster sim(2, Replication::none);
+    sim.world.crash(0, true);
+    sim.world.crash(1, true);
+    std::size_t const node = sim.world.start_another();
+    check_lasts_one_grace_period(time_until_written(sim, node), Replication::none);
+    CHECK(sim.count(Member::left) == 1); // its first attempt
+}
+
 TEST_CASE("a node that loses only the store loses its grains after one grace period", "[cluster]")
 {
     for (Replication const replication : {Replication::none, Replication::asynchronous}) {
