@@ -1,6 +1,6 @@
 #pragma once
-// OwnedEnvelope owns a message that is in no mailbox. Destroying it fails the message's replies
-// with `Cancelled`.
+// OwnedEnvelope owns a message that is in no mailbox, because it is migrating with its grain. It is
+// destroyed only if a node of that migration is lost, so its replies then fail with `NodeLost`.
 
 #include <memory>
 
@@ -8,12 +8,12 @@
 
 namespace janus::detail {
 
-struct CancelEnvelope {
+struct LoseEnvelope {
     void operator()(Envelope* envelope) const noexcept
     {
-        drop_silently(envelope, AskError{AskError::Cancelled{}});
+        drop_silently(envelope, AskError{AskError::NodeLost{}});
     }
 };
-using OwnedEnvelope = std::unique_ptr<Envelope, CancelEnvelope>;
+using OwnedEnvelope = std::unique_ptr<Envelope, LoseEnvelope>;
 
 } // namespace janus::detail
