@@ -64,6 +64,11 @@ GrainActivation::Step GrainActivation::try_activate()
 {
     JANUS_ASSERT(!incarnation_);
     if (!settle_former_commits()) {
+        // A lost route refuses its mailbox when it is reset. That must happen now, because a commit
+        // can wait for a lock while this node rejoins and sends new messages.
+        if (route() != nullptr && route()->is_lost()) {
+            route()->locate(is_activation_requested_);
+        }
         return Step::wait;
     }
     GrainRoute::Place place = GrainRoute::Place::here;
