@@ -53,7 +53,11 @@ public:
         return std::max(now() - std::max(recovered_by_, last_disturbed_), Duration());
     }
     // Returns whether a node has crashed, has rejoined, or has learnt of a death since that time.
-    bool has_lost_member_since(Duration time) const { return last_loss_ >= time; }
+    // An earlier loss counts for a moment longer, because each grain notices it in its own turn.
+    bool has_lost_member_since(Duration time) const
+    {
+        return last_loss_ + janus::milliseconds(500) >= time;
+    }
     // These two return whether a person has ever locked the row, or any row.
     bool was_locked(janus::StoreKey const& key) const { return locked_.contains(key); }
     bool was_any_locked() const { return !locked_.empty(); }

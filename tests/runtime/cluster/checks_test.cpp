@@ -80,11 +80,64 @@ TEST_CASE("planted bugs of grains are found without the help of the program", "[
     must_find(PlantedBug::sends_before_commit, "before its state was stored", workload);
     must_find(PlantedBug::drops_failed_write, "is lost although", workload);
     must_find(PlantedBug::delivers_twice, "has arrived twice", workload);
-    must_find(PlantedBug::leaves_early, "was overtaken", workload);
     must_find(PlantedBug::stalls_migration, "its messages wait too long", workload);
     must_find(PlantedBug::reminds_early, "has come early", workload);
 }
 #endif
+
+// The workload finds the next three bugs too, but needs dozens of seeds for each.
+TEST_CASE("the checks detect a reply from a superseded activation", "[cluster]")
+{
+    must_find(PlantedBug::replies_without_lease, "a later activation has started",
+              [](std::uint64_t seed, Planted bug) {
+                  Grains sim(seed, 3, "none", bug);
+                  REQUIRE(sim.move(1, "node-2") == "");
+                  REQUIRE(sim.ask(1, 1) == "1");
+                  for (std::size_t const other : {0U, 2U}) {
+                      sim.world.cut(1, other);
+                      sim.world.cut(other, 1);
+                  }
+                  sim.world.store().cut(1);
+                  sim.pass(janus::seconds(6));
+                  REQUIRE(sim.ask(1, 2) == "2");
+                  sim.world.node(1).grain<Tally>(1).tell(PortMsg::Count{0, {}});
+                  sim.pass(janus::seconds(2));
+                  return sim.finish();
+              });
+}
+
+TEST_CASE("the checks detect a migration that ignores a message in flight", "[cluster]")
+{
+    must_find(PlantedBug::leaves_early, "was overtaken", [](std::uint64_t seed, Planted bug) {
+        Grains sim(seed, 3, "none", bug);
+        REQUIRE(sim.move(1, "node-2") == "");
+        REQUIRE(sim.ask(1, 1, 2) == "1");
+        sim.world.cut(2, 1, janus::seconds(4));
+        sim.flood(1, 2, 1, 0);
+        sim.pass(janus::milliseconds(10));
+        sim.move(1, "node-1");
+        sim.flood(1, 2, 1, 0);
+        sim.pass(janus::seconds(8));
+        return sim.finish();
+    });
+}
+
+TEST_CASE("the checks detect a node that writes nothing back after a failover", "[cluster]")
+{
+    must_find(PlantedBug::writes_nothing_back, "is overwritten",
+              [](std::uint64_t seed, Planted bug) {
+                  Grains sim(seed, 2, "none", bug);
+                  REQUIRE(sim.ask(1, 1) == "1");
+                  sim.pass(janus::seconds(2));
+                  auto const fail_over = sim.world.store().copy_to_standby();
+                  REQUIRE(sim.ask(1, 2) == "2");
+                  fail_over();
+                  sim.pass(janus::seconds(5));
+                  sim.ask(1, 3); // conflicts if the second write is missing, which reloads the row
+                  sim.ask(1, 4);
+                  return sim.finish();
+              });
+}
 
 TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]")
 {
