@@ -63,6 +63,7 @@ void IncomingCalls::clear()
 {
     for (auto& [number, call] : std::exchange(calls_, {})) {
         stop_counting(call);
+        abandon(*call.slot);
     }
     release(older_);
     release(newer_);

@@ -43,7 +43,9 @@ public:
     /// cancellation or acknowledgement arrives while the link is down. `now` is on the runtime's
     /// clock.
     void expire(Duration now);
-    /// Forgets all calls, because the other node is lost.
+    /// Abandons and forgets all calls, because the other node is lost. A request that was still
+    /// waiting could otherwise be forwarded to a grain's next host after its caller's later
+    /// messages.
     void clear();
 
     /// Returns the number of calls whose reply has not been queued.
