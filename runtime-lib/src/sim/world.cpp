@@ -245,7 +245,9 @@ void World::leave_when_drained(std::size_t number)
         if (!member(number).is_member()) {
             return crash(number);
         }
-        if (member(number).has_drained() && node(number).runtime().is_idle()) {
+        // The node first stops granting subscriptions, and leaves if it is still empty afterwards.
+        if (member(number).has_drained() && node(number).runtime().is_idle() &&
+            member(number).placement().is_leaving.exchange(true)) {
             member(number).begin_leaving();
         }
         leave_when_drained(number);
