@@ -94,6 +94,8 @@ private:
             bool has_lost = former != 0 && (former != seen.id || placement.lease.holder() == 0);
             auto const view = placement.membership();
             seen.last_outside = view->is_active(seen.id) ? seen.last_outside : now();
+            // An evicted node may find that it has lost a row before it learns of its eviction.
+            has_lost |= view->is_active(seen.id) && !world_.store().membership().is_live(seen.id);
             for (Member const& member : view->members) {
                 has_lost |=
                     member.status == Member::dead && seen.known_dead.insert(member.id).second;
