@@ -2,6 +2,7 @@
 
 #include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

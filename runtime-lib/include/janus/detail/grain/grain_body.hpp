@@ -14,6 +14,7 @@
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/grain/grain_base.hpp>
+#include <janus/detail/message/address.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/values/text.hpp>
 
