@@ -143,8 +143,9 @@ bool Link::is_expected(Option<Hello> const& hello) const
     return reason.empty();
 }
 
-// Makes `connection` the working connection, unless the handshake is impossible.
-bool Link::resume(LinkConnection connection, Hello const& hello)
+// Makes `connection` the working connection. If the handshake is impossible, it leaves the
+// connection with the caller.
+bool Link::resume(LinkConnection&& connection, Hello const& hello)
 {
     if (!reliable_.resume(hello.received)) {
         context_.reject(Rejected::frame,

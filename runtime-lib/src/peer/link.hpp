@@ -104,7 +104,7 @@ private:
     PolledTask<bool> dial();
     bool accept_offer();
     bool is_expected(Option<Hello> const& hello) const;
-    bool resume(LinkConnection connection, Hello const& hello);
+    bool resume(LinkConnection&& connection, Hello const& hello);
     Hello own_hello(std::uint64_t attempt) const;
     void on_dialled(std::unique_ptr<Stream> stream);
     void drop_connection();
