@@ -74,10 +74,13 @@ void PeerAcceptor::read_handshake(Incoming& incoming, bool has_ended)
     if (!incoming.reader.is_ready() && !has_ended) {
         return;
     }
-    std::unique_ptr<Stream> stream = std::move(unauthenticated_.extract(incoming.number).mapped());
-    if (has_ended) {
+    // The entry is missing if the handshake was refused, and a TLS stream reports the end that has
+    // arrived together with it.
+    auto const entry = unauthenticated_.extract(incoming.number);
+    if (has_ended || entry.empty()) {
         return; // a connection may close at any time, so that is not logged as a rejection
     }
+    std::unique_ptr<Stream> stream = std::move(entry.mapped());
     std::optional<Frame> const first = incoming.reader.next();
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
     if (!admit(hello, *stream)) {
