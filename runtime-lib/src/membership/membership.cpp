@@ -393,7 +393,10 @@ void Membership::learn(MembershipView view)
     if (!is_view_valid_ || view.view < view_.view) {
         return;
     }
-    if (view.revives_member_of(view_)) {
+    NodeId const self = self_.id();
+    bool const lacks_activation =
+        view_.is_active(self) && view.is_live(self) && !view.is_active(self);
+    if (lacks_activation || view.revives_member_of(view_)) {
         invalidate_view(LogLevel::error, lost_writes);
     } else if (view.digest() == view_.digest()) {
         view_ = std::move(view); // only votes and grace periods can differ
