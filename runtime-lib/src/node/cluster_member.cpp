@@ -88,10 +88,9 @@ std::string ClusterMember::describe(NodeId node)
     return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
 }
 
-bool ClusterMember::has_grains_without_lease()
+bool ClusterMember::has_grains()
 {
-    return !lease_.is_held() &&
-           std::ranges::any_of(placement_.hosted.counts(),
+    return std::ranges::any_of(placement_.hosted.counts(),
                                [](auto const& count) { return count.second != 0; });
 }
 

@@ -39,7 +39,8 @@ public:
 
     NodeId member_id() const noexcept { return peers_.self(); }
     bool is_member() { return placement_.membership()->is_live(member_id()); }
-    bool has_grains_without_lease();
+    bool has_grains();
+    bool has_grains_without_lease() { return !lease_.is_held() && has_grains(); }
     // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
     String name() { return log_.own_name(); }

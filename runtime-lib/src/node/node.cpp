@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "actor/describe_turn.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
@@ -191,7 +193,19 @@ void Node::drain(Duration give_up_at)
     Duration const left = time_until(give_up_at);
     wait_until([this] { return cluster_->has_drained(); },
                std::max((left - options_.shutdown).millis(), left.millis() / 2));
-    if (!cluster_->has_drained()) {
+    if (cluster_->has_drained()) {
+        return;
+    }
+    std::size_t const replies = cluster_->peers().pending_replies();
+    if (replies != 0) {
+        runtime_->log().write(
+            LogLevel::error,
+            fmt::format("cluster: --drain is over, and callers on other nodes still wait for "
+                        "replies through this node; their calls may fail with NodeLost. Increase "
+                        "--drain. Pending replies: {}",
+                        replies));
+    }
+    if (replies == 0 || cluster_->has_grains()) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and some grains have not migrated; messages "
