@@ -175,7 +175,8 @@ bool Hosting::try_begin_migration()
     HostQuery const query{type_, revision_, migration_->reason, migration_->target};
     NodeId const target =
         may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
-    if (target != 0) {
+    // If this node has just lost its member id, the chooser takes that id for another member.
+    if (target != 0 && target != context_.self) {
         migration_->target = target;
         migration_->was_active = context_.grain.is_active();
         migration_->in_flight.emplace(placement.migrations);
