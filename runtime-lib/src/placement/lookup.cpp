@@ -77,8 +77,10 @@ PolledTask<LoadResult> Lookup::find_owner()
     LoadResult result = co_await reading;
     while (result.status == StoreStatus::done) {
         // A node with a lease knows all members, because no node can join without its confirmation.
-        bool const knows_all_members = context_.has_lease();
+        // The view is read after the lease, so it may already list this node as removed.
+        bool const has_lease = context_.has_lease();
         auto const membership = placement.membership();
+        bool const knows_all_members = has_lease && membership->is_active(context_.self);
         Member const* const owner = membership->find(result.row.owner);
         if (owner != nullptr && owner->is_live() && membership->is_active(context_.self) &&
             !context_.runtime().should_inject(PlantedBug::takes_from_living)) {
