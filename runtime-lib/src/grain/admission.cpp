@@ -100,19 +100,24 @@ void log_dead_letter(GrainContext const& grain, std::string const& message, AskE
                                      grain.text(), error.name().view()));
 }
 
+void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error)
+{
+    // A send has a slot only if it is a marker, a timer's message or part of a call chain.
+    ReplySlot const* const slot = request_slot(envelope->slot);
+    bool const is_withdrawn = slot != nullptr && slot->is_abandoned();
+    if (!is_ask(*envelope) && !is_withdrawn && !grain.host().refuses_activations()) {
+        log_dead_letter(grain, name_of_message(*envelope), error);
+    }
+    drop_silently(envelope, error);
+}
+
 void refuse_all_messages(GrainContext const& grain, AskError const& error)
 {
     Cell& cell = grain.cell();
     absorb(cell);
     while (Envelope* const envelope = cell.queue) {
         cell.queue = envelope->next;
-        // A send has a slot only if it is a marker, a timer's message or part of a call chain.
-        ReplySlot const* const slot = request_slot(envelope->slot);
-        bool const is_withdrawn = slot != nullptr && slot->is_abandoned();
-        if (!is_ask(*envelope) && !is_withdrawn && !grain.host().refuses_activations()) {
-            log_dead_letter(grain, name_of_message(*envelope), error);
-        }
-        drop_silently(envelope, error);
+        refuse_message(grain, envelope, error);
     }
     forget_level(cell);
 }

@@ -35,6 +35,10 @@ void refuse_new_writes(GrainContext const& grain);
 /// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);
 
+/// Destroys a message that is in no mailbox. An ask fails with `error`, and a send becomes a dead
+/// letter.
+void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error);
+
 /// Empties the mailbox. Asks fail with `error`, and sends become dead letters.
 void refuse_all_messages(GrainContext const& grain, AskError const& error);
 

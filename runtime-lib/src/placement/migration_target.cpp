@@ -1,5 +1,6 @@
 #include "placement/migration_target.hpp"
 
+#include "grain/admission.hpp"
 #include "message/inbox_level.hpp"
 
 namespace janus::detail {
@@ -45,6 +46,7 @@ PolledTask<Location> MigrationTarget::run(bool activates)
         } else if (is_read && result.row.epoch == source_epoch_ && !is_last_check) {
             context_.redirect_subscribers(offer_.node);
         } else {
+            discard_transferred_messages();
             co_return Unlocated{};
         }
     }
@@ -52,6 +54,8 @@ PolledTask<Location> MigrationTarget::run(bool activates)
     // If the grain had another host in between, it may have handled newer messages there.
     if (hosting_->epoch() == source_epoch_ + 1) {
         prepend_transferred_messages();
+    } else {
+        discard_transferred_messages();
     }
     if (activates) {
         context_.request_activation();
@@ -73,6 +77,15 @@ void MigrationTarget::prepend_transferred_messages()
         count_in(cell, *envelope);
         count_taken(cell, level_of(*envelope));
         envelope->next = std::exchange(cell.queue, envelope);
+    }
+}
+
+// The source has died, or a failover of the store has undone its claim. Newer messages may reach
+// the grain's next host first, so these can no longer be delivered in order.
+void MigrationTarget::discard_transferred_messages()
+{
+    for (OwnedEnvelope& message : std::exchange(transferred_, {})) {
+        refuse_message(context_.grain, message.release(), AskError{AskError::NodeLost{}});
     }
 }
 

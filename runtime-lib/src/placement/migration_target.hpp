@@ -28,6 +28,7 @@ public:
 private:
     PolledTask<Location> run(bool activates);
     void prepend_transferred_messages();
+    void discard_transferred_messages();
 
     RouteContext& context_;
     WorkCounter::Token const in_flight_;

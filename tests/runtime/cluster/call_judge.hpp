@@ -101,7 +101,7 @@ public:
         }
         Ledger::Counts const counts = Ledger::decode(reply);
         Account& account = accounts_[{call.caller, call.key}];
-        bool const may_lose_sends = availability_.has_lost_member_since(account.first_unconfirmed);
+        bool const may_lose_sends = may_have_lost_messages_since(account.first_unconfirmed);
         std::int64_t const expected =
             account.confirmed + call.added + (may_lose_sends ? 0 : account.unconfirmed);
         if (counts.of_caller > account.sent) {
@@ -144,6 +144,14 @@ private:
                                           *janus::detail::encode_key(std::tuple{call.key})}));
     }
 
+    // An asynchronous failover can undo a migration whose mailbox has already been transferred.
+    bool may_have_lost_messages_since(Duration time) const
+    {
+        return availability_.has_lost_member_since(time) ||
+               (world_.settings().faults.has("failover") &&
+                world_.store().replication == janus::detail::Replication::asynchronous);
+    }
+
     bool is_excused(janus::AskError const& error, Call const& call, bool was_promised) const
     {
         using Case = janus::AskError::Case;
@@ -152,7 +160,7 @@ private:
         case Case::Timeout:
             return true; // the allowance has been checked
         case Case::NodeLost:
-            return availability_.has_lost_member_since(call.begun);
+            return may_have_lost_messages_since(call.begun);
         case Case::StorageFailed: // a node refuses new asks until its store works again
             return !was_promised || faults.has("refuse") || faults.has("outage");
         default:
