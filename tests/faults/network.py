@@ -69,6 +69,11 @@ class Network:
         for name in self._numbers:
             self._firewall(name, "flush chain ip lab input")
 
+    def shrink_buffers(self, name):
+        """Keeps the machine's TCP buffers from growing beyond 128 KiB."""
+        files = ["/proc/sys/net/ipv4/tcp_rmem", "/proc/sys/net/ipv4/tcp_wmem"]
+        run(*self.prefix(name), "tee", *files, input="4096 65536 131072\n")
+
     def unplug(self, name):
         run("ip", "link", "set", f"port{self._numbers[name]}", "down")
 

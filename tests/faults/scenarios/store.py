@@ -74,6 +74,15 @@ def frozen_writer(lab):
     large = [f"large{number}" for number in range(16)]
     for grain in large:
         lab.place(grain, "b")
+    # With a slow server and small buffers, the node spends a long time inside each batch.
+    for machine in ("b", "primary"):
+        lab.network.shrink_buffers(machine)
+    lab.database.sql(
+        "CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql"
+        " AS 'BEGIN PERFORM pg_sleep(0.05); RETURN NEW; END';"
+        "CREATE TRIGGER slowly BEFORE UPDATE ON janus_grains FOR EACH ROW"
+        " WHEN (position('large' IN NEW.key) > 0) EXECUTE FUNCTION slowly()"
+    )
     stalled = (
         f"SELECT count(*) FROM pg_stat_activity WHERE client_addr = '{lab.network.address('b')}'"
         " AND backend_xid IS NOT NULL AND wait_event = 'ClientRead'"
@@ -81,10 +90,10 @@ def frozen_writer(lab):
 
     def freezes_inside_batch():
         lab.process("b").resume()
-        sleep(random.uniform(0.05, 0.2))
+        sleep(random.uniform(0.5, 1.5))
         lab.process("b").freeze()
         lab.mark()
-        sleep(0.2)
+        sleep(0.7)
         return lab.database.sql(stalled) != "0"
 
     with large_writes(lab, "b", large):
