@@ -168,9 +168,13 @@ void SimNetwork::send(std::shared_ptr<Pipe> const& pipe, std::string piece)
 {
     pipe->in_flight += piece.size();
     pipe->last_due = std::max(pipe->last_due, timeline_.now() + delay());
-    timeline_.at(pipe->last_due, pipe->to, [this, pipe, piece = std::move(piece)]() mutable {
-        if (!pipe->broken || pipe->is_unread || piece.empty()) {
-            pipe->waiting.push_back(std::move(piece));
+    // The pieces have their own queue, because skipping idle time can reorder their calls.
+    pipe->in_transit.push_back(std::move(piece));
+    timeline_.at(pipe->last_due, pipe->to, [this, pipe] {
+        std::string oldest = std::move(pipe->in_transit.front());
+        pipe->in_transit.pop_front();
+        if (!pipe->broken || pipe->is_unread || oldest.empty()) {
+            pipe->waiting.push_back(std::move(oldest));
             deliver(pipe);
         }
     });

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <set>
@@ -70,6 +71,7 @@ private:
         std::size_t to;
         std::function<void(std::string_view)> reader{};
         std::vector<std::string> waiting{}; // pieces that wait for a reader or a healed link
+        std::list<std::string> in_transit{};
         std::int64_t last_due = 0;
         bool ended = false;  // the writer has closed it
         bool broken = false; // it was reset, and bytes in transit are lost
