@@ -81,13 +81,13 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     });
 }
 
-void Hosting::grant(ExchangeId subscription)
+void Hosting::grant(PendingSubscriber requester)
 {
     std::erase_if(subscribers_, [this](Subscriber const& subscriber) {
         return context_.is_lost(subscriber.subscription.node);
     });
-    subscribers_.push_back({subscription});
-    context_.send(subscription, {.kind = GrainControl::reply,
+    subscribers_.push_back({.subscription = requester.id, .is_watching = requester.is_watching});
+    context_.send(requester.id, {.kind = GrainControl::reply,
                                  .node = context_.self,
                                  .epoch = epoch_,
                                  .reason = recent_end_});
@@ -127,7 +127,10 @@ bool Hosting::has_subscribers() const
 
 void Hosting::report_end(ExitReason const& reason)
 {
-    recent_end_ = reason;
+    // Links carry only crashes, so a later deactivation must not hide one.
+    if (!recent_end_ || !recent_end_->is_abnormal()) {
+        recent_end_ = reason;
+    }
     for (Subscriber& subscriber : subscribers_) {
         if (subscriber.is_watching) {
             context_.send(subscriber.subscription, {.kind = GrainControl::ended, .reason = reason});

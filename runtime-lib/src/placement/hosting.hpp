@@ -35,7 +35,7 @@ public:
 
     // -- Subscribers
 
-    void grant(ExchangeId subscription);
+    void grant(PendingSubscriber requester);
     void on_release(ExchangeId subscription);
     void on_watch(ExchangeId subscription);
     /// Revokes the subscriptions that have not been revoked yet.

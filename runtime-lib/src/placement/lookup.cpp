@@ -121,6 +121,10 @@ PolledTask<Lookup::Attempt> Lookup::subscribe(NodeId node, GrainControl request,
 {
     JANUS_ASSERT(request_.number == 0 && node != context_.self);
     request_ = context_.new_exchange(node);
+    // A separate `watch` would miss an activation that ends right after the grant.
+    if (PendingWork const* const pending = context_.pending_if_any()) {
+        request.epoch = pending->unwatched_since.value_or(0);
+    }
     context_.send(request_, std::move(request));
     co_await context_.poll_until(
         [&] {

@@ -33,8 +33,14 @@ struct MigrationCall {
     ExchangeId command{}; // empty until the command has been sent to the host
 };
 
+/// A node that has sent `subscribe`.
+struct PendingSubscriber {
+    ExchangeId id;
+    bool is_watching = false; // the node's monitors or links are waiting to resume
+};
+
 struct PendingWork {
-    std::vector<ExchangeId> subscribers; // nodes that wait for a grant or a redirection
+    std::vector<PendingSubscriber> subscribers; // nodes that wait for a grant or a redirection
     std::vector<GrainControl> commands;
     std::vector<Reply<NodeId>> host_queries;
     std::vector<MigrationCall> migration_calls;

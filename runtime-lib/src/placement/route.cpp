@@ -258,7 +258,7 @@ void Route::admit_waiters(Hosting& hosting)
         context_.runtime().should_inject(PlantedBug::ignores_pending_subscriber)) {
         return;
     }
-    for (ExchangeId const subscriber : std::exchange(context_.pending().subscribers, {})) {
+    for (PendingSubscriber const subscriber : std::exchange(context_.pending().subscribers, {})) {
         hosting.grant(subscriber);
     }
     context_.reply_to_host_queries(context_.self);
@@ -358,7 +358,9 @@ void Route::on_control(GrainControl const& control)
     case GrainControl::revoke:
         return on_revoke(control);
     case GrainControl::release:
-        std::erase(context_.pending().subscribers, ExchangeId::of(control));
+        std::erase_if(context_.pending().subscribers, [&](PendingSubscriber const& subscriber) {
+            return subscriber.id == ExchangeId::of(control);
+        });
         if (Hosting* const here = hosting()) {
             here->on_release(ExchangeId::of(control));
         }
@@ -388,7 +390,7 @@ void Route::on_subscribe(GrainControl const& control)
     if (control.only_if_hosted && hosting() == nullptr) {
         context_.reply(ExchangeId::of(control), 0);
     } else {
-        context_.pending().subscribers.push_back(ExchangeId::of(control));
+        context_.pending().subscribers.push_back({ExchangeId::of(control), control.epoch != 0});
     }
 }
 

@@ -45,8 +45,8 @@ void RouteContext::redirect_subscribers(NodeId host)
 {
     JANUS_ASSERT(host == 0 || host != self); // a reply that names its sender would be a grant
     if (pending_) {
-        for (ExchangeId const subscriber : std::exchange(pending_->subscribers, {})) {
-            reply(subscriber, host);
+        for (PendingSubscriber const subscriber : std::exchange(pending_->subscribers, {})) {
+            reply(subscriber.id, host);
         }
     }
 }
