@@ -93,8 +93,9 @@ Task<Result<void, Error>> migrate(Address grain, String node)
         member->placement().host.tell(grain, {.kind = GrainControl::migrate, .node = target->id});
         co_return Unit{};
     }
-    // The host replies when the grain's current message has ended, which may take any time.
-    constexpr Duration max_wait = minutes(10);
+    // The host replies when the grain's current message has ended, which may take any time. A grain
+    // waits only briefly, because that message may be waiting for this very grain.
+    Duration const max_wait = own_address().is_grain() ? seconds(5) : minutes(10);
     Reply<MigrationOutcome> const reply = Reply<MigrationOutcome>::create();
     post_to_route(grain, [reply, id = target->id](Route& route) { route.migrate(id, reply); });
     auto waiting = reply.wait(max_wait);
