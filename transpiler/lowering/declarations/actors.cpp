@@ -268,6 +268,19 @@ private:
         }
     }
 
+    /// Returns true if the arm names one case, has no guard, and tests none of the case's fields.
+    static bool takes_every_message_of_its_case(Arm const& arm)
+    {
+        if (arm.guard != nullptr || arm.pattern->kind != PatternKind::case_) {
+            return false;
+        }
+        auto const& fields = as<CasePattern>(*arm.pattern).elements;
+        return std::all_of(fields.begin(), fields.end(), [](Pattern const* field) {
+            return field == nullptr || field->kind == PatternKind::wildcard ||
+                   (field->kind == PatternKind::binding && !as<BindingPattern>(*field).inner);
+        });
+    }
+
     /// Lists the messages that have an arm, and all of whose arms satisfy `holds`.
     template <class Predicate> std::vector<std::string> messages_where(Predicate holds) const
     {
@@ -281,6 +294,9 @@ private:
                         std::find(arm.cases.begin(), arm.cases.end(), &one) != arm.cases.end();
                     some = some || takes;
                     all = all && (!takes || holds(arm));
+                    if (takes && takes_every_message_of_its_case(arm)) {
+                        break; // a later arm, such as `| _`, never gets this message
+                    }
                 }
                 if (some && all) {
                     messages.push_back(fmt::format("{}.{}", protocol->variants->name, one.name));
