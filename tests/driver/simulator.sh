@@ -39,6 +39,12 @@ expect_report 0 '3 seeds passed'
 run test --sim --seed 1 --nodes 3 --time 48h --filter 'two days' sim_control.jan
 grep -qE '^seed 1 passed: [0-9]{1,5} turns' output || fail "$called: $(cat output)"
 
+# Skipping time must not reorder the heartbeats that are in transit.
+run test --sim --seeds 10 --nodes 3 --time 48h --filter 'many idle hours' sim_control.jan
+expect_report 0 '10 seeds passed'
+control 'two days' --time 10ms
+expect_report 2 'the limit must be at least 5s'
+
 # This test fails without any fault, so the report must not mention one.
 control events --faults all
 parcel='{ weights: [1.5, 2.0], speed: fast, note: null }'

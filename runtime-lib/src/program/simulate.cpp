@@ -186,8 +186,8 @@ std::string problem_with_plan(std::string const& text)
 {
     return FaultPlan::parse(text)
                ? std::string()
-               : fmt::format("'{}' is not a list of faults such as store,crash@120ms:4711; copy "
-                             "the list from the report of a failure",
+               : fmt::format("'{}' is not a list of faults; copy the list from the report of a "
+                             "failure, or choose kinds of faults with --faults",
                              text);
 }
 
@@ -236,7 +236,10 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
         ->group(group);
     add_duration(app, "--time", settings.time, "limit of virtual time for each test")
         ->check([](std::string const& text) {
-            return read_duration(text) == Duration() ? "the limit must be longer than 0" : "";
+            // A cluster needs some of this time to form.
+            return read_duration(text).value_or(seconds(5)) < seconds(5)
+                       ? "the limit must be at least 5s"
+                       : "";
         })
         ->group(group);
     app.add_option("--repeat-as", settings.repeat_as, "")->group("");
