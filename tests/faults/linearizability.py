@@ -46,9 +46,9 @@ def violations(calls, items):
 
     replies = sorted((call for call in calls if call.status == "ok"), key=lambda call: call.end)
     ends = [call.end for call in replies]
-    longest_reported = [0, *itertools.accumulate((call.length for call in replies), max)]
+    max_lengths = [0, *itertools.accumulate((call.length for call in replies), max)]
     for call in calls:
-        known_length = longest_reported[bisect.bisect_left(ends, call.start)]
+        known_length = max_lengths[bisect.bisect_left(ends, call.start)]
         if call.is_append:
             problem = _check_append(call, positions.get(call.id), known_length)
         else:
