@@ -43,7 +43,7 @@ grep -qE '^seed 1 passed: [0-9]{1,5} turns' output || fail "$called: $(cat outpu
 run test --sim --seeds 10 --nodes 3 --time 48h --filter 'many idle hours' sim_control.jan
 expect_report 0 '10 seeds passed'
 control 'two days' --time 10ms
-expect_report 2 'the limit must be at least 5s'
+expect_code 2 'the limit must be at least 5s'
 
 # This test fails without any fault, so the report must not mention one.
 control events --faults all
