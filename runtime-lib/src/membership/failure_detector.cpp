@@ -243,8 +243,9 @@ bool FailureDetector::is_confirmed() const
 
 bool FailureDetector::have_all_replied_since(BootTime start) const
 {
-    return std::ranges::all_of(contacts_,
-                               [&](auto const& known) { return known.second.heard_at >= start; });
+    return std::ranges::all_of(contacts_, [&](auto const& known) {
+        return std::min(known.second.heard_at, known.second.same_timeline_at) >= start;
+    });
 }
 
 bool FailureDetector::does_peer_reach_store() const

@@ -51,7 +51,8 @@ public:
     List<NodeId> missing_grants() const;
     // Returns whether all other members have recently confirmed this joining node.
     bool is_confirmed() const;
-    // Returns whether every other member has replied to a probe that was sent after `start`.
+    // Returns whether every other member has replied to a probe that was sent after `start`, and
+    // has been on this node's timeline since then.
     bool have_all_replied_since(BootTime start) const;
     // Returns whether another member has recently reported that it reaches the store.
     bool does_peer_reach_store() const;

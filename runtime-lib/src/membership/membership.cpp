@@ -174,6 +174,8 @@ PolledTask<> Membership::step_down()
     if (!is_over() && failover_.has_lost_claims()) {
         // A joining node has no vote and must reach every member. If all survivors rejoined at
         // once, a member that died with the former primary would block them for its grace period.
+        // The others must also be on this timeline. If they are on a later one, this node has yet
+        // to write back there, and they would vote out the member id that it has given up.
         context_.metrics().store_rollbacks.increment();
         context_.log_once(
             LogLevel::error,

@@ -2,7 +2,7 @@
 
 #include <catch2.hpp>
 
-#include "sample_grains.hpp"
+#include "store_cluster.hpp"
 
 namespace world_test {
 
@@ -25,6 +25,21 @@ TEST_CASE("writes that a standby lacks are written back, even for migrated grain
         CHECK(sim.ask(2, 2) == "2");
         CHECK(sim.finish() == "");
     }
+}
+
+TEST_CASE("a node that writes back to a former primary does so again on the new one", "[cluster]")
+{
+    StoreCluster sim(3, Replication::asynchronous);
+    auto const fail_over = sim.world.store().copy_to_standby({0, 1, 2}, janus::seconds(30));
+    REQUIRE(sim.move(2, "node-2") == "");
+    REQUIRE(sim.ask(2, 1, 1) == "1"); // the standby lacks the claim and the write
+    fail_over();
+    // Only the second node ever sees the first standby, which has been replaced by then.
+    sim.world.store().copy_to_standby({1}, janus::seconds(20))();
+    sim.pass(janus::seconds(25));
+    REQUIRE(sim.world.run_until_stable());
+    CHECK(sim.ask(2, 0) == "1");
+    CHECK(sim.finish() == "");
 }
 
 TEST_CASE("changes of a large state are written back long after its snapshot", "[cluster]")
