@@ -1,5 +1,7 @@
 #include "sim/model_store.hpp"
 
+#include <algorithm>
+
 #include "sim/model_session.hpp"
 #include "values/assertion.hpp"
 
@@ -42,6 +44,7 @@ std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated
             return;
         }
         isolated_.clear();
+        isolated_members_.clear();
         old_primary_.restore(primary_.snapshot());
         old_primary_.timeline = primary_.timeline;
         for (std::size_t const node : isolated) {
@@ -142,6 +145,22 @@ std::uint64_t ModelStore::changes() const noexcept
     return cut_.changes() + isolated_.changes() + failovers_;
 }
 
+bool ModelStore::is_split_off(NodeId member) const
+{
+    return split_members_.contains(member) && !membership().is_active(member);
+}
+
+void ModelStore::note_isolated_heartbeat(NodeId member)
+{
+    MembershipView const& view = old_primary_.table.membership;
+    isolated_members_.insert(member);
+    auto const active =
+        std::ranges::count_if(isolated_members_, [&](NodeId one) { return view.is_active(one); });
+    if (static_cast<std::size_t>(active) * 2 >= view.count(Member::active)) {
+        split_members_.insert(member);
+    }
+}
+
 ModelServer& ModelStore::server_of(std::size_t node)
 {
     return isolated_.contains(node) ? old_primary_ : primary_;
@@ -167,6 +186,9 @@ TableResult ModelStore::exchange(std::size_t node, TableRequest const& request)
     result.replication = replication;
     if (result.was_replaced) {
         check_.on_view_replaced(before, server.table.membership);
+    }
+    if (isolated_.contains(node)) {
+        note_isolated_heartbeat(request.heartbeat_node);
     }
     observers_.exchanged();
     if (is_behind(node) && NodeReport::read(request.report).timeline == primary_.timeline) {

@@ -84,6 +84,9 @@ public:
     /// Returns whether the node has yet to recover from a failover, in which case the rows and the
     /// membership view may lack what the node knows.
     bool is_behind(std::size_t node) const { return failovers_ != 0 && !recovered_.contains(node); }
+    /// Returns whether the primary has removed a member whose heartbeats a former primary accepted,
+    /// together with those of half of the members or more. Such a member may still be serving.
+    bool is_split_off(NodeId member) const;
     std::size_t failovers() const noexcept { return failovers_; }
     std::map<StoreKey, StoreRow>& rows() { return primary_.rows.all(); }
     MembershipView const& membership() const noexcept { return primary_.table.membership; }
@@ -105,6 +108,7 @@ private:
     ModelServer& server_of(std::size_t node);
     void written(ModelServer const& server, StoreWrite const& write, NodeId writer);
     TableResult exchange(std::size_t node, TableRequest const& request);
+    void note_isolated_heartbeat(NodeId member);
     void promote(ModelServer::Snapshot standby);
     void catch_up();
 
@@ -118,6 +122,8 @@ private:
     ModelLocks locks_{timeline_};
     ExpiringSet<std::pair<std::size_t, Reach>> cut_{timeline_};
     ExpiringSet<std::size_t> isolated_{timeline_}; // the nodes that use `old_primary_`
+    std::set<NodeId> isolated_members_; // those that have sent `old_primary_` a heartbeat
+    std::set<NodeId> split_members_;    // those that did so as part of half of the members or more
     std::map<std::size_t, ModelSession*> sessions_;
     std::set<std::size_t> recovered_; // the nodes that have recovered on the primary's timeline
     std::size_t failovers_ = 0;

@@ -4,6 +4,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "sim/model_store.hpp"
 
 namespace janus::detail {
 
@@ -11,13 +12,13 @@ namespace janus::detail {
 void ActivationCheck::wakes(GrainActivation& grain)
 {
     Runtime const* const node = grain.cell().runtime;
-    if (rows == nullptr || node->nodes == nullptr) {
+    if (store == nullptr || node->nodes == nullptr) {
         return;
     }
     StoreKey const key = row_of(grain);
     auto& nodes = is_superseded_[key];
-    if (auto const row = rows->find(key);
-        row != rows->end() && row->second.owner == node->nodes->home_of({})) {
+    if (auto const row = store->rows().find(key);
+        row != store->rows().end() && row->second.owner == node->nodes->home_of({})) {
         for (auto& [other, is_superseded] : nodes) {
             is_superseded = true;
         }
@@ -27,8 +28,10 @@ void ActivationCheck::wakes(GrainActivation& grain)
 
 void ActivationCheck::takes(GrainActivation& grain)
 {
+    Runtime const* const node = grain.cell().runtime;
     auto const known = is_superseded_.find(row_of(grain));
-    if (known == is_superseded_.end() || !known->second[grain.cell().runtime]) {
+    if (known == is_superseded_.end() || !known->second[node] ||
+        store->is_split_off(node->nodes->home_of({}))) {
         return;
     }
     grain.effects()->hold_reply(*new AfterCommit([this, name = grain.text()] {

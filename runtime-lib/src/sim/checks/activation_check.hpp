@@ -9,6 +9,8 @@
 
 namespace janus::detail {
 
+class ModelStore;
+
 class ActivationCheck {
 public:
     explicit ActivationCheck(Verdict& verdict) : verdict_(verdict) {}
@@ -16,8 +18,8 @@ public:
     void wakes(GrainActivation& grain);
     void takes(GrainActivation& grain);
 
-    /// The rows of the store, or null in a world without a cluster.
-    std::map<StoreKey, StoreRow> const* rows = nullptr;
+    /// The store of the cluster, or null outside a world.
+    ModelStore* store = nullptr;
 
 private:
     Verdict& verdict_;

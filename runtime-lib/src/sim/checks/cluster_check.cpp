@@ -18,7 +18,7 @@ void ClusterCheck::check_members()
     std::set<StoreKey> served;
     for (std::size_t const number : world_.living()) {
         Lease const& lease = world_.member(number).placement().lease;
-        if (lease.is_held()) {
+        if (lease.is_held() && !world_.store().is_split_off(lease.holder())) {
             verdict.record_violation(
                 duplicate_activation(served, world_.member(number).placement()));
         }
