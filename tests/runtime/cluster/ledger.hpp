@@ -156,7 +156,10 @@ inline janus::Behaviour Ledger::run(janus::Mailbox<LedgerMsg>& inbox)
 {
     for (;;) {
         LedgerMsg& message = co_await inbox.next();
-        observer->on_message();
+        // A callback belongs to the turn that it interrupts, so it may begin without a lease.
+        if (janus::which(message) != LedgerMsg::Case::Ping) {
+            observer->on_message();
+        }
         if (janus::which(message) == LedgerMsg::Case::Add) {
             add(janus::as<LedgerMsg::Add>(message));
         } else if (janus::which(message) == LedgerMsg::Case::Tick) {
