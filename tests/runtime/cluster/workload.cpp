@@ -347,12 +347,15 @@ private:
         while (keeps_calling(node) && now() < last_fault_) {
             bool const is_slow = slow_job_ < slow_jobs.size() && one_in(2);
             std::int64_t const key = is_slow ? key_for(slow_jobs[slow_job_]) : any_key(probing);
-            janus::String const target(World::name_of(any_node()));
+            std::size_t const target = any_node();
+            janus::String const name(World::name_of(target));
             Duration const begun = now();
             for (bool is_busy = true; is_busy && keeps_calling(node);) {
-                auto migrating = janus::cluster::migrate(janus::grain<Ledger>(key), target);
+                auto migrating = janus::cluster::migrate(janus::grain<Ledger>(key), name);
                 auto const result = co_await migrating;
-                is_busy = result.is_error() && result.error().name() == "busy";
+                // A draining node refuses every grain, so there is no point in asking again.
+                is_busy = result.is_error() && result.error().name() == "busy" &&
+                          !draining_since_.contains(target);
                 availability_.update();
                 if (std::min(now() - begun, availability_.undisturbed_time()) >
                         limit + (is_slow ? Ledger::slow_turn : Duration()) &&
