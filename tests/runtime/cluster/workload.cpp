@@ -357,7 +357,8 @@ private:
                 is_busy = result.is_error() && result.error().name() == "busy" &&
                           !draining_since_.contains(target);
                 availability_.update();
-                if (std::min(now() - begun, availability_.undisturbed_time()) >
+                if (std::min({now() - begun, availability_.undisturbed_time(),
+                              availability_.promised_time(node)}) >
                         limit + (is_slow ? Ledger::slow_turn : Duration()) &&
                     !availability_.was_any_locked()) {
                     report(fmt::format("the migration of Ledger({}) at {} ms takes too long", key,
