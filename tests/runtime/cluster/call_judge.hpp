@@ -45,7 +45,7 @@ public:
         Duration const promised =
             is_locked(call) ? Duration() : availability_.promised_time(call.node);
         if (now > call.begun + call.timeout + max_lateness &&
-            last_frozen_[call.node] < call.begun) {
+            !was_frozen_since(call.node, call.begun)) {
             report(describe(call) + " has outlasted its deadline");
         }
         if (std::min(now - call.first_attempt, promised) >= call.allowance) {
@@ -57,6 +57,10 @@ public:
     }
 
     void on_frozen(std::size_t node) { last_frozen_[node] = availability_.now(); }
+    bool was_frozen_since(std::size_t node, Duration time) const
+    {
+        return last_frozen_.contains(node) && last_frozen_.at(node) >= time;
+    }
 
     // -- the account of messages. Each caller must use a grain sequentially.
 

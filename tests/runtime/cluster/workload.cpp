@@ -373,8 +373,13 @@ private:
     // The supervised grain never fails, so every restart is a mistake.
     janus::Behaviour supervise(std::size_t node)
     {
+        Duration const begun = now();
         auto starting = janus::start<LedgerKeeper>();
         janus::SupervisorRef const keeper = co_await starting;
+        if (judge_.was_frozen_since(node, begun) &&
+            now() - begun >= LedgerKeeper().children()[0].start_limit()) {
+            co_return; // the start timeout also runs while the node is suspended
+        }
         while (keeps_calling(node)) {
             if (!keeper.is_alive() || keeper.status()[0].restarts != 0) {
                 report("a supervisor on " + World::name_of(node) + " has counted a failure");
