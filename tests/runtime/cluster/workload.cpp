@@ -315,6 +315,10 @@ private:
             janus::grain<Ledger>(call.key).ask(LedgerMsg::Add{caller, serial, {}}, call.timeout);
         janus::Result<std::int64_t> const reply = co_await asking;
         --open_calls_[call.node];
+        // The sends of a long outage are committed one by one, which can outlast any allowance.
+        if (call.key < probing.first_key || call.key == listener_key) {
+            call.first_attempt = std::max(call.first_attempt, last_counted_[call.key]);
+        }
         judge_.on_end(call, reply.is_ok() ? janus::none : janus::Option(reply.error()));
         if (reply.is_ok()) {
             judge_.on_counts(counted, *reply);
@@ -419,6 +423,7 @@ private:
     }
     void on_counted(std::int64_t key, std::int64_t total) override
     {
+        last_counted_[key] = now();
         if (key < probing.first_key && has_any({"migrate"}) && !has_any({"failover"})) {
             janus::grain<Ledger>(listener_key).tell(LedgerMsg::Add{1'000 + key, total, {}});
         }
@@ -437,6 +442,7 @@ private:
     std::set<std::size_t> started_;
     std::map<std::size_t, int> open_calls_;
     std::map<std::size_t, Duration> draining_since_;
+    std::map<std::int64_t, Duration> last_counted_; // by key
     std::vector<std::string> log_;
     bool is_over_ = false;
     bool awaits_reminder_ = false;
