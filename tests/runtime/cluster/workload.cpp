@@ -197,6 +197,7 @@ private:
         auto const is_calling = [this](std::size_t node) { return open_calls_[node] != 0; };
         while (is_sound() && std::ranges::any_of(world_.living(), is_calling)) {
             availability_.update();
+            log();
             world_.run_for(janus::milliseconds(100));
         }
     }
@@ -309,6 +310,7 @@ private:
     janus::Task<bool> add(Call call, std::int64_t caller, std::int64_t serial)
     {
         CallJudge::Counted const counted{caller, call.key, judge_.seen(call.key), serial != 0};
+        log();
         call.begun = now();
         ++open_calls_[call.node];
         auto asking =
