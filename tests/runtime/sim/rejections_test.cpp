@@ -183,7 +183,7 @@ TEST_CASE("no corrupt byte harms a node, before or after the handshake", "[world
                    "\x0A");
     for (std::string const& whole :
          {data, to_frame(probes) + to_frame(ProbeFrame{99, janus::Bytes("x")})}) {
-        for (std::size_t at = 0; at < whole.size(); ++at) {
+        for (std::size_t at = 0; at < whole.size(); at += JANUS_SANITIZED ? 7 : 1) {
             std::string damaged = whole;
             damaged[at] = static_cast<char>(damaged[at] ^ (1 << at % 8));
             Impostor other; // a new peer, because a damaged `attempt` would lock the old one out

@@ -132,10 +132,11 @@ TEST_CASE("an actor that has ended stays dead when a node joins", "[world]")
 }
 
 // Asks, monitors and links across nodes while faults are injected. Returns the first violated
-// invariant in 100 seeds.
+// invariant in 100 seeds, or in fewer under a sanitizer, where each takes much longer.
 static std::string first_violation(std::optional<janus::detail::PlantedBug> planted)
 {
-    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    std::uint64_t const seeds = JANUS_SANITIZED && !planted ? 15 : 100;
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         std::vector<std::string> notes;
         Cluster sim(seed, 3, "mild,crash", planted);
         std::array const far{sim.on_node(1), sim.on_node(2)};
