@@ -88,7 +88,8 @@ void Subscription::on_ended(ExitReason const& reason)
 void Subscription::release(RouteContext& context) const
 {
     context.send(id_, {GrainControl::release});
-    if (context.is_watched()) {
+    // A monitor that has just fired may be set again at any moment, as a supervisor does.
+    if (context.is_watched() || is_watching_) {
         context.pending().unwatched_since = epoch_;
     }
 }
