@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include <array>
 #include <future>
 #include <memory>
 #include <random>
@@ -311,6 +312,28 @@ TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store
     CHECK(commit(*other, write_of(key, 1, 2, "two")).status == StoreStatus::done);
     other->renew_owner();
     CHECK(commit(*other, write_of(key, 2, 2, "late")).status == StoreStatus::conflict);
+}
+
+// The target of a migration accepts the transferred mailbox only if the epoch has risen by one.
+TEMPLATE_TEST_CASE("each claim raises the epoch by one, whether or not the row has been written",
+                   "[store]", ModelProvider, SqliteProvider, PostgresqlServer)
+{
+    TestType provider;
+    std::array const stores{provider.open(), provider.open()};
+    StoreKey const key{"m.Account", "k"};
+    std::uint64_t const first_written_epoch = 3;
+    std::uint64_t owner = 0;
+    for (std::uint64_t epoch = 1; epoch <= 5; ++epoch) {
+        Store& target = *stores[epoch % 2];
+        Store& source = *stores[1 - epoch % 2];
+        janus::StoreClaim const claim{key, owner, epoch - 1, target.owner()};
+        CHECK(result_of<LoadResult>(source, &Store::claim, claim).row.epoch == epoch);
+        CHECK(result_of<LoadResult>(target, &Store::locate, key).row.epoch == epoch);
+        if (epoch == first_written_epoch) {
+            CHECK(commit(target, write_of(key, 0, epoch, "a")).status == StoreStatus::done);
+        }
+        owner = target.owner();
+    }
 }
 
 TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", SqliteProvider,

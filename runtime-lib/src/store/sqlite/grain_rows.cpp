@@ -56,8 +56,9 @@ GrainRows::GrainRows(StoreFile& file)
       copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
                                         " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
       empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
-      claimant_(file.connection(), "SELECT owner FROM claims WHERE type = ?1 AND key = ?2"),
-      claim_(file.connection(), "REPLACE INTO claims (type, key, owner) VALUES (?1, ?2, ?3)"),
+      claimant_(file.connection(), "SELECT owner, epoch FROM claims WHERE type = ?1 AND key = ?2"),
+      claim_(file.connection(),
+             "REPLACE INTO claims (type, key, owner, epoch) VALUES (?1, ?2, ?3, ?4)"),
       release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
       pieces_(file.connection(),
               "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
@@ -92,12 +93,10 @@ LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
     if (claim.only_if_owner_dead && former != 0 && file_.is_alive(former)) {
         return {StoreStatus::elsewhere, {}, file_.process_id(former)};
     }
-    if (row.etag != 0) {
-        run(bind_key(take_over_, claim.key).bind(3, row.owner).bind(4, ++row.epoch));
-    } else {
-        row.epoch = 1;
-        run(bind_key(claim_, claim.key).bind(3, row.owner));
-    }
+    ++row.epoch;
+    run(bind_key(row.etag != 0 ? take_over_ : claim_, claim.key)
+            .bind(3, row.owner)
+            .bind(4, row.epoch));
     return {StoreStatus::done,
             claim.to == own_number() ? with_pieces(claim.key, std::move(row)) : std::move(row)};
 }
@@ -188,12 +187,10 @@ StoreRow GrainRows::locate(StoreKey const& key)
 
 StoreRow GrainRows::read_without_pieces(StoreKey const& key)
 {
-    StoreRow row;
     if (!bind_key(select_, key).step()) {
-        row.owner = static_cast<std::uint64_t>(claimant(key));
-        row.epoch = row.owner != 0 ? 1 : 0;
-        return row;
+        return read_claim(key);
     }
+    StoreRow row;
     row.etag = static_cast<std::uint64_t>(select_.number(0));
     row.epoch = static_cast<std::uint64_t>(select_.number(1));
     row.owner = static_cast<std::uint64_t>(select_.number(2));
@@ -220,11 +217,15 @@ StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
     return row;
 }
 
-std::int64_t GrainRows::claimant(StoreKey const& key)
+StoreRow GrainRows::read_claim(StoreKey const& key)
 {
-    std::int64_t const owner = bind_key(claimant_, key).step() ? claimant_.number(0) : 0;
+    StoreRow row;
+    if (bind_key(claimant_, key).step()) {
+        row.owner = static_cast<std::uint64_t>(claimant_.number(0));
+        row.epoch = static_cast<std::uint64_t>(claimant_.number(1));
+    }
     claimant_.reset();
-    return owner;
+    return row;
 }
 
 bool GrainRows::run(SqliteStatement& statement)

@@ -45,8 +45,8 @@ private:
     // false if the general path is needed.
     bool try_fast_write(StoreWrite const& write);
     std::int64_t& cached_row_id(StoreKey const& key);
-    // Returns the owner of the grain's claim, or 0 if there is no claim.
-    std::int64_t claimant(StoreKey const& key);
+    // Returns the owner and the epoch of a grain that was never stored, or zeros without a claim.
+    StoreRow read_claim(StoreKey const& key);
     // Returns true if the statement has changed a row.
     bool run(SqliteStatement& statement);
 

@@ -157,6 +157,10 @@ void StoreFile::add_optional_columns()
     connection_.run("CREATE TABLE IF NOT EXISTS claims ("
                     " type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,"
                     " PRIMARY KEY (type, key)) WITHOUT ROWID");
+    if (connection_.number("SELECT count(*) FROM pragma_table_info('claims')"
+                           " WHERE name = 'epoch'") == 0) {
+        connection_.run("ALTER TABLE claims ADD COLUMN epoch INTEGER NOT NULL DEFAULT 1");
+    }
     if (connection_.number("SELECT count(*) FROM pragma_table_info('processes')"
                            " WHERE name = 'program'") == 0) {
         connection_.run("ALTER TABLE processes ADD COLUMN program TEXT");
