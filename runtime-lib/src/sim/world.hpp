@@ -91,6 +91,8 @@ public:
     {
         network_.cut(from, to, time);
     }
+    // Returns whether a fault is about to begin, at the present time. `heal` does not prevent it.
+    bool is_fault_due() const noexcept { return timeline_.next_fault() <= timeline_.now(); }
     // Ends all faults that last for some time.
     void heal();
     SimNetwork& network() noexcept { return network_; }

@@ -135,7 +135,7 @@ private:
     bool has_recovered()
     {
         return !world_.network().has_cuts() && !world_.store().has_faults() &&
-               world_.frozen().empty() && world_.is_stable() &&
+               world_.frozen().empty() && !world_.is_fault_due() && world_.is_stable() &&
                std::ranges::none_of(world_.living(),
                                     [&](auto node) { return world_.store().is_behind(node); });
     }
