@@ -89,6 +89,10 @@ run test --sim --nodes 3 --seeds 3 --faults yield,wake,late "$here/cluster.jan"
 expect_code 0
 [[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
 
+run test --sim --nodes 3 --seeds 3 --faults yield,wake,late "$here/rebalancing.jan"
+expect_code 0
+[[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
+
 # One program has a grain and its renamed successor (`@was`). The successor must not release the
 # other grain's row.
 run run "$here/../run/stored_by_another_version.jan" -- --sim --nodes 3 --faults mild --seed 7

@@ -180,6 +180,7 @@ template <> struct janus::actor_traits<shop::Shop> {
     using key = std::tuple<janus::String, std::int64_t>;
     static constexpr std::uint32_t revision = 1;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};
+    static constexpr bool has_transient_state = true;
     static constexpr std::array<std::string_view, 2> writing_messages{
         "StockMsg.Add",
         "StockMsg.Take"};

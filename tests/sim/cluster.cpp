@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "../runtime/cluster/rooms.hpp"
 #include "../runtime/cluster/upgrade.hpp"
 #include "../runtime/cluster/workload.hpp"
 #include "program/number_option.hpp"
@@ -12,10 +13,17 @@ namespace {
 
 // Each of these seeds also runs two versions of a program side by side.
 constexpr std::uint64_t upgrade_every = 10;
+// Each of these seeds also runs the workload for rebalancing, which takes longer.
+constexpr std::uint64_t rooms_every = 25;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
 {
+    if (seed % rooms_every == 0) {
+        if (std::string const found = world_test::run_rooms(seed, planted, log); !found.empty()) {
+            return "with rebalancing, " + found;
+        }
+    }
     std::string const problem = world_test::run_workload(seed, planted, log);
     if (!problem.empty() || seed % upgrade_every != 0) {
         return problem;

@@ -175,6 +175,7 @@ grain: values codec json seams memory scheduler message actor task store
 transport: platform seams
 membership: values codec seams message task store peer
 placement: values seams message actor task grain peer membership
+rebalancing: values message task grain peer membership placement
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
@@ -182,7 +183,7 @@ http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement http
+node: platform membership placement rebalancing http
 program: values seams observe scheduler message actor store grain transport sim node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.

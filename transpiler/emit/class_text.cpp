@@ -200,11 +200,14 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (!actor.capabilities.empty()) {
         facts += names_text("requires_capabilities", actor.capabilities);
     }
-    if (actor.may_keep_replies) {
-        facts += "static constexpr bool may_keep_replies = true;\n";
+    if (actor.has_transient_state) {
+        facts += "static constexpr bool has_transient_state = true;\n";
     }
     if (actor.is_movable) {
         facts += "static constexpr bool is_movable = true;\n";
+    }
+    if (actor.is_pinned) {
+        facts += "static constexpr bool is_pinned = true;\n";
     }
     if (!actor.writing_messages.empty()) {
         facts += names_text("writing_messages", actor.writing_messages);

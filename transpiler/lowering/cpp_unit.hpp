@@ -123,9 +123,10 @@ struct Actor {
     std::string inbox;               // the name of the parameter of `run`
     bool grain = false;
     bool durable = false;
-    bool may_keep_replies = false; // the grain has a field that can hold a `Reply`
-    bool is_movable = false;       // @placement(.movable)
-    std::string key;               // the types of a grain's key, separated by commas
+    bool has_transient_state = false; // a migration would reset a variable, or drop a `Reply`
+    bool is_movable = false;          // @placement(.movable)
+    bool is_pinned = false;           // @placement(.pinned)
+    std::string key;                  // the types of a grain's key, separated by commas
     std::vector<std::string> capabilities;
     std::vector<std::string> mailbox; // options that are not the default: ".capacity = 100"
     std::string reductions;

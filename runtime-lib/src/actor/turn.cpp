@@ -16,6 +16,7 @@
 #include "actor/lifecycle.hpp"
 #include "actor/signal_body.hpp"
 #include "actor/signals.hpp"
+#include "actor/turn_sampler.hpp"
 #include "message/backpressure.hpp"
 #include "message/in_place.hpp"
 #include "message/observer.hpp"
@@ -444,13 +445,18 @@ void run_turns(Runtime& runtime, Worker& worker)
 {
     Observer* const observer = runtime.observer();
     Observing const observing(observer);
+    // One countdown serves both the sampler and the observer, so that a turn pays for one check.
+    TurnSampler sampler(runtime, observer != nullptr);
+    std::uint32_t countdown = 1;
     while (Runnable* const next = runtime.next(worker)) {
         Cell& cell = static_cast<Cell&>(*next);
-        if (observer == nullptr) [[likely]] {
+        if (--countdown != 0) [[likely]] {
             run_turn(cell);
+        } else if (observer == nullptr) {
+            countdown = sampler.run_turn(cell);
         } else {
             MeasuredTurn const measured(*observer, cell);
-            run_turn(cell);
+            countdown = sampler.run_turn(cell);
         }
     }
 }

@@ -123,6 +123,9 @@ Saving Grain::save_last()
 
 void Grain::finish_deactivation()
 {
+    if (GrainRoute* const route = activation_->route(); route != nullptr && route->is_migrating()) {
+        route->transferred_state() = state_to_transfer(*activation_);
+    }
     // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
     current().effects = nullptr;
 }

@@ -26,6 +26,8 @@ public:
 
     // -- While the grain is inactive
 
+    /// Returns the reminders that the next activation is expected to start with, or null.
+    Reminders const* kept() const { return alarm_ ? &alarm_->stored : nullptr; }
     /// Reports that the reminder scan has found the grain's row overdue.
     void note_overdue_row();
     /// Returns true once when the grain should be activated to look at its reminders.

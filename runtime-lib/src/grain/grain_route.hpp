@@ -6,6 +6,7 @@
 #include <janus/store.hpp>
 
 #include "grain/grain_activation.hpp"
+#include "grain/transferred_state.hpp"
 #include "message/grain_directory.hpp"
 #include "message/recent_receivers.hpp"
 
@@ -49,6 +50,8 @@ public:
     virtual bool try_begin_migration() = 0;
     // Returns the name of the node that the grain is migrating to.
     virtual Option<String> destination() const = 0;
+    /// Returns whether a migration has begun, for which the grain is deactivating.
+    virtual bool is_migrating() const = 0;
 
     // -- At any time
     /// Returns whether no migration and no lookup is in progress.
@@ -56,6 +59,8 @@ public:
     /// Returns whether the route's state is invalid. The grain's next turn then resets it.
     virtual bool is_lost() const = 0;
     virtual RecentReceivers& receivers() = 0;
+    /// Holds the grain's state from a deactivation for a migration until the next activation.
+    virtual std::unique_ptr<TransferredState>& transferred_state() = 0;
     virtual void on_control(GrainControl const& control) = 0;
     virtual void accept_transferred(OwnedEnvelope message) = 0;
     // Called when an incarnation ends, or when an inactive grain is killed.

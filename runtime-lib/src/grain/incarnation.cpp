@@ -14,6 +14,7 @@
 #include "message/admitted_mark.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "message/turn_sample.hpp"
 
 namespace janus::detail {
 
@@ -69,6 +70,10 @@ try {
 void Incarnation::restore()
 try {
     restore_state(grain_, std::get<LoadedRow>(*load_), state_);
+    if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
+        restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
+                                  std::get<LoadedRow>(*load_), state_);
+    }
     reminders_.restore(state_);
 } catch (...) {
     record_failure();
@@ -86,7 +91,10 @@ try {
     idle_.start();
     StoreRow& row = std::get<LoadedRow>(*load_).result.row;
     GrainType const& type = grain_.type();
-    if (row.bytes.size() >= StoredState::huge && row.revision == type.revision && !has_tasks()) {
+    if (std::get<LoadedRow>(*load_).is_baseline_set) {
+        // The state has come with a migration, and differs from the row by unsaved changes.
+    } else if (row.bytes.size() >= StoredState::huge && row.revision == type.revision &&
+               !has_tasks()) {
         state_.row.contents.adopt(state_, std::move(row.bytes));
     } else if (type.persist != Persist::never) {
         state_.row.contents.begin(state_, row.bytes);
@@ -316,6 +324,9 @@ Incarnation::Step Incarnation::step_to_next_message(bool may_hibernate)
     if (has_message(cell)) {
         idle_.begin_message();
         committer_.begin_message(!is_ask(*cell.queue));
+        if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
+            ++sampled_turn->messages_taken;
+        }
         return Step::proceed;
     }
     if (grain_.phase() != Phase::running) {

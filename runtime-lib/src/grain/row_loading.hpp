@@ -13,6 +13,7 @@ namespace janus::detail {
 struct LoadedRow {
     LoadResult result;
     std::string dropped_field = {}; ///< A field that the row's newer revision no longer has.
+    bool is_baseline_set = false;   ///< `StoredState::begin` has been called for the row.
 };
 
 /// Loads the grain's row, and repeats each request after transient failures. Any status but `done`

@@ -9,6 +9,7 @@
 #include "message/delivery.hpp"
 #include "message/inbox_level.hpp"
 #include "message/recent_receivers.hpp"
+#include "message/turn_sample.hpp"
 
 namespace janus::detail {
 
@@ -17,6 +18,9 @@ void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted
     ReplySlot const* const slot = request_slot(envelope->slot);
     if (receivers != nullptr && (slot == nullptr || !slot->operations->is_request)) {
         receivers->add(to);
+    }
+    if (sampled_turn != nullptr) [[unlikely]] {
+        sampled_turn->add_receiver(to);
     }
     effects_.push_back(Effect{to, envelope, nullptr, is_admitted});
 }

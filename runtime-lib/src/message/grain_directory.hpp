@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include <janus/bytes.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/protocols.hpp>
 #include <janus/option.hpp>
@@ -39,7 +40,9 @@ struct GrainControl {
         kill,
         halt,    // from a supervisor; see GrainActivation::halt
         migrate, // to `node`
-        overdue  // from the reminder scan: the row shows a reminder that should have fired
+        overdue, // from the reminder scan: the row shows a reminder that should have fired
+        // This carries a piece of a TransferredState to the target, before `transferred`.
+        state
     };
 
     std::uint8_t kind = 0;
@@ -50,6 +53,9 @@ struct GrainControl {
     bool only_if_hosted = false;    // in `subscribe`: do not look the grain up
     bool activates = false;         // in `offer`: activate the grain even without a message
     bool is_target_too_old = false; // in the reply to `migrate`
+    bool is_requested = false;      // in `offer`: the program or an operator has chosen the target
+    std::uint32_t revision = 0;     // in `state`
+    Bytes bytes = {};               // in `state`
     std::uint64_t from = 0;         // the sending node, which the receiver fills in
 };
 

@@ -37,6 +37,7 @@ class NodeNetwork;
 class Observer;
 class RemoteActors;
 class RootSupervisors;
+class TurnSamples;
 
 class Runtime final : public Scheduler, public ReplyListener {
 public:
@@ -128,6 +129,8 @@ public:
     List<String> trusted_proxies; // this field and the next are copied from `Options`
     bool uses_forwarded_header = false;
     Metrics metrics;
+    // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
+    std::atomic<TurnSamples*> turn_samples{nullptr};
 
     // The first user starts the network under the lock, because most programs need not even link
     // it.

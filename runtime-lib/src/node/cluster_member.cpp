@@ -11,8 +11,7 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
       network_(options, net,
                [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); }),
       lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
-      placement_(host, peers_, lease_), drain_(placement_), rebalancer_(placement_),
-      operator_commands_(placement_),
+      placement_(host, peers_, lease_), drain_(placement_), operator_commands_(placement_),
       // In a simulation, routine lines would only bury the program's own output.
       log_(runtime_, network_.is_simulated() ? LogLevel::debug : LogLevel::info)
 {}
@@ -32,7 +31,8 @@ void ClusterMember::start()
     membership_->add_listener(watchers_);
     network_.net().after(0, [this] {
         membership_->start();
-        rebalancer_.start();
+        balancer_.start();
+        leveller_.start();
     });
 }
 

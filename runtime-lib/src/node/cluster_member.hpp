@@ -12,7 +12,7 @@
 #include "node/membership_log.hpp"
 #include "placement/drain.hpp"
 #include "placement/operator_commands.hpp"
-#include "placement/rebalancer.hpp"
+#include "rebalancing/leveller.hpp"
 
 namespace janus::detail {
 
@@ -68,7 +68,8 @@ private:
     Peers peers_;
     Placement placement_;
     Drain drain_;
-    Rebalancer rebalancer_;
+    LoadBalancer balancer_{placement_};
+    Leveller leveller_{placement_, balancer_};
     OperatorCommands operator_commands_;
     MembershipLog log_;
     ClusterWatchers watchers_;

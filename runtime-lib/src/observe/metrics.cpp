@@ -43,6 +43,7 @@ Metrics::Metrics()
                   MetricLabel{"outcome", {"migrated", "busy", "failed"}}}),
       migration_frozen(registry_, "janus_migration_frozen_seconds",
                        "Time for which a migration holds back new messages to its grain."),
+      load(registry_, "janus_load_cores", "Load of this node as rebalancing estimates it."),
       reminder_delay(registry_, "janus_reminder_delay_seconds",
                      "Time from when a reminder is due until it fires.")
 {}

@@ -35,6 +35,7 @@ public:
     CounterMetric<2> activations; ///< by type and outcome
     CounterMetric<2> migrations;  ///< by reason and outcome
     HistogramMetric migration_frozen;
+    GaugeMetric<0> load;
     HistogramMetric reminder_delay;
 };
 

@@ -34,7 +34,8 @@ enum class FrameKind : std::uint8_t {
     cancel,
     piece, // a part of a frame that is too large to send at once
     watch,
-    ended
+    ended,
+    exchange // see rebalancing/exchange_frame.hpp
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -181,6 +182,9 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("only_if_hosted", control.only_if_hosted);
         archive& boost::serialization::make_nvp("activates", control.activates);
         archive& boost::serialization::make_nvp("is_target_too_old", control.is_target_too_old);
+        archive& boost::serialization::make_nvp("is_requested", control.is_requested);
+        archive& boost::serialization::make_nvp("revision", control.revision);
+        archive& boost::serialization::make_nvp("bytes", control.bytes);
     }
 };
 

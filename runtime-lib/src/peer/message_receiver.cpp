@@ -8,6 +8,7 @@
 #include "message/delivery.hpp"
 #include "message/grain_directory.hpp"
 #include "message/simulation_observer.hpp"
+#include "message/turn_sample.hpp"
 #include "peer/exported_actors.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_codec.hpp"
@@ -52,6 +53,11 @@ void MessageReceiver::on_message(std::string_view frame)
     if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
         sim_observer->arrives({context_.node, context_.self, to, *message.envelope, content,
                                last_.head.is_transferred});
+    }
+    if (sampled_turn != nullptr) [[unlikely]] {
+        sampled_turn->other_node = context_.node;
+        ++sampled_turn->remote_messages;
+        sampled_turn->add_receiver(to);
     }
     deliver(message.envelope);
 }

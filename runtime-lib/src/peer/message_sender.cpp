@@ -7,6 +7,7 @@
 #include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
 #include "message/simulation_observer.hpp"
+#include "message/turn_sample.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"
 
@@ -26,6 +27,10 @@ void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options
     if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
         sim_observer->departs(
             {context_.self, context_.node, to, *envelope, message.bytes, options.is_transferred});
+    }
+    if (sampled_turn != nullptr) [[unlikely]] {
+        sampled_turn->other_node = context_.node;
+        ++sampled_turn->remote_messages;
     }
     calls_.add(std::move(message.calls));
     List<ActorName> callers;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actor/cold_state.hpp"
+#include "message/turn_sample.hpp"
 #include "task/task_group.hpp"
 
 namespace janus::detail {
@@ -35,14 +36,14 @@ void claim_former_name(Store& store, std::shared_ptr<MembershipView const> membe
     });
 }
 
-// Returns whether the grain holds a monitor, link, task, timer or reply, which would end with its
-// activation. A field that can hold a reply is assumed to hold one.
+// Returns whether the grain holds a monitor, link, task, timer or transient field, which would end
+// with its activation.
 bool holds_resources(GrainActivation const& grain)
 {
     ColdState const& cold_state = *grain.cell().cold_state;
     auto const* const tasks = static_cast<TaskGroup const*>(cold_state.loose_tasks.get());
     return grain.is_active() &&
-           (grain.type().may_keep_replies || !cold_state.watching.empty() ||
+           (grain.type().has_transient_state || !cold_state.watching.empty() ||
             !cold_state.resources.have_ended() || (tasks != nullptr && !tasks->is_empty()));
 }
 
@@ -144,11 +145,17 @@ void Hosting::request_migration(PlacementReason reason, NodeId target, ExchangeI
     JANUS_ASSERT(reason != PlacementReason::activation);
     JANUS_ASSERT(!migration_ || requester.number == 0);
     if (!migration_) {
-        migration_.reset(new Migration{reason, target, requester});
+        migration_.reset(new Migration{reason, target, requester, context_.now()});
     }
 }
 
-bool Hosting::may_migrate(PlacementReason reason) const
+bool Hosting::may_rebalance() const
+{
+    return type_.can_migrate && !type_.is_pinned && context_.now() >= rebalanced_from_ &&
+           (type_.is_movable || !holds_resources(context_.grain));
+}
+
+bool Hosting::may_migrate(PlacementReason reason)
 {
     // A subscriber that has ignored an earlier revocation would make this attempt time out too.
     bool const has_silent_subscriber =
@@ -158,23 +165,35 @@ bool Hosting::may_migrate(PlacementReason reason) const
     if (has_silent_subscriber) {
         return false;
     }
+    if (reason == PlacementReason::rebalance &&
+        (!may_rebalance() ||
+         context_.now() - migration_->requested_at > Migration::rebalance_timeout)) {
+        return false;
+    }
+    if (reason != PlacementReason::drain && !can_encode_state(context_.grain)) {
+        postpone_rebalancing();
+        return false;
+    }
     if (reason == PlacementReason::requested) {
         return type_.can_migrate;
-    }
-    if (reason == PlacementReason::rebalance &&
-        (!type_.can_migrate || (!type_.is_movable && holds_resources(context_.grain)))) {
-        return false;
     }
     return context_.now() >= paused_until_;
 }
 
 bool Hosting::try_begin_migration()
 {
+    if (sampled_turn != nullptr && sampled_turn->type == nullptr) [[unlikely]] {
+        sampled_turn->type = &type_;
+        sampled_turn->is_movable = may_rebalance();
+    }
     if (!migration_ || migration_->in_flight) {
         return migration_ != nullptr;
     }
     Placement& placement = context_.placement;
     auto const membership = placement.membership();
+    if (context_.grain.is_active() && transfers_state(type_)) {
+        revision_ = std::max(revision_, type_.revision); // the target must read the unsaved state
+    }
     HostQuery const query{type_, revision_, migration_->reason, migration_->target};
     NodeId const target =
         may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
@@ -206,6 +225,11 @@ void Hosting::pause_automatic_migrations()
 {
     // An attempt can hold the messages for a second, so the grain gets at least half of the time.
     paused_until_ = context_.now() + seconds(1);
+}
+
+void Hosting::postpone_rebalancing()
+{
+    rebalanced_from_ = context_.now() + RouteContext::retention_time;
 }
 
 } // namespace janus::detail

@@ -10,9 +10,13 @@ namespace janus::detail {
 
 /// A migration from its request until its end.
 struct Migration {
+    /// A request for rebalancing expires after this time, because the loads have then changed.
+    static constexpr Duration rebalance_timeout = seconds(2);
+
     PlacementReason reason;
     NodeId target = 0;      // 0 until the migration begins, unless the request names a node
     ExchangeId requester{}; // waits for the outcome
+    Duration requested_at{};
     bool was_active = false;
     std::optional<WorkCounter::Token> in_flight{}; // set when the migration begins
 };
@@ -54,6 +58,7 @@ public:
     void request_migration(PlacementReason reason, NodeId target = 0, ExchangeId requester = {});
     /// Returns the open request, or null.
     Migration const* migration() const { return migration_.get(); }
+    bool is_migrating() const { return migration_ && migration_->in_flight; }
     /// Chooses the target and returns true, after which the grain must deactivate. If the migration
     /// is impossible, declines the request and returns false. Call it only between two messages.
     bool try_begin_migration();
@@ -61,6 +66,8 @@ public:
     std::unique_ptr<Migration> take_migration();
     /// Lets the grain work for a while after a failed migration, unless the program asks again.
     void pause_automatic_migrations();
+    /// Exempts the grain from rebalancing for a minute, because it was put here on purpose.
+    void postpone_rebalancing();
 
 private:
     struct Subscriber {
@@ -69,7 +76,8 @@ private:
         bool is_revoked = false;
     };
 
-    bool may_migrate(PlacementReason reason) const;
+    bool may_rebalance() const;
+    bool may_migrate(PlacementReason reason);
 
     RouteContext& context_;
     // The destructor needs these two, and runs after the cell has been released.
@@ -82,7 +90,8 @@ private:
     std::vector<Subscriber> subscribers_;
     Option<ExitReason> recent_end_;
     std::unique_ptr<Migration> migration_;
-    Duration paused_until_; // for automatic migrations
+    Duration paused_until_;    // for automatic migrations
+    Duration rebalanced_from_; // rebalancing leaves the grain alone before this time
 };
 
 } // namespace janus::detail

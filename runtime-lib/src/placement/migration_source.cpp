@@ -45,11 +45,17 @@ PolledTask<Location> MigrationSource::run()
     Barrier::Token const barrier = std::make_shared<Barrier>(
         context_.placement, context_.address_on(offer_.node), offer_.number);
 
+    if (!context_.state) {
+        context_.state = state_to_transfer(context_.grain);
+    }
+
     // Revoke the subscriptions, and offer the grain to the target.
     hosting_->revoke_subscriptions();
     context_.send(offer_, {.kind = GrainControl::offer,
                            .epoch = epoch,
-                           .activates = migration_->was_active || context_.is_activation_wanted});
+                           .activates = migration_->was_active || context_.is_activation_wanted ||
+                                        context_.state != nullptr,
+                           .is_requested = migration_->reason == PlacementReason::requested});
     bool const skips_releases = runtime.should_inject(PlantedBug::leaves_early);
     auto const are_released = [&] { return skips_releases || !hosting_->has_subscribers(); };
     co_await context_.poll_until([&] { return has_target_replied() && are_released(); },
@@ -62,7 +68,8 @@ PolledTask<Location> MigrationSource::run()
     // All messages from other nodes are in the mailbox now. Later ones come from this node, and are
     // forwarded like any other once the grain has its new host.
     absorb(context_.cell());
-    if (has_message(context_.cell())) {
+    if (has_message(context_.cell()) || context_.state) {
+        transfer_state();
         transfer_mailbox();
         // There is no timeout, because the messages cannot be taken back.
         co_await context_.poll_until([&] { return has_target_replied(); });
@@ -86,9 +93,29 @@ PolledTask<Location> MigrationSource::run()
     NodeId const owner = co_await giving;
     finish(owner == offer_.node ? "migrated" : "failed", owner);
     if (owner != context_.self) {
+        context_.state.reset();
         context_.redirect_subscribers(owner);
+    } else if (context_.state) {
+        context_.request_activation();
     }
     co_return Unlocated{owner};
+}
+
+// The source keeps its copy of the state, in case the migration is aborted.
+void MigrationSource::transfer_state()
+{
+    constexpr std::size_t piece_size = std::size_t{1} << 20; // far below the limit of a frame
+    if (!context_.state) {
+        return;
+    }
+    std::string_view rest = context_.state->bytes;
+    do {
+        std::string_view const piece = rest.substr(0, piece_size);
+        context_.send(offer_, {.kind = GrainControl::state,
+                               .revision = context_.state->revision,
+                               .bytes = Bytes(piece)});
+        rest.remove_prefix(piece.size());
+    } while (!rest.empty());
 }
 
 void MigrationSource::transfer_mailbox()
@@ -132,7 +159,7 @@ Location MigrationSource::abort(std::string_view outcome)
 {
     finish(outcome, context_.self);
     hosting_->pause_automatic_migrations();
-    if (migration_->was_active) {
+    if (migration_->was_active || context_.state) {
         context_.request_activation();
     }
     return std::move(hosting_);

@@ -23,6 +23,7 @@ public:
 
 private:
     PolledTask<Location> run();
+    void transfer_state();
     void transfer_mailbox();
     PolledTask<NodeId> give_row_away(std::uint64_t epoch);
     Location abort(std::string_view outcome);

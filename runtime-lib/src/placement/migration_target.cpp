@@ -17,12 +17,12 @@ constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_m
 MigrationTarget::MigrationTarget(RouteContext& context, GrainControl const& offer,
                                  WorkCounter::Token const& in_flight)
     : context_(context), in_flight_(in_flight), offer_(ExchangeId::of(offer)),
-      source_epoch_(offer.epoch), task_(run(offer.activates))
+      source_epoch_(offer.epoch), task_(run(offer.activates, offer.is_requested))
 {
     JANUS_ASSERT(!context.grain.is_active());
 }
 
-PolledTask<Location> MigrationTarget::run(bool activates)
+PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
 {
     context_.reply(offer_, context_.self);
 
@@ -54,8 +54,12 @@ PolledTask<Location> MigrationTarget::run(bool activates)
     // If the grain had another host in between, it may have handled newer messages there.
     if (hosting_->epoch() == source_epoch_ + 1) {
         prepend_transferred_messages();
+        context_.state = std::move(state_);
     } else {
         discard_transferred_messages();
+    }
+    if (is_requested) {
+        hosting_->postpone_rebalancing();
     }
     if (activates) {
         context_.request_activation();
@@ -65,6 +69,19 @@ PolledTask<Location> MigrationTarget::run(bool activates)
     co_await context_.poll_until([&] { return may_proceed_; }, barrier_timeout);
     context_.retain_until = context_.now() + RouteContext::retention_time;
     co_return std::move(hosting_);
+}
+
+void MigrationTarget::on_control(GrainControl const& control)
+{
+    if (control.kind == GrainControl::proceed) {
+        may_proceed_ = true;
+    } else if (!context_.runtime().should_inject(PlantedBug::drops_transferred_state)) {
+        if (!state_) {
+            state_ = std::make_unique<TransferredState>();
+        }
+        state_->bytes += control.bytes.view();
+        state_->revision = control.revision;
+    }
 }
 
 // The transferred messages are older than any that wait here, and may exceed the mailbox's limits.

@@ -23,10 +23,11 @@ public:
     std::uint64_t source_epoch() const { return source_epoch_; }
 
     void add_transferred(OwnedEnvelope message) { transferred_.push_back(std::move(message)); }
-    void on_proceed() { may_proceed_ = true; }
+    /// Handles `state` and `proceed`.
+    void on_control(GrainControl const& control);
 
 private:
-    PolledTask<Location> run(bool activates);
+    PolledTask<Location> run(bool activates, bool is_requested);
     void prepend_transferred_messages();
     void discard_transferred_messages();
 
@@ -35,6 +36,7 @@ private:
     ExchangeId const offer_;
     std::uint64_t const source_epoch_;
     std::vector<OwnedEnvelope> transferred_;
+    std::unique_ptr<TransferredState> state_;
     bool may_proceed_ = false;
     std::unique_ptr<Hosting> hosting_;
     PolledTask<Location> task_;

@@ -146,6 +146,7 @@ bool Route::try_reset()
         subscription->report_lost_host(context_);
     }
     state_ = Unlocated{};
+    context_.state.reset();
     context_.redirect_subscribers(0);
     if (!is_same_member && context_.placement.has_been_active_as(context_.self)) {
         // Sends of this node's former grains would arrive after those from their next hosts.
@@ -288,6 +289,7 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
             context_.pending().commands.push_back(command); // it runs after that migration
             context_.wake_within(RouteContext::poll_interval);
         } else if (command.node == context_.self || command.node == 0) {
+            hosting.postpone_rebalancing();
             context_.reply(ExchangeId::of(command), context_.self);
         } else {
             hosting.request_migration(PlacementReason::requested, command.node,
@@ -374,6 +376,7 @@ void Route::on_control(GrainControl const& control)
         return on_ended(control);
     case GrainControl::offer:
         return on_offer(control);
+    case GrainControl::state:
     case GrainControl::transferred:
     case GrainControl::proceed:
         return on_migration_step(control);
@@ -469,7 +472,7 @@ void Route::on_migration_step(GrainControl const& control)
     if (control.kind == GrainControl::transferred) {
         context_.reply(ExchangeId::of(control), is_current ? context_.self : 0);
     } else if (is_current) {
-        target->on_proceed();
+        target->on_control(control);
     }
 }
 

@@ -22,7 +22,9 @@ public:
     Permit permit() override;
     bool try_begin_migration() override;
     Option<String> destination() const override;
+    bool is_migrating() const override { return active_hosting().is_migrating(); }
     RecentReceivers& receivers() override { return context_.receivers; }
+    std::unique_ptr<TransferredState>& transferred_state() override { return context_.state; }
     bool is_settled() const override;
     bool is_lost() const override;
     void on_control(GrainControl const& control) override;

@@ -90,6 +90,7 @@ public:
     GrainActivation& grain;
     NodeId self; // this node's member id when the route's state was established
     RecentReceivers receivers;
+    std::unique_ptr<TransferredState> state; // see GrainRoute::transferred_state
     /// The route does not release its subscription or its row before this time.
     Duration retain_until;
     bool is_activation_wanted = false; // even though there may be no message

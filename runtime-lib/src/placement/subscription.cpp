@@ -6,6 +6,7 @@
 #include "actor/lifecycle.hpp"
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
+#include "message/turn_sample.hpp"
 
 namespace janus::detail {
 
@@ -13,6 +14,9 @@ bool Subscription::forward(RouteContext& context)
 {
     // Watchers learn this late of a lost host, which is little beside the time to detect the loss.
     constexpr Duration watch_interval = milliseconds(250);
+    if (sampled_turn != nullptr) [[unlikely]] {
+        sampled_turn->other_node = id_.node;
+    }
     if (!context.is_needed()) {
         return true;
     }

@@ -33,6 +33,10 @@ enum class PlantedBug : std::uint8_t {
     ignores_pending_subscriber,
     overtakes_itself,
     misses_end_of_activation,
+    drops_transferred_state,
+
+    // -- rebalancing
+    ignores_load_of_target,
 
     // -- grain
     sends_before_commit,

@@ -7,6 +7,7 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/panic.hpp>
 
+#include "actor/turn_sampler.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 
@@ -121,6 +122,24 @@ TurnLimits SimExecutor::next_limits()
     return limits;
 }
 
+// Turns take no virtual time, so rebalancing sees a fixed cost for each turn, or for each message
+// of a grain. Remote messages have only the cost that the policy assumes.
+void SimExecutor::run_and_sample(Cell& cell, TurnLimits limits)
+{
+    constexpr Duration turn_cost = microseconds(10);
+    TurnSamples* const samples = cell.runtime->turn_samples.load();
+    if (samples == nullptr) {
+        return run_turn(cell, limits);
+    }
+    bool const is_program_turn = !is_housekeeping(cell);
+    TurnSample sample = run_sampled_turn(cell, limits);
+    sample.load_factor = load_factor;
+    if (is_program_turn && sample.other_node == 0) {
+        sample.cpu_time = turn_cost * std::max(sample.messages_taken, 1U);
+    }
+    samples->add(std::move(sample));
+}
+
 bool SimExecutor::run_one()
 {
     if (order_.is_empty()) {
@@ -141,7 +160,7 @@ bool SimExecutor::run_one()
     Address const running = address_of(cell);
     Observer* const own = cell.runtime->observer();
     Observing const observing(own != nullptr ? own : observer_);
-    run_turn(cell, has_whole_turns_ ? TurnLimits() : next_limits());
+    run_and_sample(cell, has_whole_turns_ ? TurnLimits() : next_limits());
     if (after_turn_) {
         after_turn_();
     }

@@ -66,11 +66,14 @@ public:
     Duration last_program_turn() const noexcept { return last_program_turn_; }
 
     World* world = nullptr; // the owner of this executor, if it belongs to a world
+    // Rebalancing multiplies all loads by this, so that a test gets a high load from few turns.
+    std::uint32_t load_factor = 1;
 
 private:
     std::size_t node_of(Runtime const* runtime);
     TurnLimits next_limits();
     bool run_one();
+    void run_and_sample(Cell& cell, TurnLimits limits);
     std::int64_t next_event() const noexcept;
     bool let_time_pass(std::int64_t limit);
     void advance_to(std::int64_t nanoseconds);

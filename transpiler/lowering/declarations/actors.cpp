@@ -115,8 +115,8 @@ private:
             member.type += " const";
         }
         made_.durable = made_.durable || (actor_.grain && member.stored);
-        made_.may_keep_replies = made_.may_keep_replies ||
-                                 (actor_.grain && !member.stored && may_hold_reply(field.type));
+        made_.has_transient_state |= actor_.grain && !member.stored && !member.session &&
+                                     (field.mutable_ || may_hold_reply(field.type));
         made_.state.push_back(std::move(member));
     }
 
@@ -342,6 +342,7 @@ private:
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
         }
         made_.is_movable = actor_.options.is_movable;
+        made_.is_pinned = actor_.options.is_pinned;
         made_.refuses_unknown = actor_.options.refuses_unknown;
         for (std::string_view const older : actor_.options.former_names) {
             made_.former_names.emplace_back(older);

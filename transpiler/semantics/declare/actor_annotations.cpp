@@ -218,9 +218,11 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         }
     } else if (name == "placement") {
         if (annotation.arguments.size() != 1) {
-            return wrong(annotation, "write `@placement(.movable)`");
+            return wrong(annotation, "write `@placement(.movable)` or `@placement(.pinned)`");
         }
-        actor_.options.is_movable = choose(first, annotation.span, {"movable"}).has_value();
+        auto const at = choose(first, annotation.span, {"movable", "pinned"});
+        actor_.options.is_movable = at == 0U;
+        actor_.options.is_pinned = at == 1U;
     } else if (!is_valid_stored_name(annotation_text(&annotation))) {
         wrong(annotation, fmt::format("write `@{}(\"module.Type\")`", name));
     } else if (name == "name") {

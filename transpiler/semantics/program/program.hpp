@@ -258,6 +258,7 @@ struct ActorOptions {
     std::optional<std::int64_t> persist_interval_ms;
     bool refuses_unknown = false;       // @evolve(.refuse)
     bool is_movable = false;            // @placement(.movable)
+    bool is_pinned = false;             // @placement(.pinned)
     MemoryTag memory = MemoryTag::none; // from `@memory`; the default for fields without a tag
     MailboxOptions mailbox;
     std::optional<std::int64_t> reductions; // from `@reductions`; loop iterations per turn

@@ -49,11 +49,12 @@ struct GrainType {
     std::span<std::string_view const> capabilities; // what a node must offer to host the grain
     // The messages, such as `AccountMsg.Deposit`, whose handlers may change stored fields.
     std::span<std::string_view const> writing_messages;
-    bool can_migrate;      // the row holds everything that the grain must keep
-    bool may_keep_replies; // some field can hold a `Reply`
-    bool is_movable;       // `@placement(.movable)`
-    bool hibernates;       // between messages, all of its state is in its object
+    bool can_migrate;         // a migration keeps everything that the grain must keep
+    bool has_transient_state; // a field that may matter is reset by a migration
+    bool is_movable;          // `@placement(.movable)`
+    bool hibernates;          // between messages, all of its state is in its object
     bool has_reminder_hook;
+    bool is_pinned; // `@placement(.pinned)`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

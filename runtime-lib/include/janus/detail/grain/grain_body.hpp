@@ -330,9 +330,11 @@ template <class T> constexpr std::span<std::string_view const> writing_messages_
 }
 
 template <class T>
-concept MayKeepReplies = actor_traits<T>::may_keep_replies;
+concept HasTransientState = actor_traits<T>::has_transient_state;
 template <class T>
 concept IsMovable = actor_traits<T>::is_movable;
+template <class T>
+concept IsPinned = actor_traits<T>::is_pinned;
 
 // A grain can hibernate if its `run` keeps nothing from one message to the next, because the
 // coroutine can then be destroyed and started again.
@@ -344,8 +346,6 @@ template <class T> constexpr bool can_migrate()
 {
     if constexpr (requires { typename SessionFields<T>; }) {
         return false;
-    } else if constexpr (requires { actor_traits<T>::persist; }) {
-        return actor_traits<T>::persist < Persist::manual;
     } else {
         return true;
     }
@@ -353,11 +353,11 @@ template <class T> constexpr bool can_migrate()
 
 template <class T>
 inline constexpr GrainType grain_type_of{
-    actor_traits<T>::name,    revision_of<T>(),  idle_timeout_of<T>(), persist_of<T>(),
-    persist_interval_of<T>(), unknown_of<T>(),   former_names_of<T>(), &make_grain_body<T>,
-    &key_text_of<T>,          &actor_kind<T>,    capabilities_of<T>(), writing_messages_of<T>(),
-    can_migrate<T>(),         MayKeepReplies<T>, IsMovable<T>,         Hibernates<T>,
-    HasReminderHook<T>};
+    actor_traits<T>::name,    revision_of<T>(),     idle_timeout_of<T>(), persist_of<T>(),
+    persist_interval_of<T>(), unknown_of<T>(),      former_names_of<T>(), &make_grain_body<T>,
+    &key_text_of<T>,          &actor_kind<T>,       capabilities_of<T>(), writing_messages_of<T>(),
+    can_migrate<T>(),         HasTransientState<T>, IsMovable<T>,         Hibernates<T>,
+    HasReminderHook<T>,       IsPinned<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

@@ -1,0 +1,100 @@
+#include "actor/turn_sampler.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "message/runtime.hpp"
+#include "seams/cpu_time.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A sample costs about 1.5 µs and each of its receivers about 30 ns, so these two intervals keep
+// the cost of sampling below 1 %.
+constexpr Duration sample_interval = microseconds(300);
+constexpr Duration interval_per_receiver = microseconds(5);
+// When turns suddenly become slow, the next sample is taken after this time instead of the gap. The
+// sampler looks at the clock once in `max_step` turns.
+constexpr Duration max_sample_interval = milliseconds(20);
+constexpr std::uint32_t max_step = 256;
+// A shorter turn cannot have been preempted, so its CPU time equals its duration.
+constexpr Duration min_preempted_time = microseconds(20);
+// One long turn among many short ones must not count as seconds of load.
+constexpr Duration max_weighted_time = milliseconds(250);
+
+} // namespace
+
+TurnSample run_sampled_turn(Cell& cell, TurnLimits limits) noexcept
+{
+    TurnSample sample;
+    sample.actor = address_of(cell);
+    sampled_turn = &sample;
+    run_turn(cell, limits);
+    sampled_turn = nullptr;
+    return sample;
+}
+
+TurnSampler::TurnSampler(Runtime& runtime, bool sees_every_turn)
+    : runtime_(runtime), max_step_(sees_every_turn ? 1 : max_step)
+{}
+
+std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
+{
+    TurnSamples* const samples = runtime_.turn_samples.load(std::memory_order_acquire);
+    if (samples == nullptr) {
+        detail::run_turn(cell);
+        turns_ = 0;
+        return step_ = max_step_;
+    }
+    turns_ += step_;
+    if (turns_ < gap_ &&
+        milliseconds(runtime_.coarse_milliseconds()) - sampled_at_ < max_sample_interval) {
+        detail::run_turn(cell);
+    } else {
+        TurnSample sample = measure(cell);
+        choose_gap(sample);
+        samples->add(std::move(sample));
+    }
+    return step_ = std::min(gap_ - turns_, max_step_);
+}
+
+// The clock of the CPU time is too slow for a short turn, and the ordinary clock would charge a
+// turn for the time in which its thread was preempted.
+TurnSample TurnSampler::measure(Cell& cell)
+{
+    Duration const cpu_time_before = thread_cpu_time();
+    std::int64_t const begun_ns = runtime_.elapsed_nanoseconds();
+    TurnSample sample = run_sampled_turn(cell);
+    Duration time = nanoseconds(runtime_.elapsed_nanoseconds() - begun_ns);
+    if (time >= min_preempted_time) {
+        time = std::min(time, thread_cpu_time() - cpu_time_before);
+    }
+    sample.weight = turns_;
+    sample.cpu_time =
+        std::min(time, nanoseconds(std::max(time, max_weighted_time).nanoseconds() / turns_));
+    return sample;
+}
+
+// The gap varies at random, because turns often repeat in a fixed cycle.
+void TurnSampler::choose_gap(TurnSample const& last)
+{
+    constexpr double decay = 0.875;
+    constexpr double max_mean_gap = 65'536;
+    Duration const now = nanoseconds(runtime_.elapsed_nanoseconds());
+    Duration const passed = std::min(now - std::exchange(sampled_at_, now), max_sample_interval);
+    recent_turns_ = recent_turns_ * decay + std::exchange(turns_, 0);
+    recent_nanoseconds_ = recent_nanoseconds_ * decay + static_cast<double>(passed.nanoseconds());
+
+    // One thread evaluates the samples of all workers, so many workers each take fewer.
+    std::int64_t const slowdown = std::max<std::int64_t>(std::ssize(runtime_.workers()) / 4, 1);
+    Duration const interval =
+        (sample_interval + interval_per_receiver * std::ssize(last.receivers)) * slowdown;
+    double const turns_in_interval =
+        static_cast<double>(interval.nanoseconds()) * recent_turns_ / (recent_nanoseconds_ + 1);
+    auto const mean = static_cast<std::uint32_t>(std::clamp(turns_in_interval, 1.0, max_mean_gap));
+    random_ = random_ * 6'364'136'223'846'793'005 + 1; // Knuth's linear congruential generator
+    gap_ = mean - mean / 2 + static_cast<std::uint32_t>(random_ >> 33) % (mean / 2 * 2 + 1);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,243 @@
+#include "rebalancing/load_balancer.hpp"
+
+#include <algorithm>
+
+#include "peer/peer.hpp"
+#include "placement/route.hpp"
+#include "rebalancing/conditions.hpp"
+#include "rebalancing/load_estimate.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration update_interval = seconds(1);
+// Together with a random delay of up to one update, this gives an invitation about every 2 s.
+constexpr Duration min_invitation_interval = seconds(1);
+// A history needs this time to have enough samples of the heavy grains.
+constexpr Duration min_history = seconds(2);
+// Both the reply to an invitation and the migrations may take this long.
+constexpr Duration step_timeout = Migration::rebalance_timeout;
+// Each migration adds a write, which a slower store should be spared.
+constexpr Duration max_store_delay = milliseconds(100);
+// A history is outdated once this share of the node's load has left.
+constexpr double max_shifted_share = 0.05;
+// A busy member invites each other member at least once in this time, multiplied by their number.
+constexpr Duration busy_time_per_member = seconds(10);
+constexpr double microcores_per_core = 1e6;
+
+} // namespace
+
+LoadBalancer::LoadBalancer(Placement& placement) : placement_(placement)
+{
+    placement.peers.frames().add<ExchangeFrame>([this](Peer& peer, ExchangeFrame const& frame) {
+        placement_.peers.net().after(
+            0, [this, sender = peer.context().node, frame] { on_frame(sender, frame); });
+    });
+}
+
+void LoadBalancer::start()
+{
+    Net& net = placement_.peers.net();
+    net.after(update_interval.millis(), [this] { start(); });
+    if (placement_.host.is_stopping()) {
+        return;
+    }
+    meter_.update();
+    if (meter_.history().load() >= negligible_load && meter_.now() >= next_invitation_at_) {
+        // Two nodes that invite each other at the same moment would both decline.
+        std::uint64_t const random = placement_.host.runtime().random().next();
+        net.after(static_cast<std::int64_t>(random >> 32) % update_interval.millis(),
+                  [this] { invite_next_member(); });
+    }
+}
+
+bool LoadBalancer::is_responsible_for(Address grain)
+{
+    // While the history is this short, heavy grains are not known yet or are still migrating.
+    constexpr Duration min_quiet_time = min_history * 3;
+    bool const is_busy = meter_.now() < busy_until_ || meter_.history().load() >= negligible_load;
+    return is_busy && (meter_.history().age() < min_quiet_time || meter_.is_heavy(grain));
+}
+
+bool LoadBalancer::is_ready()
+{
+    auto const membership = placement_.membership();
+    busy_until_ = meter_.now() + busy_time_per_member *
+                                     static_cast<std::int64_t>(membership->count(Member::active));
+    if (task_ || !may_rebalance(placement_) || is_being_upgraded(*membership)) {
+        return false;
+    }
+    meter_.update();
+    return meter_.history().age() >= min_history;
+}
+
+// A member that has lost the store looks idle, and would attract every grain.
+void LoadBalancer::invite_next_member()
+{
+    auto const membership = placement_.membership();
+    NodeId const self = placement_.lease.holder();
+    std::vector<NodeId> others;
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active && member.id != self &&
+            !placement_.overdue.contains(member.id)) {
+            others.push_back(member.id);
+        }
+    }
+    if (others.empty() || !is_ready()) {
+        return;
+    }
+    next_invitation_at_ = meter_.now() + min_invitation_interval;
+    exchange_ = {others[(self + ++invitations_) % others.size()], placement_.peers.new_number()};
+    task_ = run_as_source();
+    poll();
+}
+
+void LoadBalancer::on_frame(NodeId sender, ExchangeFrame const& frame)
+{
+    ExchangeId const exchange{sender, frame.exchange};
+    if (frame.step == ExchangeFrame::invite && is_ready()) {
+        exchange_ = exchange;
+        task_ = run_as_target();
+    } else if (frame.step == ExchangeFrame::invite) {
+        send(exchange, {.step = ExchangeFrame::decline});
+    } else if (task_ && exchange == exchange_) {
+        reply_ = frame;
+    } else if (frame.has_shifted_load) {
+        meter_.history().forget_origin(sender);
+    }
+    poll();
+}
+
+void LoadBalancer::poll()
+{
+    if (task_ && (placement_.host.is_stopping() || task_->poll())) {
+        task_.reset();
+        reply_.reset();
+    }
+    if (task_ && !std::exchange(is_poll_scheduled_, true)) {
+        placement_.peers.net().after(RouteContext::poll_interval.millis(), [this] {
+            is_poll_scheduled_ = false;
+            poll();
+        });
+    }
+}
+
+void LoadBalancer::send(ExchangeId exchange, ExchangeFrame frame)
+{
+    frame.exchange = exchange.number;
+    placement_.peers.send(exchange.node, frame);
+}
+
+PolledTask<> LoadBalancer::run_as_source()
+{
+    send(exchange_, {.step = ExchangeFrame::invite});
+    Duration const deadline = meter_.now() + step_timeout;
+    co_await until([&] { return reply_ || meter_.now() >= deadline; });
+    if (reply_ && reply_->step == ExchangeFrame::decline) {
+        co_return;
+    }
+    double const shifted_before = shifted_load_;
+    std::vector<Address> grains;
+    if (reply_ && reply_->step == ExchangeFrame::accept) {
+        grains = plan(*reply_);
+    }
+    if (!grains.empty()) {
+        auto checking = is_store_fast(grains.front());
+        bool const is_fast = co_await checking;
+        if (is_fast && may_rebalance(placement_)) {
+            auto migrating = migrate(std::move(grains));
+            co_await migrating;
+        } else {
+            shifted_load_ = shifted_before;
+        }
+    }
+    end_as_source();
+}
+
+PolledTask<> LoadBalancer::run_as_target()
+{
+    NodeLoad const own = meter_.node_load();
+    double const microcores = std::min<double>(own.load * microcores_per_core, UINT32_MAX);
+    send(exchange_, {.step = ExchangeFrame::accept,
+                     .load_microcores = static_cast<std::uint32_t>(microcores),
+                     .cores = static_cast<std::uint32_t>(own.cores)});
+    Duration const deadline = meter_.now() + step_timeout * 2;
+    co_await until([&] { return reply_ || meter_.now() >= deadline; });
+    if (!reply_ || reply_->has_shifted_load) {
+        meter_.restart();
+        shifted_load_ = 0;
+    }
+}
+
+std::vector<Address> LoadBalancer::plan(ExchangeFrame const& acceptance)
+{
+    auto const membership = placement_.membership();
+    Member const* const member = membership->find(exchange_.node);
+    LoadEstimate const estimate =
+        estimate_load(meter_.history(), exchange_.node, [&](GrainType const& type) {
+            return member != nullptr && member->revision_of(type.name) == type.revision;
+        });
+    NodeLoad target{acceptance.load_microcores / microcores_per_core,
+                    static_cast<double>(std::max(acceptance.cores, 1U))};
+    if (placement_.host.runtime().should_inject(PlantedBug::ignores_load_of_target)) {
+        target.load = 0;
+    }
+    MigrationPlan const planned = plan_migrations(estimate.graph, meter_.node_load(), target);
+    shifted_load_ += planned.load;
+    std::vector<Address> grains;
+    for (std::size_t const index : planned.grains) {
+        grains.push_back(estimate.addresses[index]);
+    }
+    return grains;
+}
+
+// The store has one queue for all requests, so the time to read any row shows its delay.
+PolledTask<bool> LoadBalancer::is_store_fast(Address grain)
+{
+    GrainName name = placement_.host.name_of(grain.generation);
+    auto const is_read = std::make_shared<std::atomic<bool>>(false);
+    placement_.host.store().locate(
+        {std::string(name.type), std::move(name.key)},
+        [is_read](LoadResult const& result) { *is_read = result.status == StoreStatus::done; });
+    Duration const deadline = meter_.now() + max_store_delay;
+    co_await until([&] { return *is_read || meter_.now() >= deadline; });
+    co_return is_read->load();
+}
+
+// A request counts as a migration until the grain has seen it, and expires if it cannot begin.
+PolledTask<> LoadBalancer::migrate(std::vector<Address> grains)
+{
+    for (Address const grain : grains) {
+        post_to_route(grain, [token = WorkCounter::Token(placement_.migrations),
+                              target = exchange_.node](Route& route) {
+            route.request_migration(PlacementReason::rebalance, target);
+        });
+    }
+    Duration const deadline = meter_.now() + step_timeout;
+    co_await until([&] { return placement_.migrations.count() == 0 || meter_.now() >= deadline; });
+    // The next sample of a grain that has stayed corrects this.
+    meter_.update();
+    for (Address const grain : grains) {
+        meter_.history().set_host(grain, exchange_.node);
+    }
+}
+
+// After a small change the history is kept, because light grains need a long one.
+void LoadBalancer::end_as_source()
+{
+    if (shifted_load_ <= max_shifted_share * meter_.history().load()) {
+        return send(exchange_, {.step = ExchangeFrame::end});
+    }
+    meter_.restart();
+    shifted_load_ = 0;
+    auto const membership = placement_.membership();
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active && member.id != placement_.peers.self()) {
+            send({member.id, member.id == exchange_.node ? exchange_.number : 0},
+                 {.step = ExchangeFrame::end, .has_shifted_load = true});
+        }
+    }
+}
+
+} // namespace janus::detail
