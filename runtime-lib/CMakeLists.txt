@@ -32,6 +32,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(sockets src/net src/http src/transport)
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
     src/node src/sim)
+  janus_compile_as_one(groups src/group)
 endif()
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.

@@ -176,6 +176,7 @@ transport: platform seams
 membership: values codec seams message task store peer
 placement: values seams message actor task grain peer membership
 rebalancing: values message task grain peer membership placement
+group: values seams scheduler message actor wire peer membership
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
@@ -183,7 +184,7 @@ http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement rebalancing http
+node: platform membership placement rebalancing group http
 program: values seams observe scheduler message actor store grain transport sim node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
@@ -201,6 +202,7 @@ actor: registry spawn
 task: cancel_token channel context nursery select
 store: store
 grain: grain
+group: group
 supervision: os_process supervisor
 files: files
 net: asio net

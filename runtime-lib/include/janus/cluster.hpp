@@ -10,6 +10,7 @@
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/error.hpp>
+#include <janus/group.hpp>
 #include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>

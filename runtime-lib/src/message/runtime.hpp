@@ -30,6 +30,7 @@ class ActorLife;
 class ClusterMember;
 class GrainDirectory;
 class GrainHost;
+class Groups;
 class NameRegistry;
 class Network;
 class NodeDirectory;
@@ -116,6 +117,7 @@ public:
     // -- state of the higher layers, which the system sets once
     NameRegistry* names = nullptr;
     GrainDirectory* grains = nullptr;
+    Groups* groups = nullptr;
     RootSupervisors* root_supervisors = nullptr;
     NodeDirectory* nodes = nullptr;        // null unless the node is in a cluster
     RemoteActors* remote_actors = nullptr; // null unless the node is in a cluster

@@ -18,6 +18,7 @@ struct TraceEvent;
 namespace janus::detail {
 
 class GrainActivation;
+class Runtime;
 struct ChildRules;
 struct SupervisorRules;
 
@@ -46,6 +47,14 @@ public:
     virtual void writes(GrainActivation& grain, std::uint64_t write_id) = 0;
     // Called when a reminder fires. `due` is in milliseconds since 1970.
     virtual void reminds(GrainActivation& grain, std::int64_t due) = 0;
+
+    // -- groups. A member is identified by its node and the number of its monitor.
+    // Called when a home adds a message to its sequence. Returns a stamp that identifies it.
+    virtual std::uint64_t home_forwards(Runtime const& node, std::string_view group) = 0;
+    // Called when a member has joined, and when it is given a `Gap`.
+    virtual void member_starts(Runtime const& node, std::uint64_t member) = 0;
+    virtual void member_receives(Runtime const& node, std::uint64_t member,
+                                 std::uint64_t stamp) = 0;
 
     // -- supervisors
     virtual void supervises(Cell& cell, SupervisorRules const& rules,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "group/groups.hpp"
 #include "platform/platform.hpp"
 
 namespace janus::detail {
@@ -20,6 +21,7 @@ ClusterMember::~ClusterMember() = default;
 
 void ClusterMember::start()
 {
+    runtime_.groups->connect(peers_);
     RecoveringStore& store = placement_.host.shared_store();
     Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
     membership_ = std::make_unique<Membership>(
@@ -29,6 +31,7 @@ void ClusterMember::start()
     membership_->add_listener(log_);
     membership_->add_listener(*this);
     membership_->add_listener(watchers_);
+    membership_->add_listener(*runtime_.groups);
     network_.net().after(0, [this] {
         membership_->start();
         balancer_.start();

@@ -12,6 +12,7 @@
 #include "actor/name_registry.hpp"
 #include "grain/reminder_scan.hpp"
 #include "grain/shutdown.hpp"
+#include "group/groups.hpp"
 #include "message/node_network.hpp"
 #include "node/admin_server.hpp"
 #include "node/cluster_member.hpp"
@@ -86,6 +87,8 @@ Node::Node(Options options, Seams seams)
     runtime_->grains = grains_.get();
     runtime_->grain_host = grains_.get();
     runtime_->root_supervisors = roots_.get();
+    groups_ = std::make_unique<Groups>(*runtime_);
+    runtime_->groups = groups_.get();
 }
 
 Node::~Node()
@@ -98,6 +101,7 @@ Node::~Node()
         static_cast<void>(grains_.release());
         static_cast<void>(runtime_.release());
         static_cast<void>(cluster_.release());
+        static_cast<void>(groups_.release());
         static_cast<void>(names_.release());
         static_cast<void>(roots_.release());
         return;

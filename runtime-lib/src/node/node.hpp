@@ -16,6 +16,7 @@ namespace janus::detail {
 
 class AdminServer;
 class ClusterMember;
+class Groups;
 class Interrupts;
 class NameRegistry;
 class RootSupervisors;
@@ -62,6 +63,7 @@ private:
     std::unique_ptr<Log> log_; // null if the seams provide a log
     std::unique_ptr<RootSupervisors> roots_;
     std::unique_ptr<NameRegistry> names_;
+    std::unique_ptr<Groups> groups_;
     std::unique_ptr<ClusterMember> cluster_; // null without --cluster
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;

@@ -35,7 +35,15 @@ enum class FrameKind : std::uint8_t {
     piece, // a part of a frame that is too large to send at once
     watch,
     ended,
-    exchange // see rebalancing/exchange_frame.hpp
+    exchange,         // see rebalancing/exchange_frame.hpp
+    group_candidates, // this kind and the next seven are defined in group/group_frames.hpp
+    group_members,
+    group_publish,
+    group_query,
+    group_ack,
+    group_message,
+    group_keys,
+    group_list,
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

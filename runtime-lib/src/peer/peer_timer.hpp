@@ -1,5 +1,5 @@
 #pragma once
-// PeerTimer wakes a peer once after a delay. Use it only in the peer's turn.
+// PeerTimer wakes a peer or a service once after a delay. Use it only in that cell's turn.
 
 #include <cstddef>
 
@@ -26,6 +26,7 @@ public:
         is_running_ = false;
         disarm(timer_);
     }
+    bool is_running() const noexcept { return is_running_; }
     bool has_fired() const noexcept
     {
         return is_running_ && timer_.fired.load(std::memory_order_acquire);

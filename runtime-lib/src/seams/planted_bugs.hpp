@@ -44,6 +44,10 @@ enum class PlantedBug : std::uint8_t {
     reminds_early,
     forgets_reminder,
 
+    // -- group
+    hides_gap,
+    keeps_lost_members,
+
     // -- supervision
     restarts_wrongly,
 };

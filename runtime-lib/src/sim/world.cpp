@@ -222,6 +222,7 @@ void World::crash(std::size_t number, bool with_machine)
     Runtime const* const runtime = &gone.system->runtime();
     Observing const observing(&check_.observer); // the checks must see the dropped messages
     check_.checks.backpressure.forget(*runtime);
+    check_.checks.groups.forget(*runtime);
     network_.close(number, with_machine);
     if (store_.has_session(number)) { // a node that has stopped has closed its store
         store_.session(number).close();

@@ -9,6 +9,7 @@
 #include "sim/checks/activation_check.hpp"
 #include "sim/checks/backpressure_check.hpp"
 #include "sim/checks/commit_check.hpp"
+#include "sim/checks/group_check.hpp"
 #include "sim/checks/order_check.hpp"
 #include "sim/checks/progress_check.hpp"
 #include "sim/checks/reference_model.hpp"
@@ -20,7 +21,7 @@ class Checks final : public SimulationObserver {
 public:
     explicit Checks(Verdict& verdict)
         : order(verdict), commits(verdict), backpressure(verdict), progress(verdict),
-          activations(verdict), verdict_(verdict)
+          activations(verdict), groups(verdict), verdict_(verdict)
     {}
 
     void departs(Crossing const& message) override { order.departs(message); }
@@ -34,6 +35,18 @@ public:
     {
         progress.reminds(grain, due);
     }
+    std::uint64_t home_forwards(Runtime const& node, std::string_view group) override
+    {
+        return groups.home_forwards(node, group);
+    }
+    void member_starts(Runtime const& node, std::uint64_t member) override
+    {
+        groups.member_starts(node, member);
+    }
+    void member_receives(Runtime const& node, std::uint64_t member, std::uint64_t stamp) override
+    {
+        groups.member_receives(node, member, stamp);
+    }
     void supervises(Cell& cell, SupervisorRules const& rules,
                     std::vector<ChildRules> children) override;
     void supervisor_event(Cell& cell, TraceEvent const& event) override;
@@ -45,6 +58,7 @@ public:
     BackpressureCheck backpressure;
     ProgressCheck progress;
     ActivationCheck activations;
+    GroupCheck groups;
     ProgramListener* listener = nullptr;
 
 private:

@@ -1,0 +1,47 @@
+#pragma once
+// GroupHomes holds the homes on this node, and lets each run only while all nodes agree on it. Use
+// it only in the turn of the GroupService.
+
+#include <map>
+#include <set>
+#include <utility>
+
+#include "group/group_home.hpp"
+
+namespace janus::detail {
+
+class GroupHomes {
+public:
+    explicit GroupHomes(GroupSender& sender) : sender_(sender) {}
+
+    void set_view(GroupView view);
+    void on_candidates(NodeId from, List<NodeId> candidates);
+    /// Passes a frame to the home of its group, and creates that home if necessary.
+    template <class F> void on_frame(NodeId from, F frame)
+    {
+        auto const [home, is_new] = homes_.try_emplace(frame.group, sender_, frame.group);
+        home->second.on_frame(from, std::move(frame));
+        if (is_new) {
+            resume_if_agreed(home);
+        }
+        after_change(home);
+    }
+
+    bool has_relay_behind() const noexcept { return !with_relay_behind_.empty(); }
+    /// See `GroupHome::resume_relays`.
+    void resume_relays();
+
+private:
+    using Homes = std::map<String, GroupHome>;
+
+    void resume_if_agreed(Homes::iterator home);
+    void after_change(Homes::iterator home);
+
+    GroupSender& sender_;
+    GroupView view_;
+    std::map<NodeId, List<NodeId>> announced_; // the last candidates of each node
+    Homes homes_;
+    std::set<String> with_relay_behind_;
+};
+
+} // namespace janus::detail

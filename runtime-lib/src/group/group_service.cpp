@@ -1,0 +1,210 @@
+#include "group/group_service.hpp"
+
+#include <type_traits>
+#include <utility>
+
+#include <janus/detail/message/actor_kind.hpp>
+
+#include "message/backpressure.hpp"
+#include "peer/pacing.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The cell's backlog counts the queued work, so publishers pause as they do for a full mailbox.
+constexpr ActorKind group_service_kind{"groups", MailboxLimits()};
+
+// Changes of presence are merged for this long, so that a wave of reconnections costs each member
+// only a few events. Members and nodes that are behind are checked at the same interval.
+constexpr Duration flush_interval = milliseconds(100);
+
+// A turn ends after about this many deliveries, so that members can handle their messages while
+// those are still in the cache.
+constexpr std::size_t max_turn_cost = 8'192;
+// Each signal counts as this many deliveries, so that a turn gives one member fewer messages than
+// that member handles in its own turn.
+constexpr std::size_t signal_cost = 64;
+
+// Returns null if the frame carries no publication.
+Publication* publication_in(GroupFrame& frame)
+{
+    if (auto* const publish = std::get_if<GroupPublish>(&frame)) {
+        return &publish->publication;
+    }
+    auto* const message = std::get_if<GroupMessage>(&frame);
+    return message != nullptr ? &message->publication : nullptr;
+}
+
+} // namespace
+
+GroupService::GroupService(Cell& own_cell, Peers* peers, GroupView const& view)
+    : SignalBody(own_cell), address_(address_of(own_cell)),
+      sender_(*own_cell.runtime, peers,
+              {address_, [this](NodeId self,
+                                GroupFrame frame) { post_frame(self, self, std::move(frame)); }}),
+      timer_(own_cell)
+{
+    own_cell.kind.store(&group_service_kind, std::memory_order_relaxed);
+    set_view(view); // so that the first announcement precedes the first publication
+}
+
+// -- any thread
+
+template <class F> void GroupService::post(F task, Level level)
+{
+    if (cell().backlog.fetch_add(level) == 0) {
+        cell().runtime->begin_pending();
+    }
+    auto call = [this, task = std::move(task), level](Cell&) mutable {
+        task();
+        if (relays_.has_changes() && !std::exchange(delays_idleness_, true)) {
+            cell().runtime->begin_pending();
+        }
+        if (cell().backlog.fetch_sub(level) == level) {
+            cell().runtime->end_pending();
+        }
+    };
+    post_call(address_, make_call(std::move(call)));
+}
+
+void GroupService::post_view(GroupView view)
+{
+    post([this, view = std::move(view)] { set_view(view); });
+}
+
+void GroupService::post_frame(NodeId self, NodeId from, GroupFrame frame)
+{
+    Level level = one_message;
+    if (Publication* const publication = publication_in(frame)) {
+        // Other nodes do not pause for this queue, so only dropping can limit its size.
+        if (weight_of(cell().backlog.load()) > group_service_kind.limits.weight) {
+            *publication = Publication::dropped();
+        }
+        level += weight_of_bytes(publication->size());
+    }
+    auto task = [this, self, from, frame = std::move(frame)]() mutable {
+        if (self == view_.self && view_.is_live(from)) {
+            on_frame(from, std::move(frame));
+        }
+    };
+    post(std::move(task), level);
+}
+
+// The caller creates the monitor, so that it belongs to the incarnation that is joining.
+void GroupService::post_join(JoinRequest request)
+{
+    Address const actor = request.actor;
+    std::uint64_t const monitor = request.monitor = cell().runtime->new_monitor();
+    post([this, request = std::move(request)]() mutable { relays_.join(std::move(request)); });
+    post_signal_about(actor, Signal::Kind::monitor, address_, monitor);
+}
+
+void GroupService::post_leave(String group, Address actor)
+{
+    post([this, group = std::move(group), actor] { relays_.leave(group, actor); });
+}
+
+void GroupService::post_query(String group, bool wants_keys, Reply<GroupList> reply)
+{
+    post([this, group = std::move(group), wants_keys, reply = std::move(reply)]() mutable {
+        queries_.ask(group, wants_keys, std::move(reply));
+    });
+}
+
+// -- the protocol
+
+void GroupService::set_view(GroupView view)
+{
+    GroupView const before = std::exchange(view_, std::move(view));
+    bool const has_rejoined = view_.self != before.self;
+    homes_.set_view(view_);
+    if (!has_rejoined && view_.active == before.active && view_.candidates == before.candidates) {
+        return;
+    }
+    sender_.set_view(view_);
+    relays_.follow_homes(has_rejoined);
+    queries_.follow_homes(has_rejoined);
+    for (NodeId const node : view_.active) {
+        sender_.send(node, GroupCandidates{view_.candidates});
+    }
+}
+
+void GroupService::on_frame(NodeId from, GroupFrame frame)
+{
+    auto const dispatch = [&]<class F>(F& content) {
+        if constexpr (std::is_same_v<F, GroupCandidates>) {
+            homes_.on_candidates(from, std::move(content.nodes));
+        } else if constexpr (std::is_same_v<F, GroupList>) {
+            queries_.on_frame(std::move(content));
+        } else if constexpr (std::is_same_v<F, GroupMessage>) {
+            turn_cost_ += relays_.on_frame(from, content);
+        } else if constexpr (std::is_same_v<F, GroupAck> || std::is_same_v<F, GroupKeys>) {
+            relays_.on_frame(from, content);
+        } else {
+            homes_.on_frame(from, std::move(content));
+        }
+    };
+    std::visit(dispatch, frame);
+}
+
+// -- the turn
+
+// Signals are only queued here, because a turn cannot yield between two signals.
+Turn GroupService::handle(std::unique_ptr<Signal> signal)
+{
+    if (signal->kind == Signal::Kind::call || signal->kind == Signal::Kind::down) {
+        queue_.push_back(std::move(signal));
+    } else {
+        refuse_signal(*signal);
+    }
+    return Turn::continues;
+}
+
+bool GroupService::has_work() noexcept
+{
+    return !queue_.empty() || timer_.has_fired() || (!timer_.is_running() && needs_timer());
+}
+
+Turn GroupService::work()
+{
+    if (timer_.take_fired()) {
+        on_timer();
+    }
+    for (turn_cost_ = 0; !queue_.empty() && turn_cost_ < max_turn_cost; turn_cost_ += signal_cost) {
+        handle_queued();
+    }
+    release_waiting(cell());
+    if (needs_timer()) {
+        timer_.start(flush_interval);
+    }
+    return Pacing::try_yield(cell()) ? Turn::over : Turn::continues;
+}
+
+void GroupService::handle_queued()
+{
+    std::unique_ptr<Signal> const signal = std::move(queue_.front());
+    queue_.pop_front();
+    if (signal->kind == Signal::Kind::call) {
+        signal->work->run(cell());
+    } else {
+        relays_.on_down(signal->monitor, signal->from);
+    }
+}
+
+bool GroupService::needs_timer() const
+{
+    return relays_.needs_flush() || homes_.has_relay_behind() || sender_.owes_markers();
+}
+
+void GroupService::on_timer()
+{
+    relays_.flush();
+    homes_.resume_relays();
+    sender_.send_markers();
+    if (std::exchange(delays_idleness_, false)) {
+        cell().runtime->end_pending();
+    }
+}
+
+} // namespace janus::detail
