@@ -155,6 +155,7 @@ private:
     {
         Function const& function = *call.function;
         bool const sends = is_runtime_method(function, "Reply", "send") ||
+                           is_runtime_method(function, "ClusterGroup", "publish") ||
                            is_runtime_method(function, "Channel", "send");
         if (!sends && !(function.kind == FunctionKind::builtin && function.mutates_self)) {
             return;

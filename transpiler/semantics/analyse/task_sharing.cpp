@@ -122,7 +122,8 @@ public:
             check_function_for_node(as<Call>(*slot));
         }
         if (slot->kind == ExprKind::call &&
-            is_runtime_method(*as<Call>(*slot).function, "Reply", "send")) {
+            (is_runtime_method(*as<Call>(*slot).function, "Reply", "send") ||
+             is_runtime_method(*as<Call>(*slot).function, "ClusterGroup", "publish"))) {
             SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
         }
         for_each_child(*slot, *this);

@@ -173,7 +173,7 @@ void Declarer::variants(ast::Variants const& syntax)
     Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
     made.kind = static_cast<VariantsKind>(syntax.variants_kind);
     made.builtin = scope_.module == nullptr;
-    if (made.builtin) {
+    if (made.builtin && made.cpp_name.empty()) {
         made.cpp_name = "janus::" + std::string(made.name);
     }
     Symbol symbol;

@@ -62,6 +62,8 @@ struct Builtins {
     Struct* range = nullptr; // holds only the methods, because ranges have their own `TypeKind`
     Struct* channel = nullptr;
     Variants* channel_error = nullptr;
+    Struct* group = nullptr;
+    Variants* group_event = nullptr;
     Struct* timer = nullptr;
     Variants* exit_reason = nullptr;
     Variants* deactivation_reason = nullptr;

@@ -6,6 +6,20 @@ namespace janus::semantics {
 std::string_view prelude_actors()
 {
     return R"JANUS(
+@cpp("janus::GroupEvent")
+message ClusterGroupEvent { Presence { joined: [String], left: [String], present: [String] }, Gap }
+
+@cpp("janus::Group")
+struct ClusterGroup[M] {
+    @waits func join[A](self, member: ActorRef[A], key: String = "",
+                        presence: bool = false) -> void ! AskError
+    func leave[A](self, member: ActorRef[A])
+    func publish(self, message: M)
+    @waits func members(self) -> [String] ! AskError
+    @waits func count(self) -> i64 ! AskError
+    @property func name(self) -> String
+}
+
 extern func monitor[M](actor: ActorRef[M]) = "janus::monitor"
 extern func monitor[M](actor: ActorRef[M],
                        handler: async fn(Pid, ExitReason) -> void) = "janus::monitor"
@@ -20,6 +34,7 @@ extern func cluster.here() -> String = "janus::cluster::here"
 @waits extern func cluster.node_of[M](actor: ActorRef[M]) -> ?String = "janus::cluster::node_of"
 @optional @waits extern func cluster.migrate[M](grain: ActorRef[M],
     node: String) -> void ! Error = "janus::cluster::migrate"
+extern func cluster.group[M](name: String) -> ClusterGroup[M] = "janus::cluster::group<>"
 extern func cluster.tree() -> String = "janus::cluster::tree"
 extern func cluster.sweep(now: Timestamp) = "janus::cluster::sweep"
 extern func cluster.sweep(now_ms: i64) = "janus::cluster::sweep"

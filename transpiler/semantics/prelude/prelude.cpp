@@ -115,6 +115,8 @@ void find_builtins(Environment& environment)
     builtins.iter = structure("Iter");
     builtins.channel = structure("Channel");
     builtins.channel_error = environment.prelude.find_own("ChannelError").variants;
+    builtins.group = structure("ClusterGroup");
+    builtins.group_event = environment.prelude.find_own("ClusterGroupEvent").variants;
     builtins.os_process = environment.prelude.find_own("OsProcess").variants;
     builtins.ask_error = environment.prelude.find_own("AskError").variants;
     builtins.context = structure("Context");

@@ -59,7 +59,10 @@ void Handlers::missing_cases(Variants const& protocol)
             std::any_of(actor_.arms.begin(), actor_.arms.end(), [&](Arm const& arm) {
                 return std::find(arm.cases.begin(), arm.cases.end(), &case_) != arm.cases.end();
             });
-        if (!handled) {
+        // Only a member that has asked for presence receives it.
+        bool const is_optional =
+            &protocol == environment_.builtins.group_event && case_.name == "Presence";
+        if (!handled && !is_optional) {
             missing +=
                 fmt::format("{}`{}.{}`", missing.empty() ? "" : ", ", protocol.name, case_.name);
         }

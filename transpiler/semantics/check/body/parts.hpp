@@ -26,6 +26,7 @@
 #include "semantics/check/expressions/literals.hpp"
 #include "semantics/check/expressions/operators.hpp"
 #include "semantics/check/expressions/structs.hpp"
+#include "semantics/check/messages/group_calls.hpp"
 #include "semantics/check/messages/messages.hpp"
 #include "semantics/check/messages/own_actor.hpp"
 #include "semantics/check/messages/receives.hpp"
@@ -90,6 +91,7 @@ struct Parts {
     OwnActor own_actor{body, *this};
     Receives receives{body, *this};
     SupervisorCalls supervisor_calls{body, *this};
+    GroupCalls group_calls{body, *this};
 
     Tasks tasks{body, *this};
     Channels channels{body, *this};

@@ -52,7 +52,7 @@ Expr* LibraryCalls::not_in_cluster(ast::Name name)
 {
     std::string const text{name.text};
     Diagnostic problem{Code::S0002, name.span, fmt::format("`cluster` has no function `{}`", text)};
-    suggest_nearest(problem, text, {"idle", "run", "tree", "sweep", "nodes", "migrate"});
+    suggest_nearest(problem, text, {"idle", "run", "tree", "sweep", "nodes", "migrate", "group"});
     return fail(std::move(problem));
 }
 
@@ -72,7 +72,8 @@ Expr* LibraryCalls::open_error(ast::Name name, ast::List<ast::Argument> argument
 }
 
 Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const* space,
-                                   ast::Name name, TypeRef expected)
+                                   ast::Name name, TypeRef expected,
+                                   std::vector<TypeRef> const& type_arguments)
 {
     auto const* word = ast::get_if<ast::NameExpr>(space);
     bool const free =
@@ -101,8 +102,8 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
     auto const found = environment_.prelude.functions.find(fmt::format("{}.{}", of, name.text));
     if (!of.empty() && found != environment_.prelude.functions.end()) {
         return parts_.function_calls.call_overloads(
-            found->second, {nullptr, expression.arguments, expression.span}, expected, {},
-            found->first);
+            found->second, {nullptr, expression.arguments, expression.span}, expected,
+            type_arguments, found->first);
     }
     if (cluster) {
         return not_in_cluster(name);

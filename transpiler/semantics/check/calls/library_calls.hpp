@@ -26,7 +26,7 @@ public:
     /// Checks `log.info(…)`, `cluster.idle()`, `Error.name(…)` or `math.sqrt(…)`. Returns null if
     /// `space` is not such a namespace.
     Expr* namespace_call(ast::Call const& expression, ast::Expr const* space, ast::Name name,
-                         TypeRef expected);
+                         TypeRef expected, std::vector<TypeRef> const& type_arguments);
     /// Checks an intrinsic that is called as a method, such as `x.abs()` or `s.println()`. Returns
     /// null for other names.
     Expr* intrinsic_method(Expr* receiver, ast::Name name, CallArguments const& arguments);

@@ -115,7 +115,8 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
     if (callee.optional) {
         return call_optional_member(callee, arguments);
     }
-    if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected)) {
+    if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected,
+                                                         type_arguments)) {
         return made;
     }
     Symbol const base = parts_.lookup.path_symbol(callee.base, name.text);

@@ -66,6 +66,11 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
                 return made;
             }
         }
+        if (type->structure == environment_.builtins.group) {
+            if (Expr* made = parts_.group_calls.method(receiver, name, arguments)) {
+                return made;
+            }
+        }
         if (type->structure == environment_.builtins.reply) {
             if (Expr* made = parts_.messages.reply_method(receiver, name, arguments)) {
                 return made;

@@ -21,13 +21,13 @@ public:
     /// Checks a message for an actor with several protocols. The name of the case must be unique
     /// among them, or be qualified.
     Expr* message_of_protocols(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
+    Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 
 private:
     Expr* ask(Expr* target, CallArguments const& arguments);
     /// Returns the protocol in `several` that declares the message's case, or null. Sets `reported`
     /// if the failure needs no further diagnostic.
     TypeRef protocol_of(TypeRef several, ast::Expr const* message, bool& reported);
-    Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 };
 
 } // namespace janus::semantics

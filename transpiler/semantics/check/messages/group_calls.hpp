@@ -1,0 +1,19 @@
+//! Checks the methods of `cluster.Group[M]` whose rules the prelude cannot express.
+#pragma once
+
+#include "semantics/check/body/part.hpp"
+
+namespace janus::semantics {
+
+class GroupCalls : public BodyPart {
+public:
+    using BodyPart::BodyPart;
+
+    /// Checks `join` and `publish`. Returns null for other methods.
+    Expr* method(Expr* receiver, ast::Name name, CallArguments const& arguments);
+
+private:
+    Expr* join(Expr* receiver, CallArguments const& arguments);
+};
+
+} // namespace janus::semantics
