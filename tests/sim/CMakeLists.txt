@@ -7,6 +7,7 @@ target_include_directories(sim_supervision PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/runtime/supervision/model")
 add_executable(sim_cluster cluster.cpp ../runtime/cluster/workload.cpp
   ../runtime/cluster/rooms.cpp
+  ../runtime/cluster/group_workload.cpp
   ../runtime/cluster/upgrade.cpp ../runtime/wire/sample_messages.cpp)
 foreach(program sim_supervision sim_cluster)
   janus_own_target(${program})

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "../runtime/cluster/group_workload.hpp"
 #include "../runtime/cluster/rooms.hpp"
 #include "../runtime/cluster/upgrade.hpp"
 #include "../runtime/cluster/workload.hpp"
@@ -15,6 +16,8 @@ namespace {
 constexpr std::uint64_t upgrade_every = 10;
 // Each of these seeds also runs the workload for rebalancing, which takes longer.
 constexpr std::uint64_t rooms_every = 25;
+// Each of these seeds also runs the workload for groups.
+constexpr std::uint64_t groups_every = 4;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
@@ -22,6 +25,12 @@ std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug
     if (seed % rooms_every == 0) {
         if (std::string const found = world_test::run_rooms(seed, planted, log); !found.empty()) {
             return "with rebalancing, " + found;
+        }
+    }
+    if (seed % groups_every == 0) {
+        if (std::string const problem = world_test::run_groups(seed, planted, log);
+            !problem.empty()) {
+            return "with groups, " + problem;
         }
     }
     std::string const problem = world_test::run_workload(seed, planted, log);
