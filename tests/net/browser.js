@@ -77,7 +77,41 @@ tests({
     await ann.close();
     await chat.end();
   },
-  async "so does the chat of the tour"() {
+  async "the chat continues on three nodes through a kill and a drain"() {
+    const node = (port) => example("chat", `--cluster talk ${port} 0`);
+    const nodes = await Promise.all([0, 0, 0].map(node));
+    const names = ["ann", "bob", "cid"];
+    const windows = await Promise.all(nodes.map(({ ports }) => open(ports[0])));
+    const said = ["ann: <b>hello</b>", "cid: hi"]; // in the previous test
+    const all = (check) => Promise.all(windows.map(check));
+    const here = (window, text) => window.until(`here.innerText === "here: ${text}"`);
+    // Every window must show every line exactly once and in the same order.
+    async function say(speaker, text) {
+      await windows[speaker].enter(text);
+      said.push(`${names[speaker]}: ${text}`);
+      const wanted = JSON.stringify(said.join());
+      return (window) => window.until(`[...lines.children].map((line) => line.textContent).join() === ${wanted}`);
+    }
+    for (const [at, window] of windows.entries()) await window.enter(names[at]);
+    await all((window) => here(window, "ann, bob, cid"));
+    await all(await say(0, "hello again"));
+
+    // Each node ends once, so the room and the group's home cannot all stay where they are.
+    for (const [at, how] of ["SIGKILL", "SIGTERM", "SIGKILL"].entries()) {
+      const others = windows.filter((_, other) => other !== at);
+      if (how === "SIGTERM") await nodes[at].end(); else nodes[at].kill(how);
+      await Promise.all(others.map((window) => here(window, names.filter((_, other) => other !== at).join(", "))));
+      const isShown = await say((at + 1) % 3, `${names[at]} is away`);
+      await Promise.all(others.map(isShown));
+      nodes[at] = await node(nodes[at].ports[0]);
+      await all((window) => here(window, "ann, bob, cid"));
+      await all(isShown);
+    }
+    await all((window) => window.close());
+    for (const one of nodes) await one.end();
+    assert.doesNotMatch(nodes.map((one) => one.said).join(), /crash/);
+  },
+  async "the chat of the tour works too"() {
     const [, program, , page] = fs.readFileSync(`${__dirname}/../../docs/tutorial/tour/15-sockets.md`, "utf8").split(/^```.*$/m);
     const free = [net.createServer().listen(0), net.createServer().listen(0)];
     const [lines, web] = free.map((server) => server.address().port);
