@@ -2,6 +2,7 @@
 
 import unittest
 
+import group_workload
 import history
 import linearizability
 from history import Call
@@ -67,6 +68,23 @@ class Copies(unittest.TestCase):
     def test_only_an_unacknowledged_ask_may_be_late_or_lost(self):
         self.assertEqual("", check_copy("ask", [1, 2, 3], [2, 3, 1]))
         self.assertIn("were lost", check_copy("ask", [1, 2, 3], [1, 3], True))
+
+
+class Groups(unittest.TestCase):
+    def check(self, **heard):
+        published = {"a": ["1", "2", "3"], "b": ["4"]}
+        events = {node: text.split() for node, text in heard.items()}
+        return " ".join(group_workload.violations(published, events))
+
+    def test_a_gap_excuses_only_the_items_in_its_place(self):
+        self.assertEqual("", self.check(a="1 4 2 3", b="1 gap 3"))
+        self.assertIn("missed 2 without a gap", self.check(a="gap 1 3 4"))
+        self.assertIn("missed 3 without a gap", self.check(a="1 gap 2 4"))
+
+    def test_all_members_need_one_order(self):
+        self.assertIn("different orders", self.check(a="1 4 2 3", b="1 2 4 3"))
+        self.assertIn("after a later item", self.check(a="gap 2 1 gap"))
+        self.assertIn("twice", self.check(a="1 2 3 4 9 9"))
 
 
 class Recovery(unittest.TestCase):

@@ -179,6 +179,10 @@ class Lab:
         wait_until(has_recovered, f"the service has recovered after this event: {event}")
         self.recoveries.append(Recovery(event, seconds, within))
 
+    def record_recovery(self, event, within):
+        """Records the time since `mark`, for a recovery that the caller has just observed."""
+        self.recoveries.append(Recovery(event, time.monotonic() - self._fault_time, within))
+
     def expect_no_failed_call(self, except_grain=None):
         """Ends the workload, and requires that all of its calls have succeeded."""
         self.workload.stop()
