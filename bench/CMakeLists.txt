@@ -21,6 +21,11 @@ add_executable(cluster_node)
 set_target_properties(cluster_node PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(cluster_node SOURCES cluster/node.jan)
 
+# The nodes of cluster/groups.sh.
+add_executable(group_server)
+set_target_properties(group_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_add_sources(group_server MODULE_ROOT cluster SOURCES cluster/group_server.jan)
+
 # The server of net.sh.
 add_executable(net_server)
 set_target_properties(net_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)

@@ -68,6 +68,7 @@ row() { # TITLE OURS [THEIRS]
 }
 
 : >"$json"
+bash "$here/cluster/groups.sh" "${builds[now]}" --rounds "$rounds" --json "$json"
 "$bin/janusc" cert bench tls >/dev/null
 printf '%-52s%12s%12s%12s\n' microseconds median worst beside
 row "ask, beside Erlang" "janus ask" "erlang ask"

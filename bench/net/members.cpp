@@ -1,7 +1,8 @@
 // The load generator for a WebSocket room. It connects the members and prints "ready", and then one
 // member sends messages. Finally it prints the number of deliveries, the 99th percentile of their
 // latency in milliseconds, and the number of dropped members. It uses one thread and raw sockets,
-// because a client library would be slower than the server.
+// because a client library would be slower than the server. With several ports, the members are
+// spread over them.
 
 #include <array>
 #include <charconv>
@@ -9,6 +10,7 @@
 #include <deque>
 #include <iostream>
 #include <system_error>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <netinet/in.h>
@@ -30,7 +32,7 @@ struct Member {
     int handle = ::socket(AF_INET, SOCK_STREAM, 0);
     std::string unread;
 
-    explicit Member(std::uint16_t port)
+    Member(std::uint16_t port, bool is_socket_io)
     {
         sockaddr_in const to{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
         if (::connect(handle, reinterpret_cast<sockaddr const*>(&to), sizeof to) != 0) {
@@ -38,9 +40,19 @@ struct Member {
         }
         int const on = 1;
         ::setsockopt(handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-        write("GET /room HTTP/1.1\r\nHost: bench\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+        std::string const path = is_socket_io ? "/socket.io/?EIO=4&transport=websocket" : "/room";
+        write("GET " + path +
+              " HTTP/1.1\r\nHost: bench\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
               "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
-        while (!unread.ends_with("\r\n\r\n") && read()) {
+        skip_until(is_socket_io ? "}" : "\r\n\r\n");
+        if (is_socket_io) {
+            send('\x81', "40"); // connects to the main namespace
+            skip_until("}");
+        }
+    }
+    void skip_until(std::string_view end)
+    {
+        while (!unread.ends_with(end) && read()) {
         }
         unread.clear();
     }
@@ -65,6 +77,10 @@ struct Member {
 struct Room {
     static constexpr char text = '\x81', ping = '\x89', pong = '\x8A';
 
+    // Socket.IO wraps a text in an event, whose name is `m` here.
+    static constexpr std::string_view event_head = R"(42["m",")", event_tail = R"("])";
+
+    bool is_socket_io = false;
     int const events = ::epoll_create1(0);
     std::deque<Member> members;
     std::int64_t delivered = 0;
@@ -73,13 +89,14 @@ struct Room {
 
     void join(std::uint16_t port)
     {
-        epoll_event wanted{EPOLLIN, {&members.emplace_back(port)}};
+        epoll_event wanted{EPOLLIN, {&members.emplace_back(port, is_socket_io)}};
         ::epoll_ctl(events, EPOLL_CTL_ADD, members.back().handle, &wanted);
     }
     void speak() const
     {
-        members.back().send(text,
-                            (std::to_string(microseconds()) + std::string(64, ' ')).erase(64));
+        std::string const line = (std::to_string(microseconds()) + std::string(64, ' ')).erase(64);
+        members.back().send(
+            text, is_socket_io ? std::string(event_head).append(line).append(event_tail) : line);
     }
     // Reads the frames that have arrived, waiting for at most one millisecond.
     void listen()
@@ -102,7 +119,9 @@ struct Room {
         while (left.size() >= 2 && left.size() >= 2U + static_cast<unsigned char>(left[1])) {
             std::string_view const payload = left.substr(2, static_cast<unsigned char>(left[1]));
             if (std::int64_t sent = 0; left[0] == text) {
-                std::from_chars(payload.begin(), payload.end(), sent);
+                std::from_chars(payload.begin() +
+                                    (payload.starts_with(event_head) ? event_head.size() : 0),
+                                payload.end(), sent);
                 ++delays[std::min(static_cast<std::size_t>(now - sent) / 100, delays.size() - 1)];
                 ++delivered;
             } else if (left[0] == ping) {
@@ -126,11 +145,13 @@ struct Room {
 
 int main(int argc, char** argv)
 {
-    std::uint16_t port = 0;
+    std::vector<std::string> ports;
+    Room room;
     std::int64_t count = 1'000, window = 0, rate = 0, seconds = 2;
     bool has_deaf = false;
     CLI::App app;
-    janus::detail::add_number(app, "port", port, "port of the server")->required();
+    app.add_option("ports", ports, "ports of the servers")->required();
+    app.add_flag("--socket-io", room.is_socket_io, "speak the protocol of Socket.IO");
     janus::detail::add_number(app, "--members", count, "number of members that read");
     app.add_flag("--deaf", has_deaf, "add a member that never reads");
     janus::detail::add_number(app, "--window", window, "number of messages in flight");
@@ -138,15 +159,17 @@ int main(int argc, char** argv)
     janus::detail::add_number(app, "--seconds", seconds, "duration of the run");
     CLI11_PARSE(app, argc, argv);
 
+    auto const port_of = [&ports](std::size_t member) {
+        return static_cast<std::uint16_t>(std::stoi(ports[member % ports.size()]));
+    };
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
         files.rlim_cur = files.rlim_max;
         ::setrlimit(RLIMIT_NOFILE, &files);
     }
-    Room room;
     while (std::ssize(room.members) < count) {
-        room.join(port);
+        room.join(port_of(room.members.size()));
     }
-    auto const deaf = has_deaf ? std::make_unique<Member>(port) : nullptr;
+    auto const deaf = has_deaf ? std::make_unique<Member>(port_of(0), room.is_socket_io) : nullptr;
     for (auto const joined = microseconds(); microseconds() < joined + 100'000;) {
         room.listen();
     }
