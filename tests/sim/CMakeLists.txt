@@ -6,6 +6,7 @@ add_executable(sim_supervision supervision.cpp ${model_sources})
 target_include_directories(sim_supervision PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/runtime/supervision/model")
 add_executable(sim_cluster cluster.cpp ../runtime/cluster/workload.cpp
+  ../runtime/cluster/remote_workers.cpp
   ../runtime/cluster/rooms.cpp
   ../runtime/cluster/group_workload.cpp
   ../runtime/cluster/upgrade.cpp ../runtime/wire/sample_messages.cpp)

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include "../runtime/cluster/group_workload.hpp"
+#include "../runtime/cluster/remote_workers.hpp"
 #include "../runtime/cluster/rooms.hpp"
 #include "../runtime/cluster/upgrade.hpp"
 #include "../runtime/cluster/workload.hpp"
@@ -18,6 +19,8 @@ constexpr std::uint64_t upgrade_every = 10;
 constexpr std::uint64_t rooms_every = 25;
 // Each of these seeds also runs the workload for groups.
 constexpr std::uint64_t groups_every = 4;
+// Each of these seeds first runs supervisors with children on other nodes.
+constexpr std::uint64_t remote_children_every = 5;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
@@ -31,6 +34,12 @@ std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug
         if (std::string const problem = world_test::run_groups(seed, planted, log);
             !problem.empty()) {
             return "with groups, " + problem;
+        }
+    }
+    if (seed % remote_children_every == 1) {
+        if (std::string const found = remote_test::run_remote_children(seed, planted, log);
+            !found.empty()) {
+            return "with remote children, " + found;
         }
     }
     std::string const problem = world_test::run_workload(seed, planted, log);

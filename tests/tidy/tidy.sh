@@ -184,7 +184,8 @@ http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement rebalancing group http
+node: platform membership placement rebalancing group http wire
+remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
@@ -208,6 +209,7 @@ files: files
 net: asio net
 http: http
 node: cluster options system
+remote: remote
 sim: sim
 program: program testing
 everybody: actor core precompiled'

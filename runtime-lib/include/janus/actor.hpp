@@ -25,6 +25,7 @@
 #include <janus/priority_queue.hpp>
 #include <janus/program.hpp>
 #include <janus/registry.hpp>
+#include <janus/remote.hpp>
 #include <janus/select.hpp>
 #include <janus/sim.hpp>
 #include <janus/sorted_map.hpp>

@@ -18,6 +18,7 @@
 #include <janus/values/exit_reason.hpp>
 #include <janus/values/pid.hpp>
 
+#include "actor/child_home.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/incarnation_resources.hpp"
 #include "actor/linked_actors.hpp"
@@ -63,6 +64,7 @@ struct ColdState : Pooled {
     Timer stop_limit; // limits first the draining of the mailbox, then on_stop
 
     Address supervisor;
+    std::unique_ptr<ChildHome> home; // null unless this child is meant for another node
     std::exception_ptr construction_failure;
 
     ExitReason exit_reason; // the reason of the stop in progress
@@ -77,6 +79,7 @@ struct ColdState : Pooled {
     std::map<std::uint64_t, Watched> watching; // the actors that this actor monitors
     LinkedActors links;
     bool traps_exits = false;
+    bool awaits_token = false; // a CancelToken may call back into this cell
 
     // A notification that another actor has ended. It is delivered between two messages.
     struct Notice {
@@ -93,7 +96,6 @@ struct ColdState : Pooled {
     std::uint64_t incarnation = 0; // the number of incarnations that have ended
     // Identifies the present incarnation to the functions that use its state. Made on demand.
     std::shared_ptr<void const> incarnation_token;
-    bool awaits_token = false; // a CancelToken may call back into this cell
     IncarnationResources resources;
 
     std::unique_ptr<CrashRecord> crashes;

@@ -10,6 +10,7 @@
 #include <janus/registry.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "grain/grain_host.hpp"
 #include "message/delivery.hpp"
@@ -24,30 +25,6 @@ namespace {
 // Each attempt reads the store, and a node takes longer than this to join.
 constexpr Duration activation_retry_delay = seconds(1);
 
-// Waits until `is_ready()` returns true. It always suspends, so that the turn can yield.
-template <class Ready> class GuardWait : Waiter {
-public:
-    GuardWait(Cell& cell, Waiter how, Ready is_ready)
-        : Waiter(how), cell_(cell), is_ready_(is_ready)
-    {
-        ready = [](Waiter const& self) noexcept {
-            return static_cast<GuardWait const&>(self).is_ready_();
-        };
-    }
-    GuardWait(GuardWait const&) = delete;
-    GuardWait& operator=(GuardWait const&) = delete;
-
-    bool await_ready() const noexcept { return false; }
-    void await_suspend(std::coroutine_handle<> caller) noexcept { suspend(cell_, caller, *this); }
-    void await_resume() const noexcept {}
-
-private:
-    Cell& cell_;
-    Ready is_ready_;
-};
-
-constexpr Waiter plain_wait{nullptr};
-constexpr Waiter message_wait{.ready = nullptr, .receives = true};
 // A stop of the guard cuts this wait short.
 constexpr Waiter interruptible_wait{.ready = nullptr, .waits_for = WaitsFor::others};
 
@@ -115,21 +92,21 @@ public:
         for (;;) {
             tell_supervisor(Signal::Kind::start_paused);
             auto const progress = command(GuardCommand::Kind::activate);
-            GuardWait loading(cell_, interruptible_wait,
-                              [&] { return progress->is_loaded || progress->is_done; });
+            ConditionWait loading(cell_, interruptible_wait,
+                                  [&] { return progress->is_loaded || progress->is_done; });
             co_await loading;
             if (!progress->is_loaded && !progress->is_done) {
                 co_return;
             }
             tell_supervisor(Signal::Kind::start_resumed);
-            GuardWait activating(cell_, plain_wait, [&] { return progress->is_done; });
+            ConditionWait activating(cell_, plain_wait, [&] { return progress->is_done; });
             co_await activating;
             if (!progress->must_retry) {
                 co_return;
             }
             tell_supervisor(Signal::Kind::start_paused);
             arm_retry();
-            GuardWait pausing(cell_, interruptible_wait, [this] { return is_retry_due(); });
+            ConditionWait pausing(cell_, interruptible_wait, [this] { return is_retry_due(); });
             co_await pausing;
             if (cell_.phase.load(std::memory_order_relaxed) != Phase::starting) {
                 co_return;
@@ -141,8 +118,8 @@ public:
     {
         for (;;) {
             spend_message(cell_);
-            GuardWait next(cell_, message_wait,
-                           [this] { return is_retry_due() || has_message(cell_); });
+            ConditionWait next(cell_, message_wait,
+                               [this] { return is_retry_due() || has_message(cell_); });
             co_await next;
             if (retry_.fired.exchange(false, std::memory_order_acquire)) {
                 reactivate();
@@ -176,13 +153,13 @@ public:
         Runtime& runtime = *cell_.runtime;
         if (runtime.nodes == nullptr || runtime.is_ending() || runtime.is_stopping()) {
             auto const progress = command(GuardCommand::Kind::deactivate);
-            GuardWait deactivating(cell_, plain_wait, [&] { return progress->is_done; });
+            ConditionWait deactivating(cell_, plain_wait, [&] { return progress->is_done; });
             co_await deactivating;
             co_return;
         }
         ensure_monitor();
         runtime.grains->tell(grain_, {GrainControl::halt});
-        GuardWait halting(cell_, plain_wait, [this] { return !is_monitoring(); });
+        ConditionWait halting(cell_, plain_wait, [this] { return !is_monitoring(); });
         co_await halting;
     }
 

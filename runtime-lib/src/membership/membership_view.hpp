@@ -27,6 +27,7 @@ struct Member {
     String address;
     String socket; // boot, network namespace and address; unique among live processes
     List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
+    List<String> actors; // the signatures of the actor types that it can start
     std::uint8_t status = joining;
     bool is_draining = false;
     // How long it may serve after a heartbeat. The default applies to documents of format 1.
@@ -53,6 +54,7 @@ struct Member {
         archive& boost::serialization::make_nvp("address", address);
         archive& boost::serialization::make_nvp("socket", socket);
         archive& boost::serialization::make_nvp("types", types);
+        archive& boost::serialization::make_nvp("actors", actors);
         archive& boost::serialization::make_nvp("status", status);
         archive& boost::serialization::make_nvp("is_draining", is_draining);
         archive& boost::serialization::make_nvp("grace_period", grace_period);

@@ -11,11 +11,13 @@ class WireMessage;
 
 namespace janus::detail {
 
+struct ActorType;
 struct GrainType;
 
 struct ProgramTypes {
     std::vector<GrainType const*> grains;
     std::vector<WireMessage const*> messages;
+    std::vector<ActorType const*> actors = {}; // those that other nodes may start
 };
 
 } // namespace janus::detail

@@ -67,6 +67,7 @@ void ClusterMember::begin_draining()
     platform::notify_service_manager("STOPPING=1");
     is_ending_ = true;
     placement_.is_draining = true;
+    peers_.begin_draining();
     network_.net().after(0, [this] {
         membership_->begin_draining();
         drain_.start();

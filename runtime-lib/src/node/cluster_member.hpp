@@ -32,7 +32,10 @@ public:
     void request_end();
     // Starts migrating this node's grains to other nodes.
     void begin_draining();
-    bool has_drained() const noexcept { return drain_.is_complete(); }
+    bool has_drained() const noexcept
+    {
+        return drain_.is_complete() && !peers_.has_hosted_children();
+    }
     void begin_leaving();
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
     void disconnect();
@@ -46,6 +49,8 @@ public:
     String name() { return log_.own_name(); }
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     void remove_watcher(ActorRef<ClusterEvent> const& actor);
+    // Returns how often it has been called before, so that nodes can be chosen in turn.
+    std::uint64_t count_actor_start() noexcept { return actor_starts_++; }
     Peers& peers() noexcept { return peers_; }
     Placement& placement() noexcept { return placement_; }
 
@@ -76,6 +81,7 @@ private:
     std::unique_ptr<Membership> membership_;
 
     std::atomic<bool> is_ending_{false};
+    std::atomic<std::uint64_t> actor_starts_{0};
 };
 
 } // namespace janus::detail

@@ -9,6 +9,7 @@
 #include "seams/machine.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_net.hpp"
+#include "wire/actor_types.hpp"
 
 namespace janus::detail {
 
@@ -66,12 +67,12 @@ Member ClusterNetwork::listen(Peers& peers, GrainHost& host) const
         self.socket = String(network.empty() ? "" : network + ' ' + bound);
         self.address = String(given.advertise.empty() ? reachable_address(bound) : given.advertise);
     }
-    self.types = hostable_types(host);
+    list_hostable_types(self, host);
     return self;
 }
 
 // A simulated node offers every capability unless its options list some.
-List<std::tuple<String, std::uint32_t>> ClusterNetwork::hostable_types(GrainHost& host) const
+void ClusterNetwork::list_hostable_types(Member& self, GrainHost& host) const
 {
     List<String> const& declared = options_.cluster.offers;
     auto const offers = is_simulated() ? std::set<std::string>() : verified_offers(declared);
@@ -79,13 +80,16 @@ List<std::tuple<String, std::uint32_t>> ClusterNetwork::hostable_types(GrainHost
         return is_simulated() ? declared.is_empty() || declared.contains(String(capability))
                               : offers.contains(std::string(capability));
     };
-    List<std::tuple<String, std::uint32_t>> types;
     for (GrainType const* const type : host.types()) {
         if (std::ranges::all_of(type->capabilities, is_offered)) {
-            types.push({String(type->name), type->revision});
+            self.types.push({String(type->name), type->revision});
         }
     }
-    return types;
+    for (ActorType const* const type : actor_types(host.runtime().types)) {
+        if (std::ranges::all_of(type->capabilities, is_offered)) {
+            self.actors.push(String(type->signature));
+        }
+    }
 }
 
 } // namespace janus::detail

@@ -26,7 +26,7 @@ public:
     Member listen(Peers& peers, GrainHost& host) const;
 
 private:
-    List<std::tuple<String, std::uint32_t>> hostable_types(GrainHost& host) const;
+    void list_hostable_types(Member& self, GrainHost& host) const;
 
     Options const& options_;
     std::unique_ptr<Net> const tcp_;

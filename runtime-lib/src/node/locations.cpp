@@ -3,6 +3,7 @@
 #include <janus/cluster.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/cold_state.hpp"
 #include "actor/incarnation_resources.hpp"
 #include "node/cluster_member.hpp"
 #include "placement/route.hpp"
@@ -27,6 +28,19 @@ Task<NodeId> host_of_grain(Address grain)
     auto waiting = reply.wait();
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : 0;
+}
+
+// Returns the node that was chosen for a supervised child, or `here` if the child is local.
+Task<NodeId> host_of_child(Address child, NodeId here)
+{
+    Reply<NodeId> const reply = Reply<NodeId>::create();
+    post_call(child, make_call([asked = reply, here](Cell& cell) mutable {
+                  ChildHome const* const home = cold_state_of(cell).home.get();
+                  asked.send(home != nullptr ? home->node : here);
+              }));
+    auto waiting = reply.wait();
+    Result<NodeId> const host = co_await waiting;
+    co_return host.is_ok() ? *host : here;
 }
 
 // Returns the name of the error that prevents the migration, or null if it may proceed.
@@ -71,6 +85,9 @@ Task<Option<String>> node_of(Address actor)
     NodeId node = member->home_of(actor);
     if (actor.is_grain()) {
         auto finding = host_of_grain(actor);
+        node = co_await finding;
+    } else if (actor.cell != nullptr && actor.cell->owner.load() == Owner::supervisor) {
+        auto finding = host_of_child(actor, node);
         node = co_await finding;
     }
     auto const membership = member->placement().membership();

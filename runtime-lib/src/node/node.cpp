@@ -209,7 +209,13 @@ void Node::drain(Duration give_up_at)
                         "--drain. Pending replies: {}",
                         replies));
     }
-    if (replies == 0 || cluster_->has_grains()) {
+    bool const has_children = cluster_->peers().has_hosted_children();
+    if (has_children) {
+        runtime_->log().write(LogLevel::error,
+                              "cluster: --drain is over, and children of other nodes still run "
+                              "here; their supervisors will see them crash. Increase --drain");
+    }
+    if ((replies == 0 && !has_children) || cluster_->has_grains()) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and some grains have not migrated; messages "

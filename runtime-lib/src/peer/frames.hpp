@@ -44,6 +44,9 @@ enum class FrameKind : std::uint8_t {
     group_message,
     group_keys,
     group_list,
+    start_actor, // this kind and the next two are in actor_frames.hpp
+    child_command,
+    actor_report,
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

@@ -36,8 +36,9 @@ Peer::~Peer()
 
 Peer::Open Peer::open() const noexcept
 {
-    return {queue_.unacked_bytes(),     calls_.outgoing_count(),   calls_.incoming_count(),
-            monitors_.watching_count(), monitors_.watched_count(), monitors_.link_count()};
+    return {queue_.unacked_bytes(),           calls_.outgoing_count(),   calls_.incoming_count(),
+            monitors_.watching_count(),       monitors_.watched_count(), monitors_.link_count(),
+            starts_.count() + hosted_.count()};
 }
 
 // -- membership
@@ -59,6 +60,8 @@ void Peer::lost()
     std::exchange(pieces_, {});
     calls_.on_node_lost();
     monitors_.on_node_lost();
+    starts_.on_node_lost();
+    hosted_.on_node_lost();
     backpressure_.on_node_lost();
     reports_.on_node_lost();
     liveness_.clear();
@@ -81,6 +84,8 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
                      {.is_admitted = signal->is_admitted});
     } else if (signal->kind == Signal::Kind::call && signal->to.generation == peer_generation) {
         signal->work->run(cell());
+    } else if (signal->kind == Signal::Kind::started || signal->kind == Signal::Kind::exited) {
+        hosted_.on_child_signal(*signal);
     } else if (is_member()) {
         monitors_.send(*signal);
     } else {
@@ -110,6 +115,7 @@ Turn Peer::work()
         heartbeat_.start(Link::heartbeat_interval);
         link_.on_heartbeat_due();
         calls_.check_deadlines();
+        hosted_.update_drain();
     }
     link_.redial_if_due();
     calls_.cancel_abandoned();
@@ -233,6 +239,12 @@ void Peer::add_own_frames(FrameTable& table)
         [](Peer& peer, MailboxFrame const& frame) { peer.backpressure_.on_report(frame); });
     table.add<TypesFrame>(
         [](Peer& peer, TypesFrame const& frame) { peer.receiver_.on_types(frame); });
+    table.add<StartActorFrame>(
+        [](Peer& peer, StartActorFrame const& frame) { peer.hosted_.on_start(frame); });
+    table.add<ChildCommandFrame>(
+        [](Peer& peer, ChildCommandFrame const& frame) { peer.hosted_.on_command(frame); });
+    table.add<ActorReportFrame>(
+        [](Peer& peer, ActorReportFrame const& frame) { peer.starts_.on_report(frame); });
     table.add<WatchFrame>([](Peer& peer, WatchFrame const& frame) {
         PeerReferences& references = peer.context_.references;
         if (Address const actor = references.import_actor(frame.actor, {}); actor.cell != nullptr) {

@@ -11,12 +11,14 @@
 #include "actor/signal_body.hpp"
 #include "peer/backpressure.hpp"
 #include "peer/frame_table.hpp"
+#include "peer/hosted_actors.hpp"
 #include "peer/link.hpp"
 #include "peer/message_receiver.hpp"
 #include "peer/message_sender.hpp"
 #include "peer/pacing.hpp"
 #include "peer/remote_liveness.hpp"
 #include "peer/remote_monitors.hpp"
+#include "peer/remote_starts.hpp"
 
 namespace janus::detail {
 
@@ -47,6 +49,8 @@ public:
     Link& link() noexcept { return link_; }
     SendQueue& queue() noexcept { return queue_; }
     RemoteCalls& calls() noexcept { return calls_; }
+    RemoteStarts& starts() noexcept { return starts_; }
+    HostedActors& hosted() noexcept { return hosted_; }
 
     // -- for simulations, between turns
     /// Counts what is in progress between the two nodes.
@@ -57,6 +61,7 @@ public:
         std::size_t watching; // monitors of remote actors
         std::size_t watched;  // monitors that the other node holds
         std::size_t links;
+        std::size_t children; // supervised over this link, in either direction
     };
     Open open() const noexcept;
     bool has_monitor(std::uint64_t number) const { return monitors_.is_watching(number); }
@@ -83,6 +88,8 @@ private:
     RemoteCalls calls_{context_, queue_};
     RemoteMonitors monitors_{context_, queue_};
     RemoteLiveness liveness_;
+    RemoteStarts starts_{context_, queue_, calls_};
+    HostedActors hosted_{context_, queue_};
     Backpressure backpressure_{context_};
     MailboxReports reports_{context_, queue_};
     MessageSender sender_{context_, queue_, calls_};

@@ -59,6 +59,14 @@ void Peers::lost(NodeId node)
     directory_.of(node).handle.post([](Peer& peer) { peer.lost(); });
 }
 
+void Peers::begin_draining()
+{
+    is_draining_ = true;
+    directory_.for_each([](PeerDirectory::Entry const& entry) {
+        entry.handle.post([](Peer& peer) { peer.hosted().report_draining(); });
+    });
+}
+
 // -- sending
 
 void Peers::send_framed(NodeId node, std::string frame)

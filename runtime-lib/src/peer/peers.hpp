@@ -48,6 +48,9 @@ public:
     /// Reports that a node is gone for good, which fails the calls and fires the monitors that wait
     /// for it.
     void lost(NodeId node);
+    /// Makes this node refuse new actors, and asks other nodes to take their children away. Any
+    /// thread may call it.
+    void begin_draining();
     std::function<ProbeFrame(NodeId requester, ProbeFrame const&)> reply_to_probe;
 
     // -- sending
@@ -70,6 +73,9 @@ public:
     /// node. A reply counts from the arrival of its request, or of a message that contains its
     /// `Reply`, until that node has acknowledged it or the caller has stopped waiting.
     std::size_t pending_replies() const noexcept { return totals_.pending_replies.load(); }
+    bool is_draining() const noexcept { return is_draining_.load(); }
+    /// Returns whether children of other nodes' supervisors still need this node.
+    bool has_hosted_children() const noexcept { return totals_.peers_with_children.load() != 0; }
     /// Returns the members to which this node has had no working data connection for some seconds.
     List<NodeId> disconnected() const;
     NodeId self() const noexcept { return directory_.self(); }
@@ -87,6 +93,7 @@ public:
     // -- what the peers share
     struct Totals {
         std::atomic<std::size_t> pending_replies{0};
+        std::atomic<int> peers_with_children{0}; // see HostedActors
         FullGrains full_grains;
     };
     Totals& totals() noexcept { return totals_; }
@@ -120,6 +127,7 @@ private:
     PeerDirectory directory_{*this};
     ExportedActors exported_;
     Rejections rejections_;
+    std::atomic<bool> is_draining_{false};
     // These change often, so they share no cache line with what every message reads.
     alignas(64) Totals totals_;
     std::atomic<std::uint64_t> next_number_{1};

@@ -35,7 +35,7 @@ void RemoteMonitors::send(Signal& signal)
     case Kind::call:
         return signal.work->refuse();
     default:
-        return; // the other signals are for supervisors and their children, which share a node
+        return; // the other signals never leave their node
     }
 }
 

@@ -50,6 +50,8 @@ enum class PlantedBug : std::uint8_t {
 
     // -- supervision
     restarts_wrongly,
+    keeps_orphaned_child,
+    drains_without_mailbox,
 };
 
 // The simulator's implementation of `Faults` also implements this interface.

@@ -24,6 +24,9 @@ std::string broken_protocol(Peers& node)
 
 std::string kept_for(NodeId other, Peer::Open const& open)
 {
+    if (open.children != 0) {
+        return fmt::format("{} remote children are left for node {}", open.children, other);
+    }
     if (open.bytes + open.calls + open.watching + open.watched + open.links == 0) {
         return {};
     }
@@ -92,6 +95,22 @@ std::string forgotten_monitor(Peers& node)
                : "a monitor of an actor on another node can never fire";
 }
 
+// Inspects the cells, because the peer forgets its children when their supervisors' node is lost.
+std::string orphaned_child(Peers& node)
+{
+    std::string found;
+    node.runtime().for_each_cell([&](Cell& cell) {
+        // A suspended node may not have handled the kill yet.
+        if (cell.cold_state != nullptr && cell.signals.load() == nullptr &&
+            is_elsewhere(cell.cold_state->supervisor) &&
+            is_node_lost(cell.cold_state->supervisor)) {
+            found = fmt::format("the child {} has outlived its supervisor's node",
+                                shown_name(cell.kind.load()->name));
+        }
+    });
+    return found;
+}
+
 std::string on_node(Peers const& node, std::string const& violation)
 {
     return fmt::format("node {}: {}", node.self(), violation);
@@ -102,8 +121,8 @@ std::string on_node(Peers const& node, std::string const& violation)
 std::string violated_invariant(std::span<Peers* const> nodes)
 {
     for (Peers* const node : nodes) {
-        for (std::string const& found :
-             {broken_protocol(*node), unbalanced_pair(*node, nodes), forgotten_monitor(*node)}) {
+        for (std::string const& found : {broken_protocol(*node), unbalanced_pair(*node, nodes),
+                                         forgotten_monitor(*node), orphaned_child(*node)}) {
             if (!found.empty()) {
                 return on_node(*node, found);
             }

@@ -156,8 +156,11 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
     }
     Restart const policy = child.spec.restart_policy();
     bool const pledge = which(reason) == ExitReason::Case::pledge;
-    bool const wanted = policy == Restart::permanent ||
-                        (policy == Restart::transient && (was_starting || reason.is_abnormal()));
+    // A child that has had to leave a draining node has neither finished its work nor failed.
+    bool const was_drained = which(reason) == ExitReason::Case::migrated;
+    bool const is_unfinished = was_starting || was_drained || reason.is_abnormal();
+    bool const wanted =
+        policy == Restart::permanent || (policy == Restart::transient && is_unfinished);
     if (!wanted && policy == Restart::transient && child.planned && child.in_group) {
         announce_restart(child); // the child is restarted with its group anyway
         publish(child);
@@ -167,7 +170,7 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
         child_is_gone(child, true);
         return;
     }
-    if (intensity_.failed(now())) {
+    if (!was_drained && intensity_.failed(now())) {
         give_up("restart intensity exceeded");
         return;
     }
@@ -343,6 +346,9 @@ void SupervisorBody::on_start_child_command(String const& id,
     if (stopping_) {
         waiter.send(Address{});
         return;
+    }
+    if (pool->spec.factory() != nullptr) {
+        factory = pool->spec.factory()->for_member(std::move(factory));
     }
     std::string const number = std::to_string(next_number_);
     String const member(fmt::format("{}#{}", id.to_std(), number));

@@ -157,7 +157,9 @@ void ReferenceModel::gone(Child& child, bool by_itself, bool has_done)
 void ReferenceModel::failed(Child& child, ExitReason const& reason, bool starting, std::int64_t now)
 {
     Restart const policy = child.rules->restart;
-    bool const has_done = policy == Restart::transient && !reason.is_abnormal() && !starting;
+    bool const was_drained = which(reason) == ExitReason::Case::migrated;
+    bool const has_done =
+        policy == Restart::transient && !reason.is_abnormal() && !starting && !was_drained;
     if (has_done && child.waits && child.grouped) {
         return; // its group is about to be restarted
     }
@@ -167,8 +169,10 @@ void ReferenceModel::failed(Child& child, ExitReason const& reason, bool startin
         gone(child, true, has_done);
         return;
     }
-    failures_.push_back(now);
-    if (too_many(now)) {
+    if (!was_drained) {
+        failures_.push_back(now);
+    }
+    if (!was_drained && too_many(now)) {
         owed_.push_back({Kind::gave_up, ""});
         stop_all();
         return;

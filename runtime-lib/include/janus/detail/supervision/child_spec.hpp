@@ -34,6 +34,11 @@ public:
     virtual bool shares_variables() const noexcept { return false; }
     // Returns the grain that the child represents, if any. Looking up the child yields that grain.
     virtual Address represented_grain(Runtime&) const { return {}; }
+    // Called on the factory of a pool. Returns the factory with which a new member is started.
+    virtual std::shared_ptr<Factory const> for_member(std::shared_ptr<Factory const> member) const
+    {
+        return member;
+    }
 };
 
 Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
@@ -97,7 +102,7 @@ template <class T, class... Given> std::shared_ptr<Factory const> make_factory(G
 
 class ChildSpec {
 public:
-    // The factory is null for a pool, which starts empty.
+    // The factory may be null for a pool, which starts empty.
     ChildSpec(String id, std::shared_ptr<detail::Factory const> factory, Shutdown shutdown)
         : id_(std::move(id)), factory_(std::move(factory)), shutdown_(shutdown)
     {}

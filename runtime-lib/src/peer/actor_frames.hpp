@@ -1,0 +1,87 @@
+#pragma once
+// The frames with which one node starts an actor on another, and supervises it there.
+// docs/internals/remote-actors.md describes the protocol.
+
+#include <cstdint>
+
+#include "peer/frames.hpp"
+
+namespace janus::detail {
+
+// Asks the receiving node, which becomes the host, to start an actor.
+struct StartActorFrame {
+    static constexpr FrameKind kind = FrameKind::start_actor;
+
+    std::uint64_t start = 0; // identifies this incarnation in commands and reports
+    std::uint32_t child = 0; // identifies a supervised child over all its restarts; 0 for `spawn`
+    String signature;        // see ActorType
+    Bytes arguments;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("start", start);
+        archive& boost::serialization::make_nvp("child", child);
+        archive& boost::serialization::make_nvp("signature", signature);
+        archive& boost::serialization::make_nvp("arguments", arguments);
+    }
+};
+
+// Carries a command for a supervised child to its host.
+struct ChildCommandFrame {
+    static constexpr FrameKind kind = FrameKind::child_command;
+    enum What : std::uint8_t {
+        stop = 1, // end after the queued messages
+        halt,     // end after the running message, and keep the mailbox
+        kill,     // end now, and keep the mailbox
+        discard   // the child will not be restarted on this host
+    };
+
+    std::uint8_t what = 0;
+    std::uint64_t start = 0; // ignored for `discard`
+    std::uint32_t child = 0;
+    ExitReason reason{};
+    Duration time_left{}; // for `halt`: the time until the supervisor kills the child
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("what", what);
+        archive& boost::serialization::make_nvp("start", start);
+        archive& boost::serialization::make_nvp("child", child);
+        archive& boost::serialization::make_nvp("reason", reason);
+        archive& boost::serialization::make_nvp("time_left", time_left);
+    }
+};
+
+// Reports what has become of a start.
+struct ActorReportFrame {
+    static constexpr FrameKind kind = FrameKind::actor_report;
+    enum What : std::uint8_t {
+        spawned = 1, // the actor of a `spawn` exists; no further report follows
+        accepted,    // the child is about to start
+        started,     // the child's `on_start` has returned
+        exited,      // the incarnation has ended, or could not be created
+        refused,     // the host is draining, and has started nothing
+        draining     // the host is draining, so the child must leave
+    };
+
+    std::uint8_t what = 0;
+    std::uint64_t start = 0;
+    ActorName actor{};   // for `spawned` and `started`
+    ExitReason reason{}; // for `exited`
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("what", what);
+        archive& boost::serialization::make_nvp("start", start);
+        archive& boost::serialization::make_nvp("actor", actor);
+        archive& boost::serialization::make_nvp("reason", reason);
+    }
+};
+
+// The exit reason of an actor whose arguments could not be encoded or decoded.
+inline ExitReason bad_arguments()
+{
+    return ExitReason{ExitReason::error{String("bad_arguments")}};
+}
+
+} // namespace janus::detail
