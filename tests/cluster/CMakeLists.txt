@@ -1,7 +1,8 @@
 # Tests clusters of real processes from an operator's point of view. Simulated clusters are tested
 # in tests/runtime, and killed processes in tests/crash.
 
-foreach(name upgrade joint_stop failover refusals pooler deployment examples)
+foreach(name upgrade joint_stop failover refusals pooler deployment examples
+    remote_actors)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")
   add_test(NAME "${test}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE_DIR:janusc>")

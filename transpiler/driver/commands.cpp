@@ -47,10 +47,8 @@ int check_command(CommandLine const& line)
     }
     for (semantics::Actor const& actor : result->program->actors) {
         std::string offers;
-        for (std::string_view const capability : actor.options.capabilities) {
-            if (actor.grain && !semantics::is_software_capability(capability)) {
-                offers.append(offers.empty() ? "" : ",").append(capability);
-            }
+        for (std::string_view const capability : semantics::node_capabilities(actor)) {
+            offers.append(offers.empty() ? "" : ",").append(capability);
         }
         if (!offers.empty()) {
             std::cout << actor.name << " needs a node with --offers " << offers << '\n';

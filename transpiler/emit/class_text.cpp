@@ -99,6 +99,22 @@ std::vector<std::string> stored_names(cpp::Actor const& actor,
     return spelled;
 }
 
+/// Returns the traits that `janus::spawn_on` and `janus::child_on` need.
+std::string signature_traits(cpp::Actor const& actor)
+{
+    if (actor.signature.empty()) {
+        return {};
+    }
+    std::string const signature =
+        actor.template_arguments.empty()
+            ? fmt::format("\"{}\"", actor.signature)
+            : fmt::format("janus::generic_name<\"{}\", {}", actor.signature,
+                          actor.template_arguments.substr(1));
+    return fmt::format("using parameters = std::tuple<{}>;\n"
+                       "static constexpr std::string_view signature = {};\n",
+                       actor.parameter_types, signature);
+}
+
 std::string block(std::string text)
 {
     return text.empty() ? text : std::move(text) + "\n";
@@ -159,7 +175,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (actor.grain) {
         facts += "static constexpr bool grain = true;\n";
         facts += "static constexpr bool hibernates = true;\n";
-        facts += fmt::format("using key = std::tuple<{}>;\n", actor.key);
+        facts += fmt::format("using key = std::tuple<{}>;\n", actor.parameter_types);
         facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
         if (!actor.persist.empty()) {
             facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",
@@ -181,6 +197,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
             facts += "static constexpr bool durable = false;\n";
         }
     }
+    facts += signature_traits(actor);
     if (!actor.mailbox.empty()) {
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);

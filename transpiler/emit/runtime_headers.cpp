@@ -50,6 +50,7 @@ constexpr std::array headers{
     Header{"program.hpp", " NotSimulable first_value run_program "},
     Header{"registry.hpp", " DelayedMessage cancel demonitor link monitor register_name send_after "
                            "trap_exits unlink unregister_name whereis "},
+    Header{"remote.hpp", " NodeChoice child_on pool_on spawn_on start_child_on "},
     Header{"select.hpp", " Selecting "},
     Header{"serialized.hpp", " Serialized "},
     Header{"sim.hpp", " sim_* "},

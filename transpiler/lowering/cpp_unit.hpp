@@ -126,7 +126,8 @@ struct Actor {
     bool has_transient_state = false; // a migration would reset a variable, or drop a `Reply`
     bool is_movable = false;          // @placement(.movable)
     bool is_pinned = false;           // @placement(.pinned)
-    std::string key;                  // the types of a grain's key, separated by commas
+    std::string parameter_types;      // separated by commas; for a grain, they form its key
+    std::string signature;            // empty unless the actor may start on another node
     std::vector<std::string> capabilities;
     std::vector<std::string> mailbox; // options that are not the default: ".capacity = 100"
     std::string reductions;

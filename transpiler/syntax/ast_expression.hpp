@@ -223,11 +223,12 @@ struct Cast : Expr {
     Expr* operand = nullptr;
     Type* type = nullptr;
 };
-/// `spawn f(x)`, `spawn X, a, b`, `spawn do … end`, `async f(x)`.
+/// `spawn f(x)`, `spawn X, a, b`, `spawn X(a), node: n`, `spawn do … end`, `async f(x)`.
 struct Spawn : Expr {
     static constexpr ExprKind this_kind = ExprKind::spawn;
     Expr* target = nullptr;
     List<Expr*> more;
+    List<Argument> options; // each has a name and a value
     Block* body = nullptr;
     bool async = false; // written `async`, not `spawn`
 };

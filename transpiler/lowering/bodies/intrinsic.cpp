@@ -1,5 +1,7 @@
 #include "lowering/bodies/intrinsic.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
@@ -80,6 +82,7 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
     case Intrinsic::spawn_actor:
     case Intrinsic::grain_reference:
     case Intrinsic::activate_grain:
+    case Intrinsic::spawn_remote:
     case Intrinsic::start_supervisor:
         return spawn(expression);
     case Intrinsic::send:
@@ -122,6 +125,7 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
     }
     case Intrinsic::supervisor_child:
     case Intrinsic::start_child:
+    case Intrinsic::start_remote_child:
         return child(expression);
     case Intrinsic::log:
         return log(expression);
@@ -277,6 +281,19 @@ cpp::Expr Intrinsics::spawn(Expr& expression)
         return cpp::call(
             fmt::format("janus::spawn<{}>", module_.spell(*made.actor, made.type_arguments)),
             std::move(parts));
+    case Intrinsic::spawn_remote:
+        if (made.text.empty()) {
+            std::rotate(parts.begin(), parts.end() - 1, parts.end());
+            parts[0] = cpp::call("janus::NodeChoice::named", {parts[0]});
+        } else {
+            parts.insert(parts.begin(),
+                         cpp::call(fmt::format("janus::NodeChoice::{}", made.text), {}));
+        }
+        return parts_.calls.awaited(
+            cpp::call(
+                fmt::format("janus::spawn_on<{}>", module_.spell(*made.actor, made.type_arguments)),
+                std::move(parts)),
+            "auto", AwaitNames::of_call("spawn"), expression.type, wanted);
     case Intrinsic::grain_reference:
         return cpp::call(
             fmt::format("janus::grain<{}>", module_.spell(*made.actor, made.type_arguments)),
@@ -387,7 +404,8 @@ cpp::Expr Intrinsics::child(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
     ResultVariable const wanted = parts_.calls.take_result_variable();
-    bool const starts = made.intrinsic == Intrinsic::start_child;
+    bool const is_remote = made.intrinsic == Intrinsic::start_remote_child;
+    bool const starts = is_remote || made.intrinsic == Intrinsic::start_child;
     if (expression.type->kind == TypeKind::supervisor_ref && !starts) {
         auto parts = operands({{made.arguments[0], use_read}, {made.arguments[1], use_pass}},
                               OperandOrder::unspecified);
@@ -404,6 +422,11 @@ cpp::Expr Intrinsics::child(Expr& expression)
         list.push_back({made.arguments[i], use_take});
     }
     auto parts = operands(list, OperandOrder::unspecified);
+    if (is_remote) {
+        return parts_.calls.awaited(
+            cpp::call(fmt::format("janus::start_child_on<{}>", which), std::move(parts)), "auto",
+            AwaitNames::of_call("start_child"), expression.type, wanted);
+    }
     cpp::Expr const supervisor = parts[0];
     parts.erase(parts.begin());
     std::string const name = fmt::format("{}{}>",

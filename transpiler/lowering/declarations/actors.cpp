@@ -319,18 +319,38 @@ private:
         }
         made_.shares_variables = actor_.shares_variables;
         made_.grain = actor_.grain;
-        if (!actor_.grain) {
+        // Another module, which is compiled later, may start a public actor on another node.
+        if (!actor_.grain && !actor_.is_remote && !actor_.visible) {
             return;
         }
         module_.hidden.clear();
         for (Local const* parameter : actor_.parameters) {
-            made_.key += (made_.key.empty() ? "" : ", ") + module_.spell_global(parameter->type);
+            made_.parameter_types +=
+                (made_.parameter_types.empty() ? "" : ", ") + module_.spell_global(parameter->type);
         }
-        for (std::string_view const capability : actor_.options.capabilities) {
-            if (!semantics::is_software_capability(capability)) {
-                made_.capabilities.emplace_back(capability);
-            }
+        for (std::string_view const capability : node_capabilities(actor_)) {
+            made_.capabilities.emplace_back(capability);
         }
+        if (actor_.grain) {
+            grain_traits();
+        } else {
+            made_.signature = signature();
+        }
+    }
+
+    /// Returns the text by which nodes identify the actor, such as `app.Worker(size: i64)`.
+    std::string signature() const
+    {
+        std::string parameters;
+        for (Local const* parameter : actor_.parameters) {
+            parameters += fmt::format("{}{}: {}", parameters.empty() ? "" : ", ", parameter->name,
+                                      to_string(parameter->type));
+        }
+        return fmt::format("{}({})", made_.stored_name, parameters);
+    }
+
+    void grain_traits()
+    {
         if (actor_.options.idle_timeout_ms) {
             made_.idle_timeout_ms = std::to_string(*actor_.options.idle_timeout_ms);
         }

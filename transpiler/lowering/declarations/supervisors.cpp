@@ -182,6 +182,9 @@ private:
         if (child.pool) {
             arguments.resize(1);
         }
+        if (child.is_remote) {
+            arguments.insert(arguments.begin(), node_choice(child.node));
+        }
         cpp::Expr made = cpp::call(maker(child), std::move(arguments));
         if (child.restart != RestartPolicy::permanent) {
             bool const transient = child.restart == RestartPolicy::transient;
@@ -198,6 +201,13 @@ private:
         return limits(child, std::move(made));
     }
 
+    cpp::Expr node_choice(NodeChoice const& node)
+    {
+        return node.name != nullptr
+                   ? cpp::call("janus::NodeChoice::named", {value(*node.name)})
+                   : cpp::call(fmt::format("janus::NodeChoice::{}", node.word), {});
+    }
+
     std::string maker(ChildSpec const& child) const
     {
         if (!child.actor && !child.supervisor) {
@@ -205,7 +215,8 @@ private:
         }
         Entity const& entity =
             child.actor ? static_cast<Entity const&>(*child.actor) : *child.supervisor;
-        return fmt::format("{}{}>", child.pool ? "janus::pool<" : "janus::child<",
+        return fmt::format("janus::{}{}<{}>", child.pool ? "pool" : "child",
+                           child.is_remote ? "_on" : "",
                            module_.spell(entity, child.type_arguments));
     }
 

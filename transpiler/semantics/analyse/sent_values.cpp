@@ -1,5 +1,6 @@
 #include "semantics/analyse/sent_values.hpp"
 
+#include "semantics/program/sendable.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
@@ -99,6 +100,13 @@ public:
                 }
             }
         }
+        for (Supervisor const& supervisor : program_.supervisors) {
+            for (ChildSpec const& child : supervisor.children) {
+                for (std::size_t at = 0; child.is_remote && at < child.arguments.size(); ++at) {
+                    reject_local_argument(*child.actor, at, *child.arguments[at]);
+                }
+            }
+        }
         for_each_root(program_, *this);
     }
 
@@ -128,13 +136,37 @@ public:
     }
 
 private:
+    /// Reports an argument that cannot reach the node on which its actor starts.
+    void reject_local_argument(Actor const& actor, std::size_t at, Expr const& argument)
+    {
+        if (auto const reason = why_not_encodable(program_.types, argument.type)) {
+            Local const& parameter = *actor.parameters[at];
+            diagnostics_.add(
+                Diagnostic{Code::S3002, argument.span,
+                           fmt::format("the argument `{}` of `{}` cannot be sent to another node",
+                                       parameter.name, actor.name)}
+                    .note(*reason)
+                    .suggest("pass plain data or an `ActorRef`, and make the value in `on_start`")
+                    .at(parameter.span, "declared here"));
+        }
+    }
+
     void intrinsic(IntrinsicCall& call)
     {
+        bool const is_member = call.intrinsic == Intrinsic::start_remote_child;
+        if (is_member || call.intrinsic == Intrinsic::spawn_remote) {
+            std::size_t const first = is_member ? 2 : 0; // after the supervisor and the id
+            for (std::size_t at = 0; at < call.actor->parameters.size(); ++at) {
+                reject_local_argument(*call.actor, at, *call.arguments[first + at]);
+            }
+        }
         switch (call.intrinsic) {
         case Intrinsic::grain_reference:
         case Intrinsic::activate_grain:
         case Intrinsic::spawn_actor:
+        case Intrinsic::spawn_remote:
         case Intrinsic::start_child:
+        case Intrinsic::start_remote_child:
         case Intrinsic::send:
         case Intrinsic::try_send:
         case Intrinsic::send_after:

@@ -91,6 +91,7 @@ void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
             collect_forbidden(argument, "an argument of a supervisor's child",
                               "pass the value as a parameter of the supervisor");
         }
+        option(child.node.name);
         option(child.shutdown_ms);
         option(child.start_timeout_ms);
     }

@@ -23,7 +23,10 @@ std::string_view waiting_intrinsic(IntrinsicCall const& call)
         return "`ask`";
     case Intrinsic::start_supervisor:
         return "starting a supervisor";
+    case Intrinsic::spawn_remote:
+        return "a `spawn` that chooses a node";
     case Intrinsic::start_child:
+    case Intrinsic::start_remote_child:
         return "`start_child`";
     case Intrinsic::cluster_idle:
         return "`cluster.idle`";

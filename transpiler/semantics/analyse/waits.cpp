@@ -7,7 +7,9 @@ static bool waits_as_intrinsic(IntrinsicCall const& call)
     switch (call.intrinsic) {
     case Intrinsic::ask:
     case Intrinsic::start_supervisor:
+    case Intrinsic::spawn_remote:
     case Intrinsic::start_child:
+    case Intrinsic::start_remote_child:
     case Intrinsic::cluster_idle:
     case Intrinsic::cluster_run:
     case Intrinsic::await_task:

@@ -2,7 +2,9 @@
 #include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/functions.hpp"
+#include "semantics/check/messages/spawning.hpp"
 #include "semantics/check/plural.hpp"
+#include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 
 #include <algorithm>
@@ -32,6 +34,7 @@ private:
     void child(ast::Child const& syntax);
     void type_arguments(ChildSpec& child, ast::Child const& syntax);
     void child_option(ChildSpec& child, ast::Option const& option);
+    void decide_if_remote(ChildSpec& child, ast::Child const& syntax, Symbol const& target);
     void option(ast::Option const& option);
     void backoff(ast::Option const& option);
     void child_body(ChildSpec& child, ast::Child const& syntax);
@@ -128,9 +131,9 @@ void SupervisorReader::child_option(ChildSpec& child, ast::Option const& option)
         } else if (word == "infinity") {
             child.shutdown = ChildSpec::Shutdown::infinity;
         }
-    } else if (name != "start_timeout") {
+    } else if (name != "start_timeout" && name != "node") {
         unknown_option(option, {"restart", "id", "significant", "shutdown", "start_timeout", "kind",
-                                "restart_on_pledge"});
+                                "restart_on_pledge", "node"});
     }
 }
 
@@ -158,6 +161,26 @@ void SupervisorReader::type_arguments(ChildSpec& child, ast::Child const& syntax
         child.type_arguments.push_back(reader.read(type));
     }
     child.type_arguments.resize(wanted, environment_.error_type());
+}
+
+/// Returns the option `node:` of a child, or null.
+ast::Option const* node_option(ast::Child const& syntax)
+{
+    auto const found = std::ranges::find_if(
+        syntax.options, [](ast::Option const& option) { return option.name.text == "node"; });
+    return found != syntax.options.end() ? &*found : nullptr;
+}
+
+void SupervisorReader::decide_if_remote(ChildSpec& child, ast::Child const& syntax,
+                                        Symbol const& target)
+{
+    ast::Option const* const node = node_option(syntax);
+    if (child.actor && !child.actor->grain) {
+        child.is_remote = node != nullptr || !node_capabilities(*child.actor).empty();
+        child.actor->is_remote = child.actor->is_remote || child.is_remote;
+    } else if (node != nullptr) {
+        environment_.report(misplaced_node_option(target, node->name.span));
+    }
 }
 
 void SupervisorReader::child(ast::Child const& syntax)
@@ -193,6 +216,7 @@ void SupervisorReader::child(ast::Child const& syntax)
         return;
     }
     type_arguments(made, syntax);
+    decide_if_remote(made, syntax, symbol);
     GivenOptions given;
     for (ast::Option const& option : syntax.options) {
         if (first_time(given, option)) {
@@ -316,6 +340,12 @@ void SupervisorReader::child_body(ChildSpec& child, ast::Child const& syntax)
     }
     if (!child.actor && !child.supervisor) {
         return process_arguments(child, syntax);
+    }
+    if (child.is_remote) {
+        ast::Option const* const node = node_option(syntax);
+        BodyChecker body = checker();
+        child.node = body.node_choice(node != nullptr ? node->value : nullptr);
+        body.finish();
     }
     if (child.pool) {
         return;

@@ -270,6 +270,13 @@ bool is_software_capability(std::string_view name)
     return std::ranges::count(software_capabilities, name) != 0;
 }
 
+std::vector<std::string_view> node_capabilities(Actor const& actor)
+{
+    std::vector<std::string_view> names = actor.options.capabilities;
+    std::erase_if(names, is_software_capability);
+    return names;
+}
+
 void warn_of_misspelt_capability(Environment& environment, std::string_view name, Span span)
 {
     for (std::string_view const known : software_capabilities) {

@@ -128,6 +128,9 @@ void UseSearch::control(ast::Expr const& node)
         for (ast::Expr const* one : ast::as<ast::Spawn>(node).more) {
             expression(one);
         }
+        for (ast::Argument const& option : ast::as<ast::Spawn>(node).options) {
+            expression(option.value);
+        }
         return block(ast::as<ast::Spawn>(node).body);
     case ast::ExprKind::nursery:
         block(ast::as<ast::Nursery>(node).body);

@@ -361,6 +361,10 @@ void ProgramDump::child(ChildSpec const& child)
     }
     line(text);
     ++depth_;
+    if (!child.node.word.empty()) {
+        line("node ." + std::string{child.node.word});
+    }
+    option("node", child.node.name);
     option("shutdown", child.shutdown_ms);
     option("start_timeout", child.start_timeout_ms);
     --depth_;

@@ -8,7 +8,10 @@ namespace janus::semantics {
 /// The comment on each operation lists the arguments of its `IntrinsicCall`, with optional ones in
 /// brackets. Names in backticks are members of `IntrinsicCall`.
 enum class Intrinsic : std::uint8_t {
-    spawn_actor,      // constructor arguments for `actor`
+    spawn_actor, // constructor arguments for `actor`
+    /// Constructor arguments for `actor`, [name of the node]; suspends. Without a name, `text` is
+    /// "any" or "other".
+    spawn_remote,
     start_supervisor, // arguments for `supervisor`; suspends
     grain_reference,  // the key of the grain `actor`
     activate_grain,   // the key of the grain `actor`
@@ -22,7 +25,8 @@ enum class Intrinsic : std::uint8_t {
     cluster_run,  // suspends
     /// Supervisor, id; returns an `ActorRef`, which is optional if the id is computed.
     supervisor_child,
-    start_child, // supervisor, id, constructor arguments for `actor`; suspends
+    start_child,        // supervisor, id, constructor arguments for `actor`; suspends
+    start_remote_child, // like `start_child`, for a pool whose members run on chosen nodes
     print,
     println,
     eprint,

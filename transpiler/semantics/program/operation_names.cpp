@@ -60,6 +60,7 @@ std::string_view name_of(Intrinsic intrinsic)
 {
     switch (intrinsic) {
     case Intrinsic::spawn_actor: return "spawn_actor";
+    case Intrinsic::spawn_remote: return "spawn_remote";
     case Intrinsic::start_supervisor: return "start_supervisor";
     case Intrinsic::grain_reference: return "grain_reference";
     case Intrinsic::activate_grain: return "activate_grain";
@@ -73,6 +74,7 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::cluster_run: return "cluster_run";
     case Intrinsic::supervisor_child: return "supervisor_child";
     case Intrinsic::start_child: return "start_child";
+    case Intrinsic::start_remote_child: return "start_remote_child";
     case Intrinsic::print: return "print";
     case Intrinsic::println: return "println";
     case Intrinsic::eprint: return "eprint";

@@ -287,6 +287,7 @@ struct Actor : Entity {
     bool after_suspends = false;
     ActorOptions options;
     bool shares_variables = false; // uses module-level variables, so it runs on their strand
+    bool is_remote = false;        // a `spawn` or a `child` chooses its node
     bool storage = false;          // declared `with Storage`
     TypeRef cache_key = nullptr;   // the `K` of `with Caching[K, V]`, or null
     TypeRef cache_value = nullptr;
@@ -300,6 +301,11 @@ struct Actor : Entity {
 enum class Strategy : std::uint8_t { one_for_one, one_for_all, rest_for_one };
 enum class RestartPolicy : std::uint8_t { permanent, transient, temporary };
 enum class AutoShutdown : std::uint8_t { never, any_significant, all_significant };
+/// Says on which node an actor starts. At most one member is set, and neither for a local actor.
+struct NodeChoice {
+    std::string_view word; // "any" or "other"
+    Expr* name = nullptr;  // a string that names the node
+};
 struct ChildSpec {
     Span span;
     Actor* actor = nullptr;              // null unless the child is an actor
@@ -316,6 +322,8 @@ struct ChildSpec {
     enum class Shutdown : std::uint8_t { milliseconds, brutal_kill, infinity } shutdown{};
     Expr* shutdown_ms = nullptr; // null for the default
     Expr* start_timeout_ms = nullptr;
+    NodeChoice node;
+    bool is_remote = false; // has `node:` or requires a capability; known before `node` is checked
 };
 struct Supervisor : Entity {
     std::vector<Local*> parameters;

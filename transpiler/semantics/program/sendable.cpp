@@ -169,6 +169,28 @@ std::optional<std::string> why_not_storable(TypeRef type)
     return Check{true}.of(type);
 }
 
+std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type)
+{
+    if (Reason reason = why_not_sendable(type)) {
+        return reason;
+    }
+    return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
+        if ((part.field && part.field->transient) || is_library_type(part.type, {"ActorRef"})) {
+            return AcceptPart{};
+        }
+        if (part.type->kind == TypeKind::function) {
+            return RejectPart{rejection(part.type, "is a function")};
+        }
+        if (part.type->kind == TypeKind::range) {
+            return RejectPart{rejection(part.type, "is a range; pass its two ends instead")};
+        }
+        if (is_handle(part.type) && !is_library_type(part.type, {"Reply"})) {
+            return RejectPart{rejection(part.type, "belongs to one node")};
+        }
+        return InspectPart{};
+    });
+}
+
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
 {
     return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {

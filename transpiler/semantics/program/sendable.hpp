@@ -22,6 +22,9 @@ std::optional<std::string> why_not_sendable(TypeRef type);
 /// sendable, and keep its meaning after the process has ended.
 std::optional<std::string> why_not_storable(TypeRef type);
 
+/// Returns why a value of the type cannot be sent to another node, or null if it can.
+std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type);
+
 /// Returns why a storable type cannot be the key of a grain, or null if it can. A key must always
 /// have the same encoding.
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type);

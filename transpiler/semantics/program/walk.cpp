@@ -389,6 +389,7 @@ void for_each_root(Supervisor& supervisor, Visitor& visitor)
         for (Expr*& argument : spec.arguments) {
             child(argument, visitor);
         }
+        child(spec.node.name, visitor);
         child(spec.shutdown_ms, visitor);
         child(spec.start_timeout_ms, visitor);
     }

@@ -226,9 +226,19 @@ ast::Expr* Builder::spawn(NodeView node)
     auto* const result = finish(arena_.make<ast::Spawn>(), ExprKind::spawn, span(node));
     result->async = kind(node.first()) == T::keyword_async;
     std::vector<ast::Expr*> more;
+    std::vector<ast::Argument> options;
     for (NodeView const child : node) {
         if (child.kind() == K::block) {
             result->body = block(child);
+        } else if (child.kind() == K::spawn_option) {
+            ast::Argument& option = options.emplace_back();
+            for (NodeView const part : child) {
+                if (part.kind() == K::name) {
+                    option.name = name(part);
+                } else {
+                    option.value = expression(part);
+                }
+            }
         } else if (result->target == nullptr) {
             result->target = expression(child);
         } else {
@@ -236,6 +246,7 @@ ast::Expr* Builder::spawn(NodeView node)
         }
     }
     result->more = list(more);
+    result->options = list(options);
     return result;
 }
 

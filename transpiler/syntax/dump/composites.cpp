@@ -147,6 +147,12 @@ void Dumper::control(ast::Expr const& node)
             put(" ");
             expression(more);
         }
+        for (ast::Argument const& option : spawn.options) {
+            put(" ");
+            put(option.name.text);
+            put(": ");
+            expression(option.value);
+        }
         put(")");
         return;
     }

@@ -429,9 +429,11 @@ inline bool free_comma_ahead(TokenInput const& in)
 }
 struct free_comma : seq<check<free_comma_ahead>, comma> {};
 
+/// The `node: "b"` in `spawn Worker(1), node: "b"`. The checker reports any other name.
+struct spawn_option : node<K::spawn_option, named_argument> {};
 struct spawn_body
-    : sor<seq<check<block_ahead>, block>, seq<need_expression, star<free_comma, need_expression>>> {
-};
+    : sor<seq<check<block_ahead>, block>,
+          seq<need_expression, star<free_comma, sor<spawn_option, need_expression>>>> {};
 struct spawn
     : node<K::spawn, sor<seq<tok<T::keyword_spawn>, opt<tok<T::keyword_async>>, spawn_body>,
                          seq<tok<T::keyword_async>, not_at<tok<T::keyword_func, T::keyword_fn>>,

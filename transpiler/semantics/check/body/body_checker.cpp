@@ -75,4 +75,9 @@ std::vector<Expr*> BodyChecker::constructor_arguments(std::vector<Local*> const&
     return parts_.spawning.constructor_arguments(parameters, arguments, what, span, substitution);
 }
 
+NodeChoice BodyChecker::node_choice(ast::Expr const* value)
+{
+    return parts_.spawning.node_choice(value);
+}
+
 } // namespace janus::semantics

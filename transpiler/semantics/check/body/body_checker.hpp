@@ -48,6 +48,7 @@ public:
     /// Checks the pattern of a `let`, in which a name always declares a variable, even if a
     /// constant has the same name.
     Pattern* declaration(ast::Pattern const* syntax, TypeRef type);
+    NodeChoice node_choice(ast::Expr const* value);
     std::vector<Expr*> constructor_arguments(std::vector<Local*> const& parameters,
                                              ast::List<ast::Argument> arguments,
                                              std::string_view what, Span span,

@@ -1,8 +1,10 @@
 #include "semantics/check/messages/spawning.hpp"
 
+#include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
+#include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
@@ -14,6 +16,7 @@ namespace janus::semantics {
 Expr* Spawning::spawn(ast::Spawn const& expression)
 {
     if (expression.body || !expression.target || expression.async) {
+        node_option(expression, {});
         return parts_.tasks.spawn_task(expression);
     }
     ast::Expr const* target = expression.target;
@@ -30,13 +33,6 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
     }
     ActorClass const named = named_actor(target);
     Symbol const symbol = named.symbol;
-    if (symbol.kind == SymbolKind::actor) {
-        return symbol.actor->grain ? grain_reference(named, arguments, expression.span, true)
-                                   : spawn_actor(named, arguments, expression.span);
-    }
-    if (symbol.kind == SymbolKind::supervisor) {
-        return start_supervisor(*symbol.supervisor, arguments, expression.span);
-    }
     if (!symbol) {
         auto const* name = ast::get_if<ast::NameExpr>(target);
         if (name && body_.context.scope->is_poisoned(name->name.text)) {
@@ -57,7 +53,66 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
             return fail(std::move(problem));
         }
     }
+    ast::Expr const* const node = node_option(expression, symbol);
+    if (symbol.kind == SymbolKind::actor) {
+        return symbol.actor->grain ? grain_reference(named, arguments, expression.span, true)
+                                   : spawn_actor(named, arguments, expression.span, node);
+    }
+    if (symbol.kind == SymbolKind::supervisor) {
+        return start_supervisor(*symbol.supervisor, arguments, expression.span);
+    }
     return parts_.tasks.spawn_task(expression);
+}
+
+Diagnostic misplaced_node_option(Symbol const& target, Span span)
+{
+    Diagnostic problem{Code::P0010, span, "only an actor can be given a `node`"};
+    if (target.kind == SymbolKind::actor) {
+        problem.suggest("the cluster places a grain; use `@requires` or `cluster.migrate`");
+    } else if (target.kind == SymbolKind::supervisor) {
+        problem.suggest("a supervisor runs where it is started; give `node` to its children");
+    } else {
+        problem.suggest("do the work in an actor, and start that actor on the node");
+    }
+    return problem;
+}
+
+/// Returns the value of the option `node:`, or null if there is none. Reports all other options.
+ast::Expr const* Spawning::node_option(ast::Spawn const& expression, Symbol const& target)
+{
+    ast::Expr const* node = nullptr;
+    for (ast::Argument const& option : expression.options) {
+        if (option.name.text != "node") {
+            report(Diagnostic{Code::P0010, option.name.span,
+                              fmt::format("`spawn` has no option `{}`", option.name.text)}
+                       .note("its only option is `node`")
+                       .suggest("write named arguments in parentheses: `spawn Worker(size: 1)`"));
+        } else if (node != nullptr) {
+            report(Diagnostic{Code::S0008, option.name.span, "`node` is given twice"});
+        } else if (target.kind != SymbolKind::actor || target.actor->grain) {
+            report(misplaced_node_option(target, option.name.span));
+        } else {
+            node = option.value;
+        }
+    }
+    return node;
+}
+
+NodeChoice Spawning::node_choice(ast::Expr const* value)
+{
+    if (value == nullptr) {
+        return {"any"};
+    }
+    if (value->kind != ast::ExprKind::enum_literal) {
+        return {{}, check_as(value, environment_.string())};
+    }
+    std::string_view const word = option_word(value);
+    if (word != "any" && word != "other") {
+        report(Diagnostic{Code::S2001, value->span,
+                          "`node` must be `.any`, `.other` or the name of a node"}
+                   .suggest(fmt::format("write a name as a string: `node: \"{}\"`", word)));
+    }
+    return {word};
 }
 
 /// Returns the default value of an actor's or supervisor's parameter, or null if it has none.
@@ -194,12 +249,28 @@ Expr* Spawning::actor_intrinsic(Intrinsic kind, ActorClass const& which,
     return made;
 }
 
-Expr* Spawning::spawn_actor(ActorClass const& which, ast::List<ast::Argument> arguments, Span span)
+Expr* Spawning::spawn_actor(ActorClass const& which, ast::List<ast::Argument> arguments, Span span,
+                            ast::Expr const* node)
 {
     if (which.symbol.actor->module != body_.context.scope->module) {
         need_cluster(span, "actors");
     }
-    return actor_intrinsic(Intrinsic::spawn_actor, which, arguments, span);
+    if (node == nullptr && node_capabilities(*which.symbol.actor).empty()) {
+        return actor_intrinsic(Intrinsic::spawn_actor, which, arguments, span);
+    }
+    which.symbol.actor->is_remote = true;
+    Expr* const made = actor_intrinsic(Intrinsic::spawn_remote, which, arguments, span);
+    NodeChoice const choice = node_choice(node);
+    if (made->kind == ExprKind::intrinsic) {
+        auto& call = as<IntrinsicCall>(*made);
+        std::vector<Expr*> values(call.arguments.begin(), call.arguments.end());
+        if (choice.name != nullptr) {
+            values.push_back(choice.name);
+        }
+        call.arguments = list(values);
+        call.text = choice.word;
+    }
+    return made;
 }
 
 Expr* Spawning::grain_reference(ActorClass const& which, ast::List<ast::Argument> arguments,

@@ -117,7 +117,8 @@ Expr* SupervisorCalls::start_child(Expr* receiver, CallArguments const& argument
             reference = environment_.actor_ref(scalar(TypeKind::void_));
         }
         auto* made =
-            intrinsic(Intrinsic::start_child, std::move(values), reference, arguments.span);
+            intrinsic(child.is_remote ? Intrinsic::start_remote_child : Intrinsic::start_child,
+                      std::move(values), reference, arguments.span);
         made->actor = child.actor;
         made->supervisor = child.supervisor;
         made->type_arguments = list(child.type_arguments);
