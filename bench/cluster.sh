@@ -74,6 +74,7 @@ printf '%-52s%12s%12s%12s\n' microseconds median worst beside
 row "ask, beside Erlang" "janus ask" "erlang ask"
 row "send 64 bytes, beside Erlang" "janus send" "erlang send"
 row "the same, each with one worker" "janus send --workers 1" "erlang send +S 1"
+bash "$here/cluster/remote_actors.sh" "${builds[now]}" --rounds "$rounds" --json "$json"
 row "ask with TLS" "janus ask --tls tls"
 row "send with TLS" "janus send --tls tls"
 row "local message, beside no --cluster" "local_ping --cluster bench" local_ping
