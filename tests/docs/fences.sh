@@ -76,6 +76,7 @@ for folder in "$work"/*/; do
     cd "$folder" || exit 2
     "$janusc" check example.jan >said 2>&1
     code=$?
+    sed -i '/^[^ ]* needs a node with --offers /d' said # this is information, and not a warning
     if [ "$kind" = wrong ]; then
         [ "$code" = 1 ] || complain "$folder" "janusc accepts it (exit code $code)"
     elif [ "$code" != 0 ] || [ -s said ]; then

@@ -133,6 +133,8 @@ bool SimFaults::should_inject(PlantedBug bug) noexcept
 {
     switch (bug) {
     case PlantedBug::hides_full_mailbox: // always injected, or a retry would hide the bug
+    case PlantedBug::keeps_orphaned_child:
+    case PlantedBug::drains_without_mailbox:
     case PlantedBug::sends_no_heartbeats:
     case PlantedBug::serves_alone:
     case PlantedBug::votes_during_lease_grant:

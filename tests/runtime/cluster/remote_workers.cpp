@@ -166,7 +166,7 @@ private:
         std::uint64_t const action = random_.below(40);
         if (action == 0) {
             child.kill();
-        } else if (action < 3) {
+        } else if (action < 5) {
             child.send(PortMsg::Count{action == 1 ? Worker::crash : Worker::pause, {}});
         }
         child.send(PortMsg::Count{++serial_, {}});
