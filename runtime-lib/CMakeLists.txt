@@ -31,7 +31,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(grains src/encoding src/json src/store src/grain src/supervision src/files)
   janus_compile_as_one(sockets src/net src/http src/transport)
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
-    src/node src/remote src/sim)
+    src/session src/node src/remote src/sim)
   janus_compile_as_one(groups src/group)
 endif()
 # The gdb scripts are embedded in the library, together with debug information for the types that

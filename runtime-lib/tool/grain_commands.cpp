@@ -94,7 +94,7 @@ int list(Command const& command)
                         : throw Problem(fmt::format(
                               "the store has no type '{}'; `ls` lists the types", type));
     }
-    counts.erase(std::string(detail::schema_type));
+    std::erase_if(counts, [](auto const& one) { return detail::is_runtime_row_type(one.first); });
     for (auto const& [name, count] : counts) {
         std::cout << (command.as_json ? text_of({{"type", name}, {"grains", count}})
                                       : fmt::format("{}\t{}", name, count))

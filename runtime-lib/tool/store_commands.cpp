@@ -113,7 +113,8 @@ int verify(Command const& command)
     std::size_t unverified = 0; // stored before there were checksums
     std::size_t const damaged =
         for_each_row(command, std::cout, [&](StoreKey const& key, StoreRow const& row) {
-            (row.checksum != 0 ? intact : unverified) += key.type != detail::schema_type ? 1U : 0U;
+            (row.checksum != 0 ? intact : unverified) +=
+                detail::is_runtime_row_type(key.type) ? 0U : 1U;
         });
     print_counts(command, {{"intact", intact}, {"unverified", unverified}, {"damaged", damaged}});
     return damaged == 0 ? 0 : 1;
@@ -151,7 +152,7 @@ int restore(Command const& command)
         DumpPage missing;
         std::vector<LoadResult> const present = command.store.read(page.keys);
         for (std::size_t i = 0; i < present.size(); ++i) {
-            std::size_t const is_grain = page.keys[i].type != detail::schema_type ? 1 : 0;
+            std::size_t const is_grain = detail::is_runtime_row_type(page.keys[i].type) ? 0 : 1;
             grains += is_grain;
             if (present[i].status == StoreStatus::done && !present[i].row.has_state) {
                 restored += is_grain;

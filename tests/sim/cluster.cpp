@@ -7,6 +7,7 @@
 #include "../runtime/cluster/group_workload.hpp"
 #include "../runtime/cluster/remote_workers.hpp"
 #include "../runtime/cluster/rooms.hpp"
+#include "../runtime/cluster/session_workload.hpp"
 #include "../runtime/cluster/upgrade.hpp"
 #include "../runtime/cluster/workload.hpp"
 #include "program/number_option.hpp"
@@ -21,6 +22,8 @@ constexpr std::uint64_t rooms_every = 25;
 constexpr std::uint64_t groups_every = 4;
 // Each of these seeds first runs supervisors with children on other nodes.
 constexpr std::uint64_t remote_children_every = 5;
+// Each of these seeds also runs grains with replicated sessions.
+constexpr std::uint64_t sessions_every = 4;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
@@ -40,6 +43,12 @@ std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug
         if (std::string const found = remote_test::run_remote_children(seed, planted, log);
             !found.empty()) {
             return "with remote children, " + found;
+        }
+    }
+    if (seed % sessions_every == 0) {
+        if (std::string const problem = world_test::run_sessions(seed, planted, log);
+            !problem.empty()) {
+            return "with sessions, " + problem;
         }
     }
     std::string const problem = world_test::run_workload(seed, planted, log);

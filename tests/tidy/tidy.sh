@@ -177,14 +177,15 @@ membership: values codec seams message task store peer
 placement: values seams message actor task grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
+session: values seams message actor task store grain peer membership placement
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
 http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
-sim: codec wire
+sim: codec wire session
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement rebalancing group http wire
+node: platform membership placement rebalancing group session http wire
 remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 

@@ -120,15 +120,14 @@ std::string block(std::string text)
     return text.empty() ? text : std::move(text) + "\n";
 }
 
-std::string session_fields(std::vector<cpp::Field> const& state)
+/// Returns the statements that pass the session fields to an archive.
+std::string session_fields(std::vector<cpp::Field> state)
 {
-    std::string names;
-    for (cpp::Field const& field : state) {
-        if (field.session) {
-            names += (names.empty() ? "" : ", ") + field.name;
-        }
+    std::erase_if(state, [](cpp::Field const& field) { return !field.session; });
+    for (cpp::Field& field : state) {
+        field.stored = true;
     }
-    return names;
+    return stored_text(state);
 }
 
 } // namespace

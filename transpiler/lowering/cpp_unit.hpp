@@ -21,7 +21,7 @@ struct Field {
     std::optional<Expr> initial;
     bool stored = true;                // part of `serialize`
     std::string stored_as = {};        // another name in the stored form, or "#7"
-    bool session = false;              // stays in memory while its grain is inactive
+    bool session = false;              // part of `janus_session`
     std::string default_function = {}; // the static function that `initial` calls
     bool local = false;                // holds a function, which cannot be stored
     bool has_default = false;          // the program gives the field a default

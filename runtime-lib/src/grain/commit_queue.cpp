@@ -125,7 +125,7 @@ void CommitQueue::write_row()
     }
     CompletionQueue& completions = grain_.host().completions();
     if (!completions.is_worthwhile()) {
-        return store_.commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
+        return store_->commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
             if (result.status == StoreStatus::done) {
                 self->on_row_written();
             } else {
@@ -134,7 +134,7 @@ void CommitQueue::write_row()
         });
     }
     self_ = shared_from_this();
-    store_.commit(*in_flight_.row, [this, &completions](CommitResult result) {
+    store_->commit(*in_flight_.row, [this, &completions](CommitResult result) {
         if (result.status == StoreStatus::done) {
             completions.add(*this);
         } else {
@@ -151,7 +151,7 @@ void CommitQueue::complete()
 void CommitQueue::on_row_failed(CommitResult result)
 {
     Cell& cell = grain_.cell();
-    retry_ = retry_write(grain_, store_, *in_flight_.row, std::move(result));
+    retry_ = retry_write(grain_, *store_, *in_flight_.row, std::move(result));
     is_retrying_.store(true, std::memory_order_release);
     wake(cell);
 }

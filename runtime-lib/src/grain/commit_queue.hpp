@@ -29,8 +29,9 @@ public:
         StoreFailure cause; ///< for the log; its text may be empty
     };
 
-    /// `grain` must live for as long as the state is `open`.
-    CommitQueue(GrainContext const& grain, Store& store, std::uint64_t etag)
+    /// `grain` must live for as long as the state is `open`. `store` may be null if no commit has
+    /// a row.
+    CommitQueue(GrainContext const& grain, Store* store, std::uint64_t etag)
         : grain_(grain), store_(store), etag_(etag)
     {}
 
@@ -72,7 +73,7 @@ private:
     void fail(Failure failure);
 
     GrainContext const& grain_;
-    Store& store_;
+    Store* const store_;
 
     // The thread that is working on the commit in flight owns these members.
     Commit in_flight_;

@@ -31,7 +31,7 @@ void Committer::begin_message(bool is_send)
 
 void Committer::end_message(Moment moment)
 {
-    if (grain_.type().persist != Persist::never) {
+    if (grain_.type().persist != Persist::never || state_.session != nullptr) {
         commit(moment, take_due_save());
     }
     state_.is_untouched = false;
@@ -55,8 +55,10 @@ void Committer::settle_wait()
             return; // replies stay held until the message ends
         }
         // The last wait of an incarnation must at least write an `erase`.
-        bool const may_commit =
-            persist != Persist::never && (must_save || grain_.phase() == Phase::stopping);
+        bool const is_due = must_save || grain_.phase() == Phase::stopping;
+        // A session is committed before any effect leaves, whatever `@persist` says.
+        bool const may_commit = state_.session != nullptr ? is_due || !effects_.empty()
+                                                          : is_due && persist != Persist::never;
         if (!may_commit || !commit(Moment::mid_turn, must_save)) {
             is_save_requested_ = false;
             effects_.release();
@@ -111,34 +113,55 @@ bool Committer::take_due_save()
     return is_save_requested_;
 }
 
-// Returns whether a commit was started.
+// Returns whether a commit was started. The changes to a session are always included.
 bool Committer::commit(Moment moment, bool includes_changes)
 {
-    Commit commit{state_.take_write(moment, includes_changes)};
-    if (!commit.row) {
+    bool const is_durable = grain_.type().persist != Persist::never;
+    Commit commit;
+    if (state_.session != nullptr && !state_.is_untouched) {
+        if (std::optional<ReplicaWrite> write = state_.session->take_write(*state_.object)) {
+            commit.replicas.push_back(*std::move(write));
+        }
+    }
+    if (is_durable) {
+        commit.row = state_.take_write(moment, includes_changes);
+    }
+    if (!commit.row && commit.replicas.empty()) {
         return false;
     }
-    StoreWrite& write = *commit.row;
+    if (commit.row) {
+        complete_row_write(*commit.row);
+    }
+    commit.continues_turn = has_committed_mid_turn_;
+    if (handling_ == Handling::send) {
+        commit.send = grain_.cell().handled.load(std::memory_order_relaxed);
+    }
+    if (!queue_) {
+        Store* const store = is_durable ? &grain_.host().store() : nullptr;
+        queue_ = std::make_shared<CommitQueue>(grain_, store, state_.row.etag);
+    }
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+        if (commit.row) {
+            sim_observer->writes(activation_of(grain_.cell()), commit.row->write_id);
+        }
+        for (ReplicaWrite const& write : commit.replicas) {
+            sim_observer->changes_session(activation_of(grain_.cell()), write.bytes);
+        }
+    }
+    queue_->add(std::move(commit), effects_);
+    return true;
+}
+
+void Committer::complete_row_write(StoreWrite& write)
+{
     write.key = row_of(grain_);
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();
     write.stored_at = wall_milliseconds(grain_.cell());
     write.revision = std::max(grain_.type().revision, state_.newer_revision);
-    commit.continues_turn = has_committed_mid_turn_;
-    if (handling_ == Handling::send) {
-        commit.send = grain_.cell().handled.load(std::memory_order_relaxed);
-    }
     state_.row.stored_at =
         write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
     reminders_.note_written(state_, write.erase);
-    if (!queue_) {
-        queue_ = std::make_shared<CommitQueue>(grain_, grain_.host().store(), state_.row.etag);
-    }
-    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        sim_observer->writes(activation_of(grain_.cell()), write.write_id);
-    }
-    queue_->add(std::move(commit), effects_);
-    return true;
 }
 
 } // namespace janus::detail

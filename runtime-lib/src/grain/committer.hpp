@@ -53,6 +53,7 @@ private:
 
     bool take_due_save();
     bool commit(Moment moment, bool includes_changes);
+    void complete_row_write(StoreWrite& write);
 
     GrainContext const& grain_;
     GrainState& state_;

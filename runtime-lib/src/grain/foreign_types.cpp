@@ -48,7 +48,6 @@ GrainType const* ForeignTypes::find_or_add(std::string_view name)
     type.make_body = &refuse_to_make_body;
     type.key_text = &foreign_key_text;
     type.kind = &foreign_kind;
-    type.can_migrate = true; // the host knows better, and refuses if it must
     return &type;
 }
 

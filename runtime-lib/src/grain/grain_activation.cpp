@@ -38,6 +38,7 @@ ReplySlot* first_request(Cell const& cell) noexcept
 GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::string const& key,
                                  Cell& cell)
     : GrainContext(host, type, key, cell),
+      session(type.has_session ? std::make_unique<GrainSession>(*this) : nullptr),
       former_generation_(cell.generation.load(std::memory_order_relaxed))
 {
     if (host.routes != nullptr) {
@@ -56,7 +57,7 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
 {
     JANUS_ASSERT(!incarnation_);
     Hibernation& hibernation = *kept;
-    incarnation_ = std::make_unique<Incarnation>(*this, reminders, std::move(kept));
+    incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get(), std::move(kept));
     move_into_cell(hibernation, *this);
 }
 
@@ -85,7 +86,6 @@ GrainActivation::Step GrainActivation::try_activate()
         return begin_incarnation();
     }
     reminders.drop_alarm();
-    session = {};
     if (place == GrainRoute::Place::unknown) {
         return Step::wait;
     }
@@ -134,7 +134,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
         return Step::wait_for_message;
     }
     is_activation_requested_ = false;
-    incarnation_ = std::make_unique<Incarnation>(*this, reminders);
+    incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get());
     RequestShare(first_request(cell())).give_to(cell());
     cell().body = type().make_body(cell(), *this, key());
     cell().phase.store(Phase::starting, std::memory_order_relaxed);
@@ -150,7 +150,7 @@ bool GrainActivation::try_release()
 {
     JANUS_ASSERT(!incarnation_ && !former_commits_);
     ColdState const& cold_state = *cell().cold_state;
-    bool const is_remembered = reminders.has_alarm() || session.at(now()) ||
+    bool const is_remembered = reminders.has_alarm() || (session && session->must_be_kept()) ||
                                !listeners.is_empty() || !cold_state.monitors.empty() ||
                                !cold_state.links.empty() || cold_state.crashes;
     return !is_remembered && (route() == nullptr || route()->try_release()) &&

@@ -16,20 +16,9 @@
 namespace janus::detail {
 
 class CommitQueue;
+class GrainSession;
 class Incarnation;
 struct Hibernation;
-
-/// The fields tagged `Session.Replicated`, which an inactive grain keeps for a while.
-struct KeptSession {
-    std::shared_ptr<void const> fields;
-    Duration expires_at;
-
-    /// Returns null if no fields are kept, or if they have expired.
-    std::shared_ptr<void const> at(Duration now) const
-    {
-        return now < expires_at ? fields : nullptr;
-    }
-};
 
 class GrainActivation final : public Pooled, public Activation, public GrainContext {
 public:
@@ -90,7 +79,7 @@ public:
 
     GrainReminders reminders{*this};
     ActivationListeners listeners;
-    KeptSession session;
+    std::unique_ptr<GrainSession> const session; ///< Null unless the type has session fields.
 
 private:
     bool settle_former_commits();

@@ -15,9 +15,6 @@ namespace janus::detail {
 
 namespace {
 
-// The language promises that a session survives this long without use.
-constexpr Duration session_lifetime = minutes(30);
-
 GrainActivation& own_activation()
 {
     Cell& cell = current_cell();
@@ -128,16 +125,6 @@ void Grain::finish_deactivation()
     }
     // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
     current().effects = nullptr;
-}
-
-void Grain::keep_session(std::shared_ptr<void const> fields)
-{
-    activation_->session = {std::move(fields), activation_->now() + session_lifetime};
-}
-
-std::shared_ptr<void const> Grain::session() const
-{
-    return activation_->session.at(activation_->now());
 }
 
 } // namespace janus::detail

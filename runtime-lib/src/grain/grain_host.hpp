@@ -27,6 +27,7 @@
 namespace janus::detail {
 
 class RecoveringStore;
+class SessionKeeper;
 
 class GrainHost final : public GrainDirectory {
 public:
@@ -93,8 +94,9 @@ public:
     /// Returns the grain types of the program that this node runs.
     std::vector<GrainType const*> types() const;
 
-    // This is set before the first lookup. It is null outside a cluster.
+    // These are set before the first lookup. They are null outside a cluster.
     GrainRoutes* routes = nullptr;
+    SessionKeeper* sessions = nullptr;
 
 private:
     enum class Stage : std::uint8_t { running, stopping, closed };

@@ -12,6 +12,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/store.hpp>
 
+#include "grain/grain_session.hpp"
 #include "grain/reminders.hpp"
 #include "grain/stored_state.hpp"
 
@@ -44,6 +45,7 @@ public:
     void erase(bool is_durable);
 
     Grain* object = nullptr;
+    GrainSession* session = nullptr; ///< Null unless the grain has session fields.
     Reminders reminders;
     UnknownFields unknown;
     KnownRow row;

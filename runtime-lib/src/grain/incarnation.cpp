@@ -19,9 +19,10 @@
 namespace janus::detail {
 
 Incarnation::Incarnation(GrainContext const& grain, GrainReminders& reminders,
-                         std::unique_ptr<Hibernation> resumed)
+                         GrainSession* session, std::unique_ptr<Hibernation> resumed)
     : grain_(grain), reminders_(reminders), resumed_from_(std::move(resumed))
 {
+    state_.session = session;
     if (GrainRoute* const route = grain.route()) {
         committer_.effects().receivers = &route->receivers();
     }
@@ -29,6 +30,9 @@ Incarnation::Incarnation(GrainContext const& grain, GrainReminders& reminders,
         state_.row = std::move(resumed_from_->row);
         state_.is_untouched = true;
         idle_.resume(resumed_from_->timeout_at);
+        if (session != nullptr) {
+            session->resume(*resumed_from_->grain);
+        }
     }
 }
 
@@ -36,7 +40,10 @@ void Incarnation::begin_load()
 {
     JANUS_ASSERT(!load_);
     using Load = std::variant<LoadTask, LoadedRow>;
-    if (grain_.type().persist == Persist::never) {
+    if (state_.session != nullptr) {
+        load_ = std::make_unique<Load>(state_.session->load_with_row());
+        poll_store();
+    } else if (grain_.type().persist == Persist::never) {
         load_ = std::make_unique<Load>(LoadedRow{{StoreStatus::done, {}}});
     } else {
         load_ = std::make_unique<Load>(load_row(grain_));
@@ -73,6 +80,9 @@ try {
     if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
         restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
                                   std::get<LoadedRow>(*load_), state_);
+    }
+    if (state_.session != nullptr) {
+        state_.session->restore(*state_.object);
     }
     reminders_.restore(state_);
 } catch (...) {
@@ -297,7 +307,8 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
 // the caller learns of it, whereas a one-way message would be lost.
 Incarnation::Step Incarnation::step_during_commit(Moment moment)
 {
-    if (moment != Moment::at_rest || grain_.type().persist != Persist::turn) {
+    Persist const persist = grain_.type().persist; // with `never`, the commit is of a session
+    if (moment != Moment::at_rest || (persist != Persist::turn && persist != Persist::never)) {
         return Step::wait;
     }
     Cell& cell = grain_.cell();
@@ -351,6 +362,9 @@ bool Incarnation::begin_shutdown()
 void Incarnation::end(Phase phase)
 {
     committer_.effects().drop(error_for_callers());
+    if (state_.session != nullptr) {
+        state_.session->end_incarnation();
+    }
     using Ending = ReminderAlarm::Ending;
     Ending const ending = phase == Phase::starting          ? Ending::activation_failed
                           : committer_.has_unstored_turns() ? Ending::commit_unknown

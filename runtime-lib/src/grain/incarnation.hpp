@@ -23,7 +23,8 @@ public:
     using Step = Activation::Step;
 
     /// Begins a new incarnation, or continues the one of a grain that has hibernated.
-    Incarnation(GrainContext const& grain, GrainReminders& reminders,
+    /// `session` is null unless the grain has session fields.
+    Incarnation(GrainContext const& grain, GrainReminders& reminders, GrainSession* session,
                 std::unique_ptr<Hibernation> resumed = nullptr);
 
     // -- The steps of an activation, in order. Those that can fail throw.

@@ -56,6 +56,12 @@ public:
     virtual void member_receives(Runtime const& node, std::uint64_t member,
                                  std::uint64_t stamp) = 0;
 
+    // -- sessions. The bytes are empty if the session starts from its defaults.
+    virtual void restores_session(GrainActivation& grain, std::string_view bytes) = 0;
+    virtual void changes_session(GrainActivation& grain, std::string_view bytes) = 0;
+    // Called when neither of the nodes that the row names has returned a copy.
+    virtual void loses_session(std::string const& key, NodeId primary, NodeId backup) = 0;
+
     // -- supervisors
     virtual void supervises(Cell& cell, SupervisorRules const& rules,
                             std::vector<ChildRules> children) = 0;

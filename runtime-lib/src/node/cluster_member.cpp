@@ -30,6 +30,7 @@ void ClusterMember::start()
         store, peers_, clock_, lease_);
     membership_->add_listener(log_);
     membership_->add_listener(*this);
+    membership_->add_listener(sessions_);
     membership_->add_listener(watchers_);
     membership_->add_listener(*runtime_.groups);
     network_.net().after(0, [this] {

@@ -13,6 +13,7 @@
 #include "placement/drain.hpp"
 #include "placement/operator_commands.hpp"
 #include "rebalancing/leveller.hpp"
+#include "session/sessions.hpp"
 
 namespace janus::detail {
 
@@ -34,7 +35,7 @@ public:
     void begin_draining();
     bool has_drained() const noexcept
     {
-        return drain_.is_complete() && !peers_.has_hosted_children();
+        return drain_.is_complete() && !peers_.has_hosted_children() && sessions_.may_leave();
     }
     void begin_leaving();
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
@@ -53,6 +54,7 @@ public:
     std::uint64_t count_actor_start() noexcept { return actor_starts_++; }
     Peers& peers() noexcept { return peers_; }
     Placement& placement() noexcept { return placement_; }
+    Sessions& sessions() noexcept { return sessions_; }
 
     NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
     std::string describe(NodeId node) override;
@@ -72,6 +74,7 @@ private:
     Lease lease_;
     Peers peers_;
     Placement placement_;
+    Sessions sessions_{placement_};
     Drain drain_;
     LoadBalancer balancer_{placement_};
     Leveller leveller_{placement_, balancer_};

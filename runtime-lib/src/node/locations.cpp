@@ -53,10 +53,9 @@ char const* migration_error(Placement& placement, Address grain, Member const* t
         return "cannot_move";
     }
     GrainType const& type = placement.host.type_of(grain);
-    return !type.can_migrate                     ? "cannot_move"
-           : target->revision_of(type.name) == 0 ? "not_capable"
-           : target->is_draining                 ? "busy"
-                                                 : nullptr;
+    return target->revision_of(type.name) == 0 ? "not_capable"
+           : target->is_draining               ? "busy"
+                                               : nullptr;
 }
 
 // The subscription of a grain that has called `cluster.watch(self)`.

@@ -215,7 +215,14 @@ void Node::drain(Duration give_up_at)
                               "cluster: --drain is over, and children of other nodes still run "
                               "here; their supervisors will see them crash. Increase --drain");
     }
-    if ((replies == 0 && !has_children) || cluster_->has_grains()) {
+    bool const has_sessions = !cluster_->sessions().may_leave();
+    if (has_sessions) {
+        runtime_->log().write(
+            LogLevel::error,
+            "cluster: --drain is over, and this node still has copies of "
+            "sessions, which will have a single copy for a moment. Increase --drain");
+    }
+    if ((replies == 0 && !has_children && !has_sessions) || cluster_->has_grains()) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and some grains have not migrated; messages "

@@ -29,7 +29,7 @@ Metrics::Metrics()
       store_rollbacks(registry_, "janus_store_rollbacks_total",
                       "Times that the store was found to have lost acknowledged writes."),
       store_errors(registry_, "janus_store_errors_total", "Store operations that have failed.",
-                   {MetricLabel{"kind", {"commit", "lookup", "members"}}}),
+                   {MetricLabel{"kind", {"commit", "lookup", "members", "session"}}}),
       commit_duration(registry_, "janus_commit_duration_seconds",
                       "Time that the store takes to commit the state of a grain."),
       grains(registry_, "janus_grains", "Grains that are active on this node.",
@@ -45,7 +45,14 @@ Metrics::Metrics()
                        "Time for which a migration holds back new messages to its grain."),
       load(registry_, "janus_load_cores", "Load of this node as rebalancing estimates it."),
       reminder_delay(registry_, "janus_reminder_delay_seconds",
-                     "Time from when a reminder is due until it fires.")
+                     "Time from when a reminder is due until it fires."),
+      sessions(registry_, "janus_sessions", "Sessions of which this node has a copy.",
+               {MetricLabel{"role", {"primary", "backup"}}}),
+      sessions_single_copy(registry_, "janus_sessions_single_copy",
+                           "Sessions of which only this node has a copy."),
+      sessions_lost(registry_, "janus_sessions_lost_total",
+                    "Sessions that had to start from their defaults before they had expired.",
+                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}})
 {}
 
 void Metrics::enable(std::span<std::string_view const> grain_types)

@@ -37,6 +37,10 @@ public:
     HistogramMetric migration_frozen;
     GaugeMetric<0> load;
     HistogramMetric reminder_delay;
+
+    GaugeMetric<1> sessions; ///< by role
+    GaugeMetric<0> sessions_single_copy;
+    CounterMetric<1> sessions_lost; ///< by reason
 };
 
 } // namespace janus::detail

@@ -47,6 +47,7 @@ enum class FrameKind : std::uint8_t {
     start_actor, // this kind and the next two are in actor_frames.hpp
     child_command,
     actor_report,
+    session, // see session/session_frame.hpp
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

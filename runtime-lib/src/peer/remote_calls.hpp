@@ -41,6 +41,7 @@ public:
     /// Returns whether a call or a reply has been queued since the last `clear_awaited`. A caller
     /// waits for such a frame, so its write should not be delayed.
     bool is_awaited() const noexcept { return is_awaited_; }
+    void set_awaited() noexcept { is_awaited_ = true; }
     void clear_awaited() noexcept { is_awaited_ = false; }
     /// Call it about once a second.
     void check_deadlines();

@@ -151,7 +151,7 @@ void Hosting::request_migration(PlacementReason reason, NodeId target, ExchangeI
 
 bool Hosting::may_rebalance() const
 {
-    return type_.can_migrate && !type_.is_pinned && context_.now() >= rebalanced_from_ &&
+    return !type_.is_pinned && context_.now() >= rebalanced_from_ &&
            (type_.is_movable || !holds_resources(context_.grain));
 }
 
@@ -174,10 +174,7 @@ bool Hosting::may_migrate(PlacementReason reason)
         postpone_rebalancing();
         return false;
     }
-    if (reason == PlacementReason::requested) {
-        return type_.can_migrate;
-    }
-    return context_.now() >= paused_until_;
+    return reason == PlacementReason::requested || context_.now() >= paused_until_;
 }
 
 bool Hosting::try_begin_migration()

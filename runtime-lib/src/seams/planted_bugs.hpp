@@ -48,6 +48,10 @@ enum class PlantedBug : std::uint8_t {
     hides_gap,
     keeps_lost_members,
 
+    // -- session
+    replies_before_backup,
+    drops_session_copy_early,
+
     // -- supervision
     restarts_wrongly,
     keeps_orphaned_child,

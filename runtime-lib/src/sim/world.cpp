@@ -72,6 +72,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     sockets_.stalls = settings_.faults.chosen_by(seed).has("net");
     sockets_.hangs_up = settings_.faults.chosen_by(seed).has("hangup");
     check_.checks.activations.store = &store_;
+    check_.checks.sessions.world = this;
     executor_.world = this;
     check_.checks.listener = settings_.listener;
     // A single node is only observed for a listener, because observing bypasses the fast paths for

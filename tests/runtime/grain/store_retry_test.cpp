@@ -243,7 +243,7 @@ TEST_CASE("effects wait for the store and then for a replica", "[grain]")
     janus::StoreWrite row{{"type", "key"}};
     store.load(row.key, [&](janus::LoadResult const& loaded) { row.epoch = loaded.row.epoch; });
     auto const& grain = janus::detail::activation_of(*bank.account("ann").address().cell);
-    auto const queue = std::make_shared<CommitQueue>(grain, store, 0);
+    auto const queue = std::make_shared<CommitQueue>(grain, &store, 0);
     auto const replica = std::make_shared<HeldReplica>();
     int released = 0;
     auto const commit = [&](std::optional<janus::StoreWrite> write, std::string bytes) {

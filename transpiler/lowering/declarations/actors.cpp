@@ -108,8 +108,7 @@ private:
         member.type = module_.spell(field.type);
         member.stored = field.mutable_ && !field.transient;
         member.stored_as = std::string(field.stored_as);
-        member.session =
-            actor_.grain && field.mutable_ && field.tag == MemoryTag::session_replicated;
+        member.session = actor_.grain && is_session_field(field);
         member.initial = initial(field, member);
         if (!field.mutable_ && is_small(field.type)) {
             member.type += " const";

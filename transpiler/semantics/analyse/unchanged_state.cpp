@@ -1,6 +1,7 @@
 #include "semantics/analyse/unchanged_state.hpp"
 
 #include "semantics/program/places.hpp"
+#include "semantics/program/schema.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -11,11 +12,8 @@ namespace janus::semantics {
 
 namespace {
 
-bool is_state(Expr const& place)
-{
-    Local const* local = changed_local(place);
-    return local && local->kind == LocalKind::state;
-}
+/// Says whether a change to a session field counts as a change of the state.
+enum class Sessions : std::uint8_t { counted, ignored };
 
 bool is_stored(Field const& field)
 {
@@ -25,7 +23,7 @@ bool is_stored(Field const& field)
 /// Finds out whether one body changes state directly, and which functions of the actor it calls.
 class BodyEffects final : public Visitor {
 public:
-    explicit BodyEffects(Actor const& grain) : grain_(grain) {}
+    BodyEffects(Actor const& grain, Sessions sessions) : grain_(grain), sessions_(sessions) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -75,13 +73,23 @@ public:
     std::vector<Function*> calls;
 
 private:
-    /// Returns whether the local is a state field that is not stored. Such a field may hold a
+    [[nodiscard]] bool is_state(Expr const& place) const
+    {
+        Local const* local = changed_local(place);
+        return local && local->kind == LocalKind::state &&
+               (sessions_ == Sessions::counted ||
+                std::ranges::none_of(grain_.state, [&](Field const& field) {
+                    return field.name == local->name && is_session_field(field);
+                }));
+    }
+
+    /// Returns whether the local is a state field that is never encoded. Such a field may hold a
     /// closure, which any code that receives the field could call.
     [[nodiscard]] bool may_hold_closure(Local const& local) const
     {
         return local.kind == LocalKind::state &&
                std::ranges::any_of(grain_.state, [&](Field const& field) {
-                   return field.name == local.name && !is_stored(field);
+                   return field.name == local.name && !is_stored(field) && !is_session_field(field);
                });
     }
 
@@ -102,12 +110,19 @@ private:
     }
 
     Actor const& grain_;
+    Sessions const sessions_;
 };
 
 class Finder {
 public:
-    explicit Finder(Actor const& grain) : grain_(grain) {}
+    Finder(Actor const& grain, Sessions sessions) : grain_(grain), sessions_(sessions) {}
 
+    bool keeps_state(Arm& arm)
+    {
+        return arm.body && keeps_state(arm.body) && (!arm.guard || keeps_state(arm.guard));
+    }
+
+private:
     /// Returns whether neither the body nor any function that it can reach changes state.
     bool keeps_state(Expr*& body)
     {
@@ -130,37 +145,32 @@ public:
         return true;
     }
 
-private:
     bool look(Expr*& body, std::vector<Function*>& open) const
     {
-        BodyEffects effects{grain_};
+        BodyEffects effects{grain_, sessions_};
         effects.visit(body);
         open.insert(open.end(), effects.calls.begin(), effects.calls.end());
         return !effects.changes;
     }
 
     Actor const& grain_;
+    Sessions const sessions_;
 };
-
-bool is_stored_each_turn(Actor const& actor)
-{
-    return actor.grain && actor.options.persist == Persist::turn &&
-           std::any_of(actor.state.begin(), actor.state.end(), is_stored);
-}
 
 } // namespace
 
 void find_unchanged_state(Program& program)
 {
     for (Actor& actor : program.actors) {
-        if (!is_stored_each_turn(actor)) {
+        bool const stores = std::ranges::any_of(actor.state, is_stored);
+        bool const has_session = std::ranges::any_of(actor.state, is_session_field);
+        if (!actor.grain || actor.options.persist != Persist::turn || !(stores || has_session)) {
             continue;
         }
-        Finder finder{actor};
         for (Arm& arm : actor.arms) {
-            arm.keeps_state = arm.body && finder.keeps_state(arm.body) &&
-                              (!arm.guard || finder.keeps_state(arm.guard));
-            arm.may_write = !arm.keeps_state;
+            arm.keeps_state = Finder{actor, Sessions::counted}.keeps_state(arm);
+            arm.may_write =
+                stores && !arm.keeps_state && !Finder{actor, Sessions::ignored}.keeps_state(arm);
         }
     }
 }

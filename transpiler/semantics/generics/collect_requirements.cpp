@@ -2,6 +2,7 @@
 
 #include "semantics/environment/lost_errors.hpp"
 #include "semantics/program/operation_names.hpp"
+#include "semantics/program/schema.hpp"
 #include "semantics/program/substitute.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -170,6 +171,8 @@ void RequirementCollector::add(Actor& actor)
     for (Field const& field : actor.state) {
         if (actor.grain && !field.transient) {
             require(need::Storable{.may_be_transient = true}, {field.type}, field.span);
+        } else if (actor.grain && is_session_field(field)) {
+            require(need::Storable{.is_session = true}, {field.type}, field.span);
         }
         // A `Reply` in a grain's state needs no initial value, because it starts out disconnected.
         bool const is_reply = field.type && field.type->structure == environment_.builtins.reply;

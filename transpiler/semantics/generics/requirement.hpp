@@ -21,6 +21,7 @@ struct Sendable {};
 struct Storable {
     bool may_be_transient = false; // `@transient` would lift the requirement
     bool is_key = false;           // the type is a grain's key, so its encoding must never change
+    bool is_session = false;       // the type is that of a `Session.Replicated` field
 };
 /// The type's range includes a literal.
 struct FitsLiteral {

@@ -46,7 +46,12 @@ public:
 
     Problem operator()(need::Storable const& need) const
     {
-        Problem found = because(why_not_storable(type_), Code::S3002, "cannot be stored");
+        Problem found = because(why_not_storable(type_), Code::S3002,
+                                need.is_session ? "cannot be replicated" : "cannot be stored");
+        if (found && need.is_session) {
+            found->suggest("a session is encoded like stored state; tag the field "
+                           "`Volatile.Ephemeral`, and set it again after each activation");
+        }
         if (found && need.may_be_transient) {
             found->suggest("write `@transient` before the field to leave it out");
         }

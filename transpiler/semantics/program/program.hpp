@@ -223,7 +223,7 @@ struct Arm {
     bool names_message = false;       // the body or guard uses the actor's `message_local`
     bool suspends = false;
     bool reentrant = false;   // @reentrant
-    bool keeps_state = false; // the arm certainly leaves a grain's stored state unchanged
+    bool keeps_state = false; // the arm certainly leaves stored and session fields unchanged
     bool may_write = false;   // the arm may end with a commit of a grain's state
     std::optional<std::int64_t> reductions; // @reductions
     std::vector<TypeRef> resumes;           // @resume: errors that do not end the actor

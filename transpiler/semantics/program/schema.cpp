@@ -276,9 +276,19 @@ std::string schema_with_messages_of(Actor const& grain)
     SchemaWriter writer;
     writer.marks_defaults = true;
     std::string const messages = writer.reference(grain.message, {});
-    return grain_schema(
-        grain, writer,
-        fmt::format("\n  \"stores\": {}, \"messages\": {},", stores_something(grain), messages));
+    std::string more =
+        fmt::format("\n  \"stores\": {}, \"messages\": {},", stores_something(grain), messages);
+    Texts session;
+    for (Field const& field : grain.state) {
+        if (is_session_field(field)) {
+            session.push_back(
+                stored_member(field.name, writer.type(field.type, {}), field.stored_as));
+        }
+    }
+    if (!session.empty()) {
+        more += fmt::format("\n  \"session\": {},", formed("struct", session));
+    }
+    return grain_schema(grain, writer, more);
 }
 
 std::vector<std::string> wire_names_of(Variants const& message)

@@ -2,7 +2,7 @@
 //! `janusc schema` and `janusc state`.
 //!
 //!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
-//!               stores: bool, messages: ["actor", protocol…], types}
+//!               stores: bool, messages: ["actor", protocol…], session: type, types}
 //!   type     = "i64" | "String" | … | a key of `types`
 //!            | ["option" | "list" | "set" | "map" | "reply", element] | ["array", element, length]
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
@@ -18,11 +18,18 @@
 
 namespace janus::semantics {
 
+/// Returns whether a state field of a grain belongs to its session (`Session.Replicated`).
+inline bool is_session_field(Field const& field)
+{
+    return field.mutable_ && field.tag == MemoryTag::session_replicated;
+}
+
 /// Returns the schema that a program keeps in its store, which has neither `stores` nor `messages`.
 /// Returns an empty string unless the actor is a grain that stores something.
 std::string schema_of(Actor const& actor);
 
 /// Returns the whole schema of a grain, which includes every type that its messages can reach.
+/// It has the member `session` only if the grain has session fields.
 std::string schema_with_messages_of(Actor const& grain);
 
 /// Returns the present and the former names by which nodes identify a message type.

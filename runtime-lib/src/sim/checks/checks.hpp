@@ -13,6 +13,7 @@
 #include "sim/checks/order_check.hpp"
 #include "sim/checks/progress_check.hpp"
 #include "sim/checks/reference_model.hpp"
+#include "sim/checks/session_check.hpp"
 #include "sim/program_listener.hpp"
 
 namespace janus::detail {
@@ -21,7 +22,7 @@ class Checks final : public SimulationObserver {
 public:
     explicit Checks(Verdict& verdict)
         : order(verdict), commits(verdict), backpressure(verdict), progress(verdict),
-          activations(verdict), groups(verdict), verdict_(verdict)
+          activations(verdict), groups(verdict), sessions(verdict), verdict_(verdict)
     {}
 
     void departs(Crossing const& message) override { order.departs(message); }
@@ -47,6 +48,18 @@ public:
     {
         groups.member_receives(node, member, stamp);
     }
+    void restores_session(GrainActivation& grain, std::string_view bytes) override
+    {
+        sessions.restores(grain, bytes);
+    }
+    void changes_session(GrainActivation& grain, std::string_view bytes) override
+    {
+        sessions.changes(grain, bytes);
+    }
+    void loses_session(std::string const& key, NodeId primary, NodeId backup) override
+    {
+        sessions.loses(key, primary, backup);
+    }
     void supervises(Cell& cell, SupervisorRules const& rules,
                     std::vector<ChildRules> children) override;
     void supervisor_event(Cell& cell, TraceEvent const& event) override;
@@ -59,6 +72,7 @@ public:
     ProgressCheck progress;
     ActivationCheck activations;
     GroupCheck groups;
+    SessionCheck sessions;
     ProgramListener* listener = nullptr;
 
 private:

@@ -1,5 +1,7 @@
 #include "sim/checks/store_check.hpp"
 
+#include "grain/schemas.hpp"
+
 namespace janus::detail {
 
 // An asynchronous failover may lose a write only if its writer is no longer a member, because a
@@ -22,6 +24,9 @@ void StoreCheck::on_write(ModelServer const& server, StoreWrite const& write, No
 
 void StoreCheck::on_claim(ModelServer const& server, StoreClaim const& claim, NodeId claimant) const
 {
+    if (claim.key.type == session_row_type) {
+        return; // any member can be a primary, and a grain's host takes the session from it
+    }
     auto const can_host = [&](NodeId node) {
         return server.table.membership.find(node)->revision_of(claim.key.type) != 0;
     };

@@ -3,6 +3,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/state_parts.hpp"
 #include "semantics/declare/stored_names.hpp"
+#include "semantics/program/schema.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -94,12 +95,16 @@ void ActorState::state_parts(ast::Let const& syntax)
 void ActorState::check_names()
 {
     std::vector<StoredName> stored;
+    std::vector<StoredName> session;
     for (Field const& field : actor_.state) {
         if (actor_.grain && !field.transient) {
             stored.push_back({field.name, field.stored_as, field.span});
+        } else if (actor_.grain && is_session_field(field)) {
+            session.push_back({field.name, field.stored_as, field.span});
         }
     }
     check_stored_names(environment_, stored);
+    check_stored_names(environment_, session);
 }
 
 } // namespace janus::semantics

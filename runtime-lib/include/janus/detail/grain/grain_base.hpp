@@ -49,12 +49,12 @@ struct GrainType {
     std::span<std::string_view const> capabilities; // what a node must offer to host the grain
     // The messages, such as `AccountMsg.Deposit`, whose handlers may change stored fields.
     std::span<std::string_view const> writing_messages;
-    bool can_migrate;         // a migration keeps everything that the grain must keep
     bool has_transient_state; // a field that may matter is reset by a migration
     bool is_movable;          // `@placement(.movable)`
     bool hibernates;          // between messages, all of its state is in its object
     bool has_reminder_hook;
-    bool is_pinned; // `@placement(.pinned)`
+    bool is_pinned;   // `@placement(.pinned)`
+    bool has_session; // some field is tagged `Session.Replicated`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.
@@ -108,6 +108,9 @@ public:
     virtual void encode(StateWriter& writer) const = 0;
     virtual void show(StateParts& parts) = 0;
     virtual void decode(StateReader& reader) = 0;
+    // These write and read the fields that are tagged `Session.Replicated`.
+    virtual void encode_session(StateWriter& writer) = 0;
+    virtual void decode_session(StateReader& reader) = 0;
     /// Runs the hook and then `complete_reminder`. The type must have the hook.
     virtual Behaviour on_reminder(String name, Timestamp at) = 0;
     // Copies the fields of an older revision whose name and type are still compatible.
@@ -134,11 +137,6 @@ protected:
     Option<String> destination() const;
     Saving save_last();
     void finish_deactivation();
-
-    // Keeps the fields tagged `Session.Replicated` for the next activation. `session` returns null
-    // once the grain has been inactive for half an hour.
-    void keep_session(std::shared_ptr<void const> fields);
-    std::shared_ptr<void const> session() const;
 
 private:
     virtual void open_mailbox(Cell& cell) = 0;

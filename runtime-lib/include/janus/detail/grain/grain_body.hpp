@@ -53,9 +53,8 @@ template <class T> constexpr Persist persist_of()
     }
 }
 
-// Maps the tuple of references that `janus_session` returns to a tuple of values.
-template <class... Parts> std::tuple<Parts...> values_of(std::tuple<Parts&...>);
-template <class T> using SessionFields = decltype(values_of(std::declval<T&>().janus_session()));
+template <class T>
+concept HasSession = requires(T& grain, StateWriter& writer) { grain.janus_session(writer); };
 
 template <class T, class... Arguments>
 concept RemindableWith =
@@ -114,6 +113,18 @@ public:
             reader.read_record(*actor_);
         }
     }
+    void encode_session([[maybe_unused]] StateWriter& writer) override
+    {
+        if constexpr (HasSession<T>) {
+            actor_->janus_session(writer);
+        }
+    }
+    void decode_session([[maybe_unused]] StateReader& reader) override
+    {
+        if constexpr (HasSession<T>) {
+            actor_->janus_session(reader);
+        }
+    }
     Behaviour on_reminder([[maybe_unused]] String name, [[maybe_unused]] Timestamp at) override
     {
         if constexpr (HasReminderHook<T>) {
@@ -168,11 +179,6 @@ private:
         co_await loading;
         construct();
         restore();
-        if constexpr (requires { actor_->janus_session(); }) {
-            if (auto const kept = session()) {
-                actor_->janus_session() = *static_cast<SessionFields<T> const*>(kept.get());
-            }
-        }
         if constexpr (requires { actor_->on_start(); }) {
             Task<> hook = ended([this] { return actor_->on_start(); });
             co_await hook;
@@ -225,9 +231,6 @@ private:
         } else if constexpr (requires { actor_->on_stop(); }) {
             Task<> hook = ended([this] { return actor_->on_stop(); });
             co_await hook;
-        }
-        if constexpr (requires { actor_->janus_session(); }) {
-            keep_session(std::make_shared<SessionFields<T> const>(actor_->janus_session()));
         }
         Saving saving = save_last();
         co_await saving;
@@ -342,22 +345,25 @@ template <class T>
 concept Hibernates = actor_traits<T>::hibernates &&
                      (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
 
-template <class T> constexpr bool can_migrate()
-{
-    if constexpr (requires { typename SessionFields<T>; }) {
-        return false;
-    } else {
-        return true;
-    }
-}
-
 template <class T>
-inline constexpr GrainType grain_type_of{
-    actor_traits<T>::name,    revision_of<T>(),     idle_timeout_of<T>(), persist_of<T>(),
-    persist_interval_of<T>(), unknown_of<T>(),      former_names_of<T>(), &make_grain_body<T>,
-    &key_text_of<T>,          &actor_kind<T>,       capabilities_of<T>(), writing_messages_of<T>(),
-    can_migrate<T>(),         HasTransientState<T>, IsMovable<T>,         Hibernates<T>,
-    HasReminderHook<T>,       IsPinned<T>};
+inline constexpr GrainType grain_type_of{actor_traits<T>::name,
+                                         revision_of<T>(),
+                                         idle_timeout_of<T>(),
+                                         persist_of<T>(),
+                                         persist_interval_of<T>(),
+                                         unknown_of<T>(),
+                                         former_names_of<T>(),
+                                         &make_grain_body<T>,
+                                         &key_text_of<T>,
+                                         &actor_kind<T>,
+                                         capabilities_of<T>(),
+                                         writing_messages_of<T>(),
+                                         HasTransientState<T>,
+                                         IsMovable<T>,
+                                         Hibernates<T>,
+                                         HasReminderHook<T>,
+                                         IsPinned<T>,
+                                         HasSession<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

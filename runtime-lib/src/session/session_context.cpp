@@ -1,0 +1,75 @@
+#include "session/session_context.hpp"
+
+#include <algorithm>
+
+#include "peer/peer.hpp"
+
+namespace janus::detail {
+
+void SessionContext::refresh_members()
+{
+    membership_ = placement.membership();
+    silent_ = placement.peers.disconnected();
+    best_rank_ = unsuitable;
+    for (Member const& member : membership_->members) {
+        best_rank_ = std::max(best_rank_, rank(member));
+    }
+}
+
+// The view is read after the lease, because no node can join without the confirmation of a node
+// that holds one.
+bool SessionContext::knows_all_members(NodeId self)
+{
+    bool const has_lease = placement.lease.is_held_by(self);
+    if (placement.membership() != membership_) {
+        refresh_members();
+    }
+    return has_lease && membership_->is_active(self);
+}
+
+SessionContext::Rank SessionContext::rank(Member const& member) const
+{
+    Member const* const self = membership_->find(placement.peers.self());
+    if (self == nullptr || &member == self || member.status != Member::active ||
+        member.is_draining) {
+        return unsuitable;
+    }
+    return is_silent(member.id) ? silent : member.zone == self->zone ? same_zone : other_zone;
+}
+
+bool SessionContext::must_replace_backup(NodeId backup) const
+{
+    if (backup == 0) {
+        return has_backup_candidate();
+    }
+    return is_lost(backup) || (is_silent(backup) && best_rank_ > silent);
+}
+
+// If all members are draining, a backup is useful until it has left.
+bool SessionContext::should_replace_backup(NodeId backup) const
+{
+    return must_replace_backup(backup) || (backup != 0 && membership_->find(backup)->is_draining &&
+                                           (has_backup_candidate() || !placement.is_draining));
+}
+
+NodeId SessionContext::choose_backup() const
+{
+    std::vector<NodeId> best;
+    for (Member const& member : membership_->members) {
+        if (has_backup_candidate() && rank(member) == best_rank_) {
+            best.push_back(member.id);
+        }
+    }
+    return best.empty() ? 0 : best[(runtime().random().next() >> 8) % best.size()];
+}
+
+// A caller waits for most of these frames, so the peer must not delay their write.
+void SessionContext::send(NodeId node, SessionFrame const& frame) const
+{
+    placement.peers.directory().of(node).handle.post([bytes = to_frame(frame)](Peer& peer) mutable {
+        peer.send_frame(BulkLane::features, std::move(bytes));
+        peer.calls().set_awaited();
+    });
+}
+
+} // namespace janus::detail

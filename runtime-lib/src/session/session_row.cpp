@@ -1,0 +1,142 @@
+#include "session/session_row.hpp"
+
+#include <algorithm>
+
+#include "grain/schemas.hpp"
+#include "grain/store_retry.hpp"
+#include "session/session_service.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// These equal the delays with which a grain repeats its own requests.
+constexpr Duration min_row_backoff = milliseconds(50);
+constexpr Duration max_row_backoff = seconds(1);
+
+} // namespace
+
+CopyLocation CopyLocation::in(StoreRow const& row)
+{
+    Option<CopyLocation> const decoded = decode<CopyLocation>(row.bytes);
+    return row.has_state && decoded ? *decoded : CopyLocation();
+}
+
+StoreKey SessionRow::store_key(SessionKey key)
+{
+    return {std::string(session_row_type), std::move(key)};
+}
+
+// Calls `request(store, done)` once.
+template <class Result, class Request> PolledTask<Result> SessionRow::call(Request request)
+{
+    auto const slot = std::make_shared<std::optional<Result>>();
+    request(context_.placement.host.store(),
+            [slot, key = key_, &inbox = context_.inbox](Result result) {
+                inbox.post([slot, key, result = std::move(result)](SessionService& service) {
+                    *slot = result;
+                    service.poll(key);
+                });
+            });
+    co_await until([&] { return slot->has_value(); });
+    co_return std::move(**slot);
+}
+
+template <class Result, class Request>
+PolledTask<Result> SessionRow::call_with_retries(Request request)
+{
+    for (Duration delay = min_row_backoff;; delay = std::min(delay * 2, max_row_backoff)) {
+        PolledTask<Result> calling = call<Result>(request);
+        Result result = co_await calling;
+        if (result.status == StoreStatus::done) {
+            co_return result;
+        }
+        if (result.status != StoreStatus::conflict) {
+            context_.runtime().metrics.store_errors.increment("session");
+        }
+        if (!is_transient(result)) {
+            context_.placement.host.outage().report_permanent("a session", result.failure);
+            co_return result;
+        }
+        co_await context_.sleep(key_, delay);
+    }
+}
+
+void SessionRow::remember(StoreRow const& row)
+{
+    owner_ = row.owner;
+    epoch_ = row.epoch;
+    etag_ = row.etag;
+    location_ = CopyLocation::in(row);
+}
+
+PolledTask<bool> SessionRow::read()
+{
+    auto const request = [this](Store& store, auto done) { store.read(store_key(key_), done); };
+    PolledTask<LoadResult> reading = call_with_retries<LoadResult>(request);
+    LoadResult const result = co_await reading;
+    if (result.status == StoreStatus::done) {
+        remember(result.row);
+    }
+    co_return result.status == StoreStatus::done;
+}
+
+PolledTask<bool> SessionRow::claim_for(NodeId node)
+{
+    auto const request = [this, node](Store& store, auto done) {
+        store.claim({store_key(key_), owner_, epoch_, node}, done);
+    };
+    PolledTask<LoadResult> claiming = call<LoadResult>(request);
+    LoadResult const result = co_await claiming;
+    if (result.status == StoreStatus::done) {
+        remember(result.row);
+    } else if (result.status != StoreStatus::conflict) {
+        co_await context_.sleep(key_, min_row_backoff);
+    }
+    co_return result.status == StoreStatus::done;
+}
+
+// Every attempt expects the same etag, so at most one of them succeeds. A conflict may be a
+// conflict with an earlier attempt, which the row's `write_id` reveals.
+PolledTask<SessionRow::Written> SessionRow::write(CopyLocation location)
+{
+    StoreWrite write;
+    write.key = store_key(key_);
+    write.expect_etag = etag_;
+    write.epoch = epoch_;
+    write.write_id = context_.runtime().random().next();
+    write.stored_at = context_.runtime().clock().wall_nanoseconds() / 1'000'000;
+    write.erase = location.copy == 0;
+    if (!write.erase) {
+        write.bytes = encode(location).unwrap();
+        write.checksum = checksum_of(write.bytes);
+    }
+    auto const commit = [&write](Store& store, auto done) { store.commit(write, done); };
+    PolledTask<CommitResult> committing = call_with_retries<CommitResult>(commit);
+    CommitResult const result = co_await committing;
+    if (result.status != StoreStatus::done) {
+        auto const request = [&write](Store& store, auto done) { store.read(write.key, done); };
+        PolledTask<LoadResult> reading = call_with_retries<LoadResult>(request);
+        LoadResult const found = co_await reading;
+        if (found.status != StoreStatus::done) {
+            co_return Written::unknown;
+        }
+        if (found.row.write_id != write.write_id) {
+            co_return Written::no;
+        }
+        if (found.row.owner != owner_ || found.row.epoch != epoch_) {
+            co_return Written::unknown; // the next primary may be fetching the new copies
+        }
+    }
+    ++etag_;
+    location_ = location;
+    co_return Written::yes;
+}
+
+void SessionRow::release()
+{
+    context_.placement.host.release(store_key(key_));
+}
+
+} // namespace janus::detail

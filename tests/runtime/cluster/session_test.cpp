@@ -1,0 +1,297 @@
+// Tests replicated sessions in simulated clusters: what they survive, and what happens when they
+// cannot. tests/net/marked_fields.js checks on real nodes where their bytes go.
+
+#include <catch2.hpp>
+
+#include <janus/grain.hpp>
+
+#include "node/cluster_member.hpp"
+#include "session_workload.hpp"
+
+namespace world_test {
+
+namespace {
+
+using janus::detail::PlantedBug;
+using Nodes = std::vector<std::size_t>;
+
+// A cluster in which one basket lives on `node-2` and has counted to 1. The first node only calls.
+struct OneBasket : Baskets {
+    OneBasket(std::uint64_t seed, std::size_t nodes, std::int64_t its_key = 1)
+        : Baskets(seed, nodes), key(its_key)
+    {
+        for (std::size_t const node : world.living()) {
+            world.node(node).runtime().metrics.enable({});
+        }
+        move_to(1);
+        REQUIRE(ask(key, add) == "1");
+    }
+
+    void move_to(std::size_t node)
+    {
+        janus::String const name(World::name_of(node));
+        REQUIRE(
+            world.node(0).run([&] { return janus::cluster::migrate(basket(key), name); }).is_ok());
+    }
+    std::size_t backup(std::size_t primary = 1)
+    {
+        Nodes nodes = holders(key);
+        std::erase(nodes, primary);
+        REQUIRE(nodes.size() == 1);
+        return nodes[0];
+    }
+    // Returns a node that has no copy.
+    std::size_t bystander()
+    {
+        Nodes const busy = holders(key);
+        Nodes const all = world.living();
+        return *std::ranges::find_if(all,
+                                     [&](auto one) { return std::ranges::count(busy, one) == 0; });
+    }
+    bool reports(std::size_t node, std::string const& sample)
+    {
+        return world.node(node).runtime().metrics.text().find(sample + "\n") != std::string::npos;
+    }
+    void wait_seconds(std::int64_t count) { world.run_for(janus::seconds(count)); }
+
+    std::int64_t const key;
+};
+
+} // namespace
+
+TEST_CASE("a session survives a crash of its handler, a migration and a drain", "[cluster]")
+{
+    for (std::int64_t const key : {0, 1}) {
+        OneBasket sim(1, 3, key);
+        CHECK(sim.ask(key, sim.add_and_crash) == "ActorCrashed");
+        CHECK(sim.ask(key, sim.add_and_store) == "2");
+        sim.move_to(2);
+        CHECK(sim.ask(key, sim.add) == "3");
+        sim.move_to(1);
+        CHECK(sim.ask(key, sim.add) == "4");
+        sim.world.drain(1);
+        CHECK(sim.ask(key, sim.add) == "5");
+        REQUIRE(sim.world.run_until_stable());
+        CHECK(sim.holders(key) == Nodes{0, 2});
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("a session that is not used regains its second copy after each loss", "[cluster]")
+{
+    OneBasket sim(2, 5);
+    sim.world.crash(1, true);
+    for (int loss = 1; loss <= 3; ++loss) {
+        sim.wait_seconds(10);
+        Nodes const holders = sim.holders(1);
+        REQUIRE(holders.size() == 2);
+        if (loss < 3) {
+            sim.world.crash(holders.back());
+        }
+    }
+    CHECK(sim.ask(1, sim.add) == "2");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a draining node leaves only after the sessions of inactive grains have two other copies",
+          "[cluster]")
+{
+    for (bool const drains_primary : {true, false}) {
+        OneBasket sim(3, 3);
+        sim.world.node(1).run(
+            [] { janus::detail::deactivate_grain(Baskets::basket(1).address()); });
+        sim.wait_seconds(70); // the row is no longer retained, so the drain has no grain to migrate
+        std::size_t const leaving = drains_primary ? 1 : sim.backup();
+        sim.world.drain(leaving);
+        while (sim.world.store().membership().count(janus::detail::Member::left) == 0) {
+            sim.world.run_for(janus::milliseconds(1));
+        }
+        Nodes const holders = sim.holders(1);
+        CHECK((holders.size() == 2 && std::ranges::count(holders, leaving) == 0));
+        CHECK(sim.ask(1, sim.add, holders[0]) == "2");
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("a reply waits for a slow backup, which is kept", "[cluster]")
+{
+    OneBasket sim(4, 4);
+    std::size_t const backup = sim.backup();
+    sim.world.freeze(backup, janus::seconds(1));
+    std::int64_t const begun = sim.clock.boot_nanoseconds();
+    CHECK(sim.ask(1, sim.add, 1) == "2");
+    CHECK(sim.clock.boot_nanoseconds() - begun >= janus::seconds(1).nanoseconds());
+    CHECK(sim.backup() == backup);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a change succeeds with a new backup if the backup dies during the copy", "[cluster]")
+{
+    for (std::int64_t step = 0; step < 8; ++step) {
+        OneBasket sim(5, 5);
+        std::size_t const first = sim.backup();
+        sim.world.after(janus::microseconds(step * 200), [&] { sim.world.crash(first); });
+        // The replacement dies too, as soon as it has received its copy.
+        bool has_struck = false;
+        std::function<void()> strike = [&] {
+            Nodes others = sim.holders(1);
+            std::erase_if(others, [&](auto node) { return node == 1 || node == first; });
+            if (others.empty()) {
+                return sim.world.after(janus::microseconds(100), strike);
+            }
+            sim.world.crash(others[0], step % 2 == 0);
+            has_struck = true;
+        };
+        strike();
+        CHECK(sim.ask(1, sim.add, 1) == "2");
+        sim.wait_seconds(10);
+        REQUIRE(has_struck);
+        sim.world.crash(1);
+        sim.wait_seconds(20);
+        CHECK(sim.ask(1, sim.read, sim.world.living().front()) == "2");
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("a session that has lost both copies starts from its defaults, and is reported",
+          "[cluster]")
+{
+    OneBasket sim(6, 5);
+    std::size_t const caller = sim.bystander();
+    sim.world.crash(sim.backup(), true);
+    sim.world.crash(1, true);
+    sim.wait_seconds(6);
+    CHECK(sim.ask(1, sim.read, caller) == "0");
+    CHECK(sim.log.has("a session of shop.Basket starts from its defaults"));
+    CHECK(std::ranges::count_if(sim.world.living(), [&](auto node) {
+              return sim.reports(node, "janus_sessions_lost_total{reason=\"copies_lost\"} 1");
+          }) == 1);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a session survives if both of its nodes are evicted and rejoin", "[cluster]")
+{
+    OneBasket sim(7, 5);
+    std::size_t const caller = sim.bystander();
+    sim.world.freeze(sim.backup(), janus::seconds(9));
+    sim.world.freeze(1, janus::seconds(9));
+    sim.wait_seconds(7);
+    REQUIRE(sim.world.store().membership().count(janus::detail::Member::dead) == 2);
+    CHECK(sim.ask(1, sim.add, caller) == "2");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("the only node of a cluster keeps a single copy until another node joins", "[cluster]")
+{
+    OneBasket sim(8, 2);
+    sim.world.crash(0);
+    CHECK(sim.ask(1, sim.add, 1) == "2");
+    sim.wait_seconds(2);
+    CHECK(sim.holders(1) == Nodes{1});
+    CHECK(sim.reports(1, "janus_sessions_single_copy 1"));
+    std::size_t const joined = sim.world.start_another();
+    sim.wait_seconds(5);
+    CHECK(sim.reports(1, "janus_sessions_single_copy 0"));
+    sim.world.crash(1);
+    sim.wait_seconds(5);
+    CHECK(sim.ask(1, sim.add, joined) == "3");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a session changes while the store is away", "[cluster]")
+{
+    OneBasket sim(9, 3);
+    sim.world.store().cut(janus::detail::ModelStore::all_nodes);
+    sim.wait_seconds(3);
+    CHECK(sim.ask(1, sim.add) == "2");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a session ends half an hour after its grain was deactivated", "[cluster]")
+{
+    for (std::size_t const nodes : {1U, 2U}) {
+        World::Settings settings = Cluster::settings(nodes, "none");
+        settings.limits.milliseconds = 100'000'000;
+        Baskets sim(10, settings);
+        auto const count_after = [&](std::int64_t minutes) {
+            sim.world.node(0).run(
+                [] { janus::detail::deactivate_grain(Baskets::basket(1).address()); });
+            sim.pass(janus::minutes(minutes));
+            return sim.ask(1, sim.read);
+        };
+        REQUIRE(sim.ask(1, sim.add) == "1");
+        CHECK(count_after(29) == "1");
+        CHECK(count_after(31) == "0");
+        CHECK(!sim.log.has("starts from its defaults"));
+        CHECK(sim.finish() == "");
+    }
+}
+
+TEST_CASE("a crash after hibernation rolls a session back to its last turn", "[cluster]")
+{
+    constexpr std::int64_t grains = 2'100; // enough for memory pressure
+    Baskets sim(12, 1);
+    sim.world.node(0).run([] {
+        for (std::int64_t key = 0; key < grains; ++key) {
+            Baskets::basket(key).tell(PortMsg::Count{Baskets::add, {}});
+        }
+    });
+    sim.pass(janus::seconds(5));
+    janus::detail::GrainHost& host = janus::detail::host_of(sim.world.node(0).runtime());
+    REQUIRE(!host.hibernating().empty());
+    auto const key =
+        janus::decode<std::tuple<std::int64_t>>(host.name_of(host.hibernating()[0]).key);
+    CHECK(sim.ask(std::get<0>(*key), sim.add_and_crash) == "ActorCrashed");
+    CHECK(sim.ask(std::get<0>(*key), sim.add) == "2");
+}
+
+TEST_CASE("a session that cannot be read starts from its defaults, and is reported", "[cluster]")
+{
+    OneBasket sim(13, 3);
+    REQUIRE(sim.ask(1, sim.change_type) == "2");
+    sim.move_to(2);
+    CHECK(sim.ask(1, sim.add) == "1");
+    CHECK(sim.log.has("a session of shop.Basket cannot be read"));
+    CHECK(sim.reports(2, "janus_sessions_lost_total{reason=\"unreadable\"} 1"));
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a turn that makes a session too large is rolled back", "[cluster]")
+{
+    Baskets sim(11, 1);
+    REQUIRE(sim.ask(1, sim.add) == "1");
+    CHECK(sim.ask(1, sim.grow) == "StorageFailed");
+    CHECK(sim.ask(1, sim.add) == "2");
+    CHECK(sim.log.has("keep large values in stored fields"));
+}
+
+TEST_CASE("sessions keep their invariants under all faults", "[cluster]")
+{
+    for (std::uint64_t seed = 1; seed <= (JANUS_SANITIZED ? 2 : 6); ++seed) {
+        CAPTURE(seed);
+        CHECK(run_sessions(seed) == "");
+    }
+}
+
+#if !JANUS_SANITIZED
+TEST_CASE("planted bugs of sessions are found", "[cluster]")
+{
+    if (!janus::detail::has_planted_bugs) {
+        WARN("skipped: this build has no planted bugs");
+        return;
+    }
+    for (auto const& [bug, complaint] :
+         {std::pair{PlantedBug::replies_before_backup, "before both copies had its session"},
+          std::pair{PlantedBug::drops_session_copy_early, "a member should have a copy"}}) {
+        CAPTURE(complaint);
+        std::uint64_t seed = 1;
+        while (run_sessions(seed, bug).find(complaint) == std::string::npos) {
+            REQUIRE(++seed <= 200);
+        }
+        CAPTURE(seed);
+        CHECK(run_sessions(seed) == "");
+    }
+}
+#endif
+
+} // namespace world_test
