@@ -103,6 +103,8 @@ struct Schema {
     // Schemas in a store, and those that an earlier Janus has saved, describe no messages.
     bool has_messages() const { return facts.as_object().contains("messages"); }
     Type messages() const { return part("messages"); }
+    bool has_session() const { return facts.as_object().contains("session"); }
+    Type session() const { return part("session"); }
     bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
 
 private:

@@ -12,6 +12,7 @@ namespace janus::tool {
 namespace {
 
 constexpr char const* no_rollback = "; the old version cannot read a state that uses it";
+constexpr std::string_view needs_migration = "; raise @revision and write a `migrate`";
 
 // Compares two types by the compatibility rules of StateReader.
 class Comparison {
@@ -39,8 +40,7 @@ public:
             found.push_back(
                 {false, place, fmt::format("{}, which holds more{}", change, no_rollback)});
         } else {
-            found.push_back(
-                {true, place, fmt::format("{}; raise @revision and write a `migrate`", change)});
+            found.push_back({true, place, fmt::format("{}{}", change, needs_migration)});
         }
     }
 
@@ -215,6 +215,32 @@ void compare_states(Schema const& before, Schema const& now, std::vector<Differe
     }
 }
 
+// A session has no `migrate`, and one that cannot be read starts from its defaults.
+void compare_sessions(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    std::string const place = now.name() + ".session";
+    if (!now.has_session() || now.name() != before.name()) {
+        all.push_back(
+            {true, place,
+             now.has_session()
+                 ? fmt::format("would start from its defaults, because a session is found "
+                               "by its grain's name; write @name(\"{}\")",
+                               before.name())
+                 : "is gone, so the sessions in progress would be lost"});
+        return;
+    }
+    Comparison session;
+    session.compare(place, before.session(), now.session());
+    for (Difference& one : session.found) {
+        if (one.text.ends_with(needs_migration)) {
+            one.text.replace(one.text.size() - needs_migration.size(), std::string::npos,
+                             "; the sessions in progress would start from their defaults, so add "
+                             "a field with another name instead");
+        }
+        all.push_back(one);
+    }
+}
+
 std::string_view without_module(std::string_view name)
 {
     return name.substr(name.rfind('.') + 1);
@@ -270,6 +296,9 @@ std::vector<Difference> differences(json::array const& older, json::array const&
         compare_keys(before, now, all);
         if (before.stores()) {
             compare_states(before, now, all);
+        }
+        if (before.has_session()) {
+            compare_sessions(before, now, all);
         }
         if (before.has_messages() && now.has_messages()) {
             messages.compare_grain(now.name(), before.messages(), now.messages());

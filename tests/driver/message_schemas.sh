@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests what `janusc schema diff` says about changes to messages, and to enums in keys.
+# Tests what `janusc schema diff` says about changes to messages, enums in keys and sessions.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 
@@ -65,5 +65,20 @@ changed 's/North, South/North, East, South/' 1 'write `South = 1`'
 changed 's/North, South/North, South, East/' 1 "raise the grain's @revision"
 changed 's/North, South/North, South, East/; s/^grain/@revision(2) &/' 0 'East: is a new case'
 changed 's/South }/South { far: bool } }/' 1 'its key has changed'
+
+cat >bank.jan <<'TEXT'
+grain Visit do
+    var pages: Session.Replicated[i32]
+end
+TEXT
+run schema show bank.jan
+cp output deployed.json
+changed 's/^end/    var last: Session.Replicated[String]\nend/' 0 'Visit.session.last: is new'
+changed 's/i32/i64/' 0 'Visit.session.pages: was i32, is i64'
+changed 's/i32/String/' 1 'the sessions in progress would start from their defaults'
+changed 's/pages/views/' 1 '@was("pages")'
+changed 's/var pages/@was("pages") var views/' 0 'was renamed to `views`'
+changed 's/Session.Replicated/Volatile.Ephemeral/' 1 'Visit.session: is gone'
+changed 's/^grain Visit/@was("bank.Visit") grain Stay/' 1 '@name("bank.Visit")'
 
 finish
