@@ -6,6 +6,9 @@ set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 add_executable(net_site)
 janus_own_target(net_site)
 janus_add_sources(net_site SOURCES site.jan PROGRAM)
+add_executable(net_marked_fields)
+janus_own_target(net_marked_fields)
+janus_add_sources(net_marked_fields SOURCES marked_fields.jan PROGRAM)
 
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 foreach(name sockets http)
@@ -23,7 +26,7 @@ add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"
   COMMAND janusc test --sim --seeds 20 --faults hangup "${here}/hangup_test.jan")
 set_tests_properties("${JANUS_TEST_PREFIX}net/hangup" PROPERTIES
   PASS_REGULAR_EXPRESSION "it has ended with 1006")
-foreach(name websocket second_client http_clients tls browser proxies admin)
+foreach(name websocket second_client http_clients tls browser proxies admin marked_fields)
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name}"
     COMMAND bash "${here}/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()
