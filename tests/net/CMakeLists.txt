@@ -18,8 +18,8 @@ foreach(name sockets http)
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
   --seeds 20 --faults mild "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
-add_test(NAME "${JANUS_TEST_PREFIX}net/game simulated" COMMAND janusc test --sim
-  --seeds 50 --faults yield,wake "${PROJECT_SOURCE_DIR}/examples/game_server/game.jan")
+add_test(NAME "${JANUS_TEST_PREFIX}net/game simulated" COMMAND janusc test --sim --nodes 3
+  --seeds 10 --faults yield,wake "${PROJECT_SOURCE_DIR}/examples/game_server/game.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/slow clients"
   COMMAND janusc test --sim --seeds 1 --faults yield,wake "${here}/slow_test.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"

@@ -18,11 +18,12 @@ browser.stdio[4].setEncoding("utf8").on("data", (text) => {
 const call = (method, params, sessionId) => new Promise((done) =>
   browser.stdio[3].write(JSON.stringify({ id: waiting.push(done) - 1, method, params, sessionId }) + "\0"));
 
-async function open(port) {
-  const { targetId } = await call("Target.createTarget", { url: `http://127.0.0.1:${port}/`, newWindow: true });
+async function open(port, query = "") {
+  const { targetId } = await call("Target.createTarget", { url: `http://127.0.0.1:${port}/${query}`, newWindow: true });
   const { sessionId } = await call("Target.attachToTarget", { targetId, flatten: true });
   const window = {
     async until(expression) { while ((await call("Runtime.evaluate", { expression }, sessionId))?.result.value !== true); },
+    value: async (expression) => (await call("Runtime.evaluate", { expression }, sessionId)).result.value,
     shows: (id, text) => window.until(`${id}.innerText.includes(${JSON.stringify(text)})`),
     press: (key, text) => call("Input.dispatchKeyEvent", { type: "keyDown", key, text }, sessionId),
     async enter(text) {
@@ -36,7 +37,7 @@ async function open(port) {
   return window;
 }
 
-const example = (name, words) => start(`exec ${name} --store ${process.cwd()}/${name}.db ${words}`, { cwd: `${__dirname}/../../examples/${name}` });
+const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: `${__dirname}/../../examples/${name}` });
 
 async function play(first, second) {
   const left = await open(first.ports[0]);
@@ -128,6 +129,36 @@ tests({
     net.connect(lines, "127.0.0.1").end("there\r\n").resume();
     await window.shows("lines", "there");
     await chat.end();
+  },
+  async "a match continues when its node or a player's node is killed or drained"() {
+    // A node is named after its position. No player wins within the test's time limit.
+    const begin = (index, port) => example("game_server", `--cluster survivors --node ${index} ${port} 1000`, "survivors");
+    const nodes = await Promise.all([0, 1, 2].map((index) => begin(index, 0)));
+    const ports = nodes.map((node) => node.ports[0]);
+    const windows = [await open(ports[0], `?ports=${ports}`), await open(ports[1], `?ports=${ports}`)];
+    const points = "score.innerText.split(':').reduce((sum, one) => sum + Number(one), 0)";
+    for (const window of windows) {
+      await window.until(`${points} > 0`);
+      await window.value(`seen = []; new MutationObserver(() => seen.push(${points})).observe(score, { childList: true })`);
+    }
+    for (const signal of ["SIGKILL", "SIGTERM"]) {
+      for (const victim of ["Number(host.innerText)", `[${ports}].indexOf(Number(port))`]) {
+        const index = await windows[0].value(victim);
+        const ended = once(nodes[index], "close");
+        nodes[index].kill(signal);
+        assert.deepEqual(await ended, signal === "SIGKILL" ? [null, signal] : [0, null]);
+        for (const window of windows) await window.until(`host.innerText !== '${index}' && port != ${ports[index]} && socket.readyState === WebSocket.OPEN`);
+        const before = await windows[0].value(points);
+        for (const window of windows) await window.until(`${points} > ${before}`);
+        nodes[index] = await begin(index, ports[index]);
+      }
+    }
+    for (const window of windows) {
+      assert(await window.value("seen[0] > 0 && seen.every((sum, i) => i === 0 || sum >= seen[i - 1])"));
+      await window.close();
+    }
+    for (const node of nodes) await node.end();
+    assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash|starts from its defaults/);
   },
   async "two windows play"() {
     const game = await example("game_server", "0");
