@@ -14,6 +14,7 @@ from workload import SERVICE_PORT, Workload, request
 
 CLUSTER_PORT = 7000
 ADMIN_PORT = 7001
+KINDS_WITH_COPY = ("send", "ask")  # these grains pass each item on to another grain
 
 
 @dataclass
@@ -24,6 +25,7 @@ class Settings:
     options: tuple = ()  # further options for every node
     standby: str | None = None  # see Database
     pool_mode: str | None = None
+    kinds: tuple = ("append", "send", "ask")  # the kinds of grain; see Workload
     calls_per_second: int = 60
     starts_workload: bool = True
     loses_node: bool = False  # a node dies or is evicted, and its messages may be lost with it
@@ -123,9 +125,9 @@ class Lab:
         """Puts one grain of each kind on each node, and its copy on the next node."""
         nodes = self._settings.nodes
         for node, next_node in zip(nodes, nodes[1:] + nodes[0]):
-            for kind in ("append", "send", "ask"):
+            for kind in self._settings.kinds:
                 self.place(f"{kind}-{node}", node)
-                if kind != "append":
+                if kind in KINDS_WITH_COPY:
                     self.place(f"{kind}-{node}-copy", next_node)
 
     def start_workload(self, places_grains=True):
@@ -139,9 +141,9 @@ class Lab:
             self.mark()
 
     def grains(self, with_copies=False):
-        kinds = ("append", "send", "ask")
+        kinds = self._settings.kinds
         grains = [f"{kind}-{node}" for node in self._settings.nodes for kind in kinds]
-        copies = [grain + "-copy" for grain in grains if not grain.startswith("append")]
+        copies = [grain + "-copy" for grain in grains if grain.startswith(KINDS_WITH_COPY)]
         return grains + copies if with_copies else grains
 
     # -- Expectations

@@ -33,7 +33,8 @@ async def request(address, path, port=SERVICE_PORT):
 class Workload:
     """Runs on a thread of its own from its construction until `stop`.
 
-    The name of a grain begins with the kind of write that it gets: `append`, `send` or `ask`.
+    The name of a grain begins with the kind of write that it gets: `append`, `send`, `ask` or
+    `session`.
     """
 
     def __init__(self, network, nodes, grains, calls_per_second):
