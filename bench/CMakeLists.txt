@@ -20,6 +20,9 @@ add_subdirectory(actors)
 add_executable(cluster_node)
 set_target_properties(cluster_node PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(cluster_node SOURCES cluster/node.jan)
+add_executable(cluster_sessions)
+set_target_properties(cluster_sessions PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_add_sources(cluster_sessions SOURCES cluster/sessions.jan)
 
 # The nodes of cluster/groups.sh.
 add_executable(group_server)

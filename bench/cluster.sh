@@ -80,6 +80,7 @@ row "send with TLS" "janus send --tls tls"
 row "local message, beside no --cluster" "local_ping --cluster bench" local_ping
 row "move 4 KiB, beside a round trip and a commit" "janus move" "janus write"
 rounds=$failovers row "SQLite: writes again after kill -9" "failover KILL"
+bash "$here/cluster/sessions.sh" "${builds[now]}" --rounds "$rounds" --json "$json"
 alone fill 1000000
 row "wake a stored grain, beside no --cluster" "janus wake" "alone wake"
 row "the same once the row names its node" "janus wake-again" "alone wake-again"
