@@ -20,19 +20,19 @@ async function recorded(name, words = "") {
   return start(`exec net_marked_fields --cluster marks --store marks.db --node ${name} --listen 127.0.0.2:${port} --advertise 127.0.0.1:${port} ${words}`);
 }
 
-const kinds = ["stored", "session", "ephemeral", "exclusive"];
+const kinds = ["stored", "plain", "session", "ephemeral", "exclusive"];
 const found = (buffers) => kinds.filter((kind) => buffers.some((one) => one.includes(`<${kind} pattern>`)));
 // The write-ahead log also has the former versions of each row.
 const store = () => fs.readdirSync(".").filter((name) => name.startsWith("marks.db")).map((name) => fs.readFileSync(name));
 
 tests({
-  async "only session fields cross the network, and only stored fields reach the store"() {
+  async "transient fields never cross the network, and only stored fields reach the store"() {
     const others = [await recorded("b"), await recorded("c")];
     const driver = await recorded("a", "drive");
     assert.equal(driver.exitCode ?? (await once(driver, "exit"))[0], 0);
     const files = store();
     for (const node of others) await node.end();
     assert.deepEqual(found([...files, ...store()]), ["stored"]);
-    assert.deepEqual(found(streams.map((pieces) => Buffer.concat(pieces))), ["session"]);
+    assert.deepEqual(found(streams.map((pieces) => Buffer.concat(pieces))), ["plain", "session"]);
   },
 });
