@@ -37,7 +37,7 @@ group() {
     ports=$(cat a.out b.out c.out) pids=${process[*]}
 }
 room() {
-    start_node room taskset -c 0 "$bin/net_server" --log-level off >room.out
+    start_node room env -u JANUS_NODE taskset -c 0 "$bin/net_server" --log-level off >room.out
     await has_lines room.out . 1
     ports=$(<room.out) pids=${process[room]}
 }
@@ -74,7 +74,7 @@ presence() {
     kill_nodes
 }
 
-printf '%-44s%10s%10s%10s%9s%11s\n' "deliveries per CPU second, 3,000 members" group room \
+printf '%-44s%10s%10s%10s%9s%13s\n' "deliveries per CPU second, 3,000 members" group room \
     Socket.IO "/ room" "/ Socket.IO"
 for window in 16 1; do
     rm -f ./*.figures
@@ -88,7 +88,7 @@ for window in 16 1; do
     if [[ -s socket_io.figures ]]; then
         theirs=$(median <socket_io.figures) && ratio=$(compute "$ours / $theirs" 1)
     fi
-    printf '%-44s%10s%10s%10s%9s%11s\n' "messages in flight: $window" "$ours" "$alone" \
+    printf '%-44s%10s%10s%10s%9s%13s\n' "messages in flight: $window" "$ours" "$alone" \
         "${theirs/null/}" "$(compute "$ours / $alone" 2)" "$ratio"
     printf '{"name": "group, %s in flight", "group": %s, "room": %s, "socket.io": %s}\n' $window \
         "$ours" "$alone" "$theirs" >>"$json"
