@@ -39,7 +39,9 @@ def groups_survive_an_eviction(lab):
 def groups_survive_a_drain(lab):
     """A node with members and homes of groups drains."""
     groups = GroupWorkload(lab, "abc")
+    sleep(1)  # so that items are heard before the drain
     lab.expect(lab.drain("b") == [0], "the node has ended with an error")
     lab.mark()
     groups.expect_presence("ac", "a node drains", within=3)
+    sleep(1)
     groups.finish(publishers="ac", members="ac")
