@@ -29,6 +29,11 @@ add_executable(group_server)
 set_target_properties(group_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(group_server MODULE_ROOT cluster SOURCES cluster/group_server.jan)
 
+# The nodes of cluster/rebalancing.sh.
+add_executable(rebalancing_node)
+set_target_properties(rebalancing_node PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_add_sources(rebalancing_node SOURCES cluster/rebalancing.jan)
+
 # The server of net.sh.
 add_executable(net_server)
 set_target_properties(net_server PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)

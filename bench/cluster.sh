@@ -85,6 +85,7 @@ alone fill 1000000
 row "wake a stored grain, beside no --cluster" "janus wake" "alone wake"
 row "the same once the row names its node" "janus wake-again" "alone wake-again"
 row "first answer of 3 new nodes, a million grains" cold_start
+bash "$here/cluster/rebalancing.sh" "${builds[now]}" --json "$json"
 postgresql start || exit 0
 JANUS_STORE="postgresql:///postgres?user=janus&host=$work"
 row "PostgreSQL: move, beside a round trip and a commit" "janus move" "janus write"
