@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Compares the durable counter on one node with SQLite to the same service on Cloudflare's workerd
+# and on Restate. Both come from npm. Restate's SDK needs Node 22 or later, which micromamba fetches
+# from conda-forge. The peers listen on fixed ports of the loopback interface.
+#   peers.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
+set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh" "$@"
+packages="${builds[now]}/service-packages" peers=()
+export NODE_PATH=$packages/node_modules PATH=$packages/node/bin:$PATH
+
+# Without their installation scripts, the packages cannot report the installation to their makers.
+[[ -d $NODE_PATH/workerd ]] || npm install --silent --ignore-scripts --prefix "$packages" \
+    workerd@1.20261211.1 @restatedev/restate-server@1.8.1 @restatedev/restate-sdk@1.17.2 ||
+    echo "bench: npm could not install workerd and Restate, so the table omits them" >&2
+has_new_node() { node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)'; }
+has_new_node || micromamba create --quiet --yes --prefix "$packages/node" --override-channels \
+    --channel conda-forge nodejs=24 >/dev/null ||
+    echo "bench: Restate needs Node 22 or later, or micromamba, so the table omits it" >&2
+hash -r
+if [[ -d $NODE_PATH/workerd ]]; then
+    peers=(workerd)
+    ! has_new_node || peers+=(restate)
+fi
+
+post() { curl --silent --fail --output /dev/null -X POST "http://127.0.0.1:$1" "${@:2}"; }
+
+start_workerd() {
+    mkdir peer
+    start_node workerd "$NODE_PATH"/@cloudflare/workerd-*/bin/workerd serve "$here/workerd.capnp" \
+        --directory-path disk=peer
+    ports=8787
+}
+
+start_restate() {
+    start_node service env RESTATE_LOGGING=ERROR node "$here/restate.js" >service.port
+    start_node restate env RESTATE_DISABLE_TELEMETRY=true RESTATE_BIND_IP=127.0.0.1 \
+        "$NODE_PATH"/@restatedev/restate-server-*/bin/restate-server --base-dir peer \
+        --log-filter warn >restate.out
+    await test -s service.port
+    await post 9070/deployments --json "{\"uri\": \"http://127.0.0.1:$(<service.port)\"}"
+    ports=8080
+}
+
+for ((round = 0; round < rounds; ++round)); do
+    for side in "${sides[@]}" "${peers[@]}"; do
+        rm -rf peer
+        if [[ -n ${builds[$side]:-} ]]; then start_service "$side" 1 sqlite; else "start_$side"; fi
+        await post "$ports/C/1/add"
+        # Every counter exists and the just-in-time compilers are warm before the measurement.
+        curl --silent --parallel -X POST "http://127.0.0.1:$ports/C/[1-1000]/add" &>/dev/null
+        closed_loop add 3 >/dev/null
+        measure "$side" add
+        kill_nodes
+    done
+done
+
+format='%-36s%12s%12s%16s\n'
+printf "$format" "durable requests on one node" requests/s "now / this" "CPU us/request"
+for side in "${sides[@]}" "${peers[@]}"; do
+    printf "$format" "$side" "$(rate_of "$side")" \
+        "$(compute "$(rate_of now) / $(rate_of "$side")" 2)" "$(cpu_of "$side")"
+    printf '{"name": "one node: %s", "requests per second": %s, "CPU microseconds": %s}\n' \
+        "$side" "$(rate_of "$side")" "$(cpu_of "$side")" >>"$json"
+done
