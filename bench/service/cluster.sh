@@ -2,7 +2,7 @@
 # Measures the CPU time of a request on one node and on three, including the time of PostgreSQL.
 #   cluster.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh" "$@"
+source "$(dirname "${BASH_SOURCE[0]}")/counter.sh" "$@"
 postgresql start || exit 0
 
 for ((round = 0; round < rounds; ++round)); do

@@ -5,7 +5,7 @@
 #   overload.sh BUILD [--against OLDER] [--json FILE]
 set -euo pipefail
 svg=${SVG:+$(realpath "$SVG")}
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh" "$@"
+source "$(dirname "${BASH_SOURCE[0]}")/counter.sh" "$@"
 postgresql start || exit 0
 timeout_ms=1000
 ulimit -n "$(ulimit -H -n)"
@@ -26,7 +26,7 @@ mebibytes() {
 }
 
 start_slow_service now
-read -r succeeded _ elapsed < <(closed_loop add "$seconds" 1000000000)
+read -r succeeded _ elapsed < <(closed_loop add "$seconds" 1000000000 192)
 capacity=$(compute "$succeeded / $elapsed")
 kill_nodes
 echo "overload: the capacity is $capacity requests/s, and requests time out after $timeout_ms ms"

@@ -4,7 +4,7 @@
 # from conda-forge. The peers listen on fixed ports of the loopback interface.
 #   peers.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/common.sh" "$@"
+source "$(dirname "${BASH_SOURCE[0]}")/counter.sh" "$@"
 packages="${builds[now]}/service-packages" peers=()
 export NODE_PATH=$packages/node_modules PATH=$packages/node/bin:$PATH
 
