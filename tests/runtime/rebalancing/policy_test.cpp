@@ -209,7 +209,9 @@ LoadGraph::Vertex estimate_for(std::vector<NodeId> const& senders, std::size_t m
     for (std::size_t message = 0; message < messages; ++message) {
         if (NodeId const node = senders[message % senders.size()];
             node != 0 && random.below(10) == 0) {
-            samples.push_back({.weight = 10,
+            samples.push_back({.actor = {},
+                               .weight = 10,
+                               .cpu_time = {},
                                .receivers = {{.grain = grain.generation}},
                                .other_node = node,
                                .remote_messages = 1});
@@ -218,6 +220,7 @@ LoadGraph::Vertex estimate_for(std::vector<NodeId> const& senders, std::size_t m
             samples.push_back({.actor = grain,
                                .weight = 10,
                                .cpu_time = janus::microseconds(10),
+                               .receivers = {},
                                .messages_taken = 1,
                                .type = &type,
                                .is_movable = true});
