@@ -1,31 +1,25 @@
 #!/usr/bin/env bash
 # Measures a durable counter behind HTTP. `./dev bench service` calls this script. The parts are
-# the scripts in service/: peers, cluster, overload and memory. Without a PART, all of them run.
-#   service.sh BUILD [--against OLDER] [--rounds N] [--json FILE] [--svg FILE] [--million] [PART...]
+# the scripts in service/: peers, cluster and overload. Without a PART, all of them run.
+#   service.sh BUILD [--against OLDER] [--rounds N] [--json FILE] [--svg FILE] [PART...]
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-build=$1 options=() memory_options=() parts=()
+build=$1 options=() parts=()
 shift
 while (($# > 0)); do
     case "$1" in
-    --against) options+=("$1" "${2:-}") && memory_options+=("$1" "${2:-}") && shift ;;
-    --rounds) options+=("$1" "${2:-}") && shift ;;
+    --against | --rounds) options+=("$1" "${2:-}") && shift ;;
     --json) : >"${2:-}" && options+=("$1" "$2") && shift ;;
     --svg) export SVG=${2:-} && shift ;;
-    --million) memory_options+=("$1") ;;
-    peers | cluster | overload | memory) parts+=("$1") ;;
+    peers | cluster | overload) parts+=("$1") ;;
     *) echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2 ;;
     esac
     shift || break
 done
-((${#parts[@]} > 0)) || parts=(peers cluster overload memory)
+((${#parts[@]} > 0)) || parts=(peers cluster overload)
 
 for part in "${parts[@]}"; do
-    if [[ $part == memory ]]; then
-        bash "$here/service/memory.sh" "$build" "${memory_options[@]}"
-    else
-        bash "$here/service/$part.sh" "$build" "${options[@]}"
-    fi
+    bash "$here/service/$part.sh" "$build" "${options[@]}"
     echo
 done
