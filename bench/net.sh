@@ -18,15 +18,13 @@ golang() { exec taskset -c 0 ./server; }
 nodejs() { exec taskset -c 0 node "$here/net/server.js"; }
 bare() { exec taskset -c 0 "${builds[now]}/bin/net_bare_server"; }
 
-cpu() { awk -v tick="$(getconf CLK_TCK)" '{ print ($14 + $15) / tick }' "/proc/$server/stat"; }
 memory() { awk '/^VmRSS/ { print $2 * 1024 }' "/proc/$server/status"; }
-compute() { awk "BEGIN { printf \"%.0f\n\", $1 }"; }
 
 # Runs the load generator. Sets cpu_before and memory_before once all members have joined, and
 # deliveries, p99 and dropped at the end.
 members() {
     {
-        read -r && cpu_before=$(cpu) && memory_before=$(memory)
+        read -r && cpu_before=$(cpu_seconds $server) && memory_before=$(memory)
         read -r deliveries p99 dropped
     } < <(taskset -c 1 "${builds[now]}/bin/net_members" "$@" "$port")
     ((dropped == 0)) || echo "bench: $side has dropped $dropped members" >&2
@@ -35,15 +33,15 @@ members() {
 hello() {
     load() { taskset -c 1 wrk -t 1 -c 64 -d "$1" "http://127.0.0.1:$port/"; }
     load 1 >/dev/null
-    cpu_before=$(cpu)
-    compute "$(load 2 | awk '/requests in/ { print $1 }') / ($(cpu) - $cpu_before)"
+    cpu_before=$(cpu_seconds $server)
+    compute "$(load 2 | awk '/requests in/ { print $1 }') / ($(cpu_seconds $server) - $cpu_before)"
 }
 
 declare -A half_rate
 room() { # MESSAGES-UNDER-WAY
     members --window "$1"
     half_rate[$side]=$((deliveries / 4))
-    compute "$deliveries / ($(cpu) - $cpu_before)"
+    compute "$deliveries / ($(cpu_seconds $server) - $cpu_before)"
 }
 
 latency() { members --rate "${half_rate[$side]}" --seconds 5 "$@" && echo "$p99"; }

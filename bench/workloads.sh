@@ -28,6 +28,15 @@ median() {
         END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
 }
 
+compute() { awk "BEGIN { printf \"%.${2:-0}f\n\", $1 }"; } # EXPRESSION [DIGITS]
+
+# Prints the CPU seconds that the processes, and their children that have ended, have used so far.
+cpu_seconds() { # PID...
+    local pid
+    for pid in "$@"; do cat "/proc/$pid/stat" 2>/dev/null || true; done |
+        awk -v tick="$(getconf CLK_TCK)" '{ sum += $14 + $15 + $16 + $17 } END { print sum / tick }'
+}
+
 # Prints FOLDER or FOLDER/build/release, whichever contains the program.
 older_build() { # FOLDER PROGRAM-IN-IT
     local folder

@@ -18,8 +18,7 @@ export JANUS_STORE=store.db NODE_PATH=$packages/node_modules
     npm install --silent --prefix "$packages" socket.io@4.8.4 @socket.io/cluster-adapter@0.3.0 ||
     echo "bench: npm could not install Socket.IO, so the table omits it" >&2
 
-compute() { awk "BEGIN { printf \"%.${2:-0}f\n\", $1 }"; } # EXPRESSION [DIGITS]
-has_lines() { (($(grep -c -- "$2" "$1") >= $3)); }         # FILE TEXT COUNT
+has_lines() { (($(grep -c -- "$2" "$1") >= $3)); } # FILE TEXT COUNT
 
 start_cluster() { # ARGUMENT...
     local node
@@ -47,20 +46,15 @@ socket_io() {
     ports="--socket-io $(head -1 primary.out)" pids=$(tail -1 primary.out)
 }
 
-cpu() {
-    for pid in $pids; do cat "/proc/$pid/stat"; done |
-        awk -v tick="$(getconf CLK_TCK)" '{ sum += $14 + $15 } END { print sum / tick }'
-}
-
 deliveries() { # SERVER MESSAGES-IN-FLIGHT
     local before count dropped
     $1
     {
-        read -r && before=$(cpu)
+        read -r && before=$(cpu_seconds $pids)
         read -r count _ dropped
     } < <(taskset -c 1 "$bin/net_members" --members 3000 --window "$2" $ports)
     ((dropped == 0)) || echo "bench: $1 has dropped $dropped members" >&2
-    compute "$count / ($(cpu) - $before)"
+    compute "$count / ($(cpu_seconds $pids) - $before)"
     kill_nodes
 }
 

@@ -16,8 +16,6 @@ for side in "${sides[@]}"; do
     "${builds[$side]}/bin/janusc" build "$here/counter.jan" -o "counter_$side"
 done
 
-compute() { awk "BEGIN { printf \"%.${2:-0}f\n\", $1 }"; } # EXPRESSION [DIGITS]
-
 # Starts the service on an empty store, and sets `ports`. A single node runs without a cluster.
 start_service() { # SIDE NODES sqlite|postgresql
     local node nodes=(a b c) command=("./counter_$1" --store store.db)
@@ -46,8 +44,7 @@ cpu() {
         pid=$(head -1 data/postmaster.pid)
         pids+=("$pid" $(pgrep -P "$pid"))
     fi
-    for pid in "${pids[@]}"; do cat "/proc/$pid/stat" 2>/dev/null || true; done |
-        awk -v tick="$(getconf CLK_TCK)" '{ sum += $14 + $15 + $16 + $17 } END { print sum / tick }'
+    cpu_seconds "${pids[@]}"
 }
 
 # Keeps the connections busy. Prints the successful requests, the failed ones and the seconds.
