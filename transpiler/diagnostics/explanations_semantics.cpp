@@ -295,6 +295,14 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    row.push(1)\n"
      "    println(grid)\n"
      "end\n"},
+    {Code::W0027,
+     "Only a `var` of a grain can be replicated. An actor ends with its node, and a `let` is\n"
+     "computed again at each activation.",
+     "message CartMsg { Add }\n"
+     "actor Cart implements CartMsg do\n"
+     "    var items: Session.Replicated[i64]\n"
+     "    receive do | Add => items += 1 end\n"
+     "end\n"},
     {Code::C0001,
      "The Janus language has this feature, but this version of janusc does not support it.", ""},
     {Code::C0002, "This is a bug in janusc. Please report it with the source that caused it.", ""},

@@ -217,8 +217,10 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
             actor_.options.refuses_unknown = *at == 1;
         }
     } else if (name == "placement") {
-        if (annotation.arguments.size() != 1) {
-            return wrong(annotation, "write `@placement(.movable)` or `@placement(.pinned)`");
+        if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
+            actor_.options.is_pinned) {
+            return wrong(annotation,
+                         "write either `@placement(.movable)` or `@placement(.pinned)`");
         }
         auto const at = choose(first, annotation.span, {"movable", "pinned"});
         actor_.options.is_movable = at == 0U;
@@ -377,20 +379,33 @@ TypeRef read_resumed_error(Environment& environment, ModuleScope& scope,
 }
 
 FieldAnnotations read_field_annotations(Environment& environment,
-                                        ast::List<ast::Annotation> annotations)
+                                        ast::List<ast::Annotation> annotations, MemoryTag written)
 {
-    FieldAnnotations made;
+    FieldAnnotations made{.tag = written};
     for (ast::Annotation const& annotation : annotations) {
         std::string_view const name = annotation.name.text;
+        MemoryTag const before = made.tag;
         if (name == "transient") {
             made.tag = MemoryTag::volatile_ephemeral;
         } else if (name == "persist") {
             made.persists = true;
         } else if (name == "memory") {
             made.tag = read_memory_tag(environment, annotation);
-        } else if (name != "was" && name != "tag") {
-            unknown_annotation(environment, annotation,
-                               {"transient", "persist", "memory", "was", "tag"});
+        } else {
+            if (name != "was" && name != "tag") {
+                unknown_annotation(environment, annotation,
+                                   {"transient", "persist", "memory", "was", "tag"});
+            }
+            continue;
+        }
+        if (made.tag != MemoryTag::none &&
+            (made.persists || (before != MemoryTag::none && before != made.tag))) {
+            environment.report(
+                Diagnostic{
+                    Code::P0010, annotation.span,
+                    fmt::format("`@{}` contradicts another tag or annotation of this field", name)}
+                    .suggest("keep only one of `@persist`, `@transient` and a memory tag; a "
+                             "tagged field is never stored"));
         }
     }
     return made;

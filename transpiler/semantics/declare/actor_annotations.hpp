@@ -20,8 +20,10 @@ struct FieldAnnotations {
 };
 /// Reads `@memory(Local.Exclusive)`. Reports an unknown tag, and then returns `MemoryTag::none`.
 MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annotation);
+/// Reads the annotations of a state field whose type has the tag `written`, and reports those that
+/// contradict that tag or each other.
 FieldAnnotations read_field_annotations(Environment& environment,
-                                        ast::List<ast::Annotation> annotations);
+                                        ast::List<ast::Annotation> annotations, MemoryTag written);
 
 /// Returns the names of the capabilities in `@requires(cap: [.a, .b])`.
 std::vector<std::string_view> read_capabilities(Environment& environment,

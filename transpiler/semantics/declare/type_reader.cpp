@@ -199,7 +199,9 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
             Diagnostic{Code::S3002, type.span,
                        fmt::format("`{}.{}` can only be used for the state of an actor",
                                    type.path[0].text, type.path[1].text)}
-                .suggest("write the type without the tag; a value outside the state is a copy"));
+                .suggest(type.arguments.size() == 1
+                             ? "write the type without the tag; a value outside the state is a copy"
+                             : "a tag takes the field's type, as in `Session.Replicated[i64]`"));
         return environment_.error_type();
     }
     return unknown(type.path.back().text, type.path.back().span);

@@ -15,10 +15,22 @@ namespace janus::semantics {
 void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryTag written)
 {
     FieldAnnotations const from_annotations =
-        read_field_annotations(environment_, syntax.annotations);
-    field.tag = from_annotations.tag != MemoryTag::none ? from_annotations.tag : written;
+        read_field_annotations(environment_, syntax.annotations, written);
+    field.tag = from_annotations.tag;
     if (field.tag == MemoryTag::none && !from_annotations.persists) {
         field.tag = actor_.options.memory;
+    }
+    // A default for all fields is not meant for the constants among them.
+    bool const is_ignored = field.mutable_ ? !actor_.grain : from_annotations.tag == field.tag;
+    if (field.tag == MemoryTag::session_replicated && is_ignored) {
+        environment_.report(
+            Diagnostic{Code::W0027, field.span,
+                       fmt::format("`{}` is not replicated, because {}", field.name,
+                                   actor_.grain ? "a `let` is computed again at each activation"
+                                                : "an actor ends with its node")}
+                .suggest(actor_.grain
+                             ? std::string("declare it with `var`")
+                             : fmt::format("declare `grain {}`, or remove the tag", actor_.name)));
     }
     field.transient = field.tag != MemoryTag::none || !field.mutable_;
     field.stored_as = read_stored_name(environment_, syntax.annotations);
