@@ -85,7 +85,6 @@ void restore_transferred_state(GrainContext const& grain, TransferredState trans
     }
     Option<Timestamp> const stored_at = state.row.stored_at;
     auto const restore_from = [&](LoadedRow const& source) {
-        state.object->construct();
         state.reminders = {};
         state.unknown = {};
         restore_state(grain, source, state);
@@ -95,11 +94,17 @@ void restore_transferred_state(GrainContext const& grain, TransferredState trans
     unsaved.result.row.has_state = true;
     unsaved.result.row.bytes = std::move(transferred.bytes);
     unsaved.result.row.revision = transferred.revision;
+    // A schema migration must start from the initial values. Otherwise the object is reused,
+    // because the initialisers of its fields may have effects, such as `spawn`.
+    if (loaded.result.row.has_state && transferred.revision < grain.type().revision) {
+        state.object->construct();
+    }
     try {
         restore_from(unsaved);
     } catch (EscapedError const&) {
         report_lost_state(grain, "this version of the program cannot read that state");
         state.newer_revision = 0;
+        state.object->construct();
         restore_from(loaded);
     }
 }
