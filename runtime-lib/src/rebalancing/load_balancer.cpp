@@ -60,7 +60,8 @@ bool LoadBalancer::is_responsible_for(Address grain)
     return is_busy && (meter_.history().age() < min_quiet_time || meter_.is_heavy(grain));
 }
 
-bool LoadBalancer::is_ready()
+// Notes that a member is busy, updates the history, and returns whether this node may take part.
+bool LoadBalancer::try_prepare_exchange()
 {
     auto const membership = placement_.membership();
     busy_until_ = meter_.now() + busy_time_per_member *
@@ -84,7 +85,7 @@ void LoadBalancer::invite_next_member()
             others.push_back(member.id);
         }
     }
-    if (others.empty() || !is_ready()) {
+    if (others.empty() || !try_prepare_exchange()) {
         return;
     }
     next_invitation_at_ = meter_.now() + min_invitation_interval;
@@ -96,7 +97,7 @@ void LoadBalancer::invite_next_member()
 void LoadBalancer::on_frame(NodeId sender, ExchangeFrame const& frame)
 {
     ExchangeId const exchange{sender, frame.exchange};
-    if (frame.step == ExchangeFrame::invite && is_ready()) {
+    if (frame.step == ExchangeFrame::invite && try_prepare_exchange()) {
         exchange_ = exchange;
         task_ = run_as_target();
     } else if (frame.step == ExchangeFrame::invite) {
@@ -174,10 +175,16 @@ std::vector<Address> LoadBalancer::plan(ExchangeFrame const& acceptance)
 {
     auto const membership = placement_.membership();
     Member const* const member = membership->find(exchange_.node);
-    LoadEstimate const estimate =
+    LoadEstimate estimate =
         estimate_load(meter_.history(), exchange_.node, [&](GrainType const& type) {
             return member != nullptr && member->revision_of(type.name) == type.revision;
         });
+    backoff_.forget_settled(meter_.now());
+    for (std::size_t index = 0; index < estimate.addresses.size(); ++index) {
+        if (!backoff_.allows(estimate.addresses[index].generation, meter_.now())) {
+            estimate.graph.grains[index].is_movable = false;
+        }
+    }
     NodeLoad target{acceptance.load_microcores / microcores_per_core,
                     static_cast<double>(std::max(acceptance.cores, 1U))};
     if (placement_.host.runtime().should_inject(PlantedBug::ignores_load_of_target)) {
@@ -209,6 +216,7 @@ PolledTask<bool> LoadBalancer::is_store_fast(Address grain)
 PolledTask<> LoadBalancer::migrate(std::vector<Address> grains)
 {
     for (Address const grain : grains) {
+        backoff_.record(grain.generation, meter_.now());
         post_to_route(grain, [token = WorkCounter::Token(placement_.migrations),
                               target = exchange_.node](Route& route) {
             route.request_migration(PlacementReason::rebalance, target);

@@ -8,6 +8,7 @@
 #include "placement/pending_work.hpp"
 #include "rebalancing/exchange_frame.hpp"
 #include "rebalancing/load_meter.hpp"
+#include "rebalancing/migration_backoff.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
@@ -26,7 +27,7 @@ public:
     bool is_responsible_for(Address grain);
 
 private:
-    bool is_ready();
+    bool try_prepare_exchange();
     void invite_next_member();
     void on_frame(NodeId sender, ExchangeFrame const& frame);
     void poll();
@@ -41,6 +42,7 @@ private:
 
     Placement& placement_;
     LoadMeter meter_{placement_};
+    MigrationBackoff backoff_;
     std::optional<PolledTask<>> task_; // the running exchange
     ExchangeId exchange_;
     std::optional<ExchangeFrame> reply_; // the other node's next frame in the exchange

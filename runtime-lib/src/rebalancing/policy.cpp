@@ -26,9 +26,15 @@ public:
         : grains_(graph.grains), source_(source), target_(target), neighbours_(grains_.size()),
           places_(grains_.size(), Place::source)
     {
+        double explained_load = 0;
         for (LoadGraph::Vertex const& grain : grains_) {
+            explained_load +=
+                grain.load + remote_message_cost * (grain.target_messages + grain.other_messages);
             messages_.push_back(grain.source_messages + grain.target_messages +
                                 grain.other_messages);
+        }
+        if (explained_load > 0) {
+            indirect_share_ = std::max(source.load / explained_load - 1, 0.0);
         }
         for (auto const& [first, second, messages] : graph.edges) {
             JANUS_ASSERT(first != second && std::max(first, second) < grains_.size());
@@ -62,6 +68,7 @@ private:
     struct Effect {
         double source_change;
         double target_change;
+        double indirect_load; // what may follow the candidate without being measured as its own
         double own_load; // including the messages to and from other grains, as if they were remote
         double gain;     // the saving beyond the margin, in cores
     };
@@ -150,7 +157,7 @@ private:
         // The messages with the source become remote, and those with the target become local.
         double const for_both = remote_message_cost * (sum.source_messages - sum.target_messages);
         double const moved = sum.load + remote_message_cost * sum.other_messages;
-        Effect effect{for_both - moved, for_both + moved,
+        Effect effect{for_both - moved, for_both + moved, indirect_share_ * moved,
                       moved + remote_message_cost * (sum.source_messages + sum.target_messages), 0};
         auto const saving_of = [](NodeLoad node, double change) {
             double const after = std::max(node.load + change, 0.0);
@@ -166,6 +173,8 @@ private:
     }
 
     // The gain is computed again, because the candidates before this one have changed the loads.
+    // Their indirect load counts as moved, because a plan that moves too little is completed by the
+    // next one, whereas a plan that moves too much is reversed.
     void add_if_worthwhile(Candidate const& candidate)
     {
         if (plan_.grains.size() + candidate.size() > max_planned_migrations ||
@@ -177,15 +186,18 @@ private:
             return;
         }
         set_place(candidate, Place::target);
-        source_.load = std::max(source_.load + effect.source_change, 0.0);
-        target_.load = std::max(target_.load + effect.target_change, 0.0);
+        source_.load = std::max(source_.load + effect.source_change - effect.indirect_load, 0.0);
+        target_.load = std::max(target_.load + effect.target_change + effect.indirect_load, 0.0);
         plan_.grains.insert(plan_.grains.end(), candidate.begin(), candidate.end());
-        plan_.load += effect.own_load;
+        plan_.load += effect.own_load + effect.indirect_load;
     }
 
     std::vector<LoadGraph::Vertex> const& grains_;
     NodeLoad source_; // after the migrations in `plan_`, like `target_` and `places_`
     NodeLoad target_;
+    // The source's load that no grain explains, divided by the load that its grains explain. The
+    // grains may cause it, for example by replicating sessions or by spawning actors.
+    double indirect_share_ = 0;
     std::vector<std::vector<Neighbour>> neighbours_;
     std::vector<double> messages_; // all messages of each grain
     std::vector<Place> places_;

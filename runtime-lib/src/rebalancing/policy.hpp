@@ -46,7 +46,7 @@ struct LoadGraph {
 
 struct MigrationPlan {
     std::vector<std::size_t> grains; // indices into `LoadGraph::grains`, the best first
-    double load = 0;                 // of these grains and of their messages
+    double load = 0;                 // the most that may leave the source with these grains
 };
 
 /// Returns the grains that should migrate from `source` to `target`. Each grain, or cluster of

@@ -3,12 +3,48 @@
 
 #include <catch2.hpp>
 
+#include "message/program_types.hpp"
 #include "rooms.hpp"
 #include "sample_grains.hpp"
 
 namespace world_test {
 
+// Spawns three actors for each message, so most of the load that it causes is not its own.
+class Delegator {
+public:
+    explicit Delegator(std::int64_t) {}
+    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
+    {
+        for (;;) {
+            co_await inbox.next();
+            for (int helper = 0; helper < 3; ++helper) {
+                janus::spawn<Port>().stop();
+            }
+        }
+    }
+};
+
+} // namespace world_test
+
+template <> struct janus::actor_traits<world_test::Delegator> {
+    using message = wire_sample::PortMsg;
+    using key = std::tuple<std::int64_t>;
+    static constexpr std::string_view name = "world_test.Delegator";
+};
+
+namespace world_test {
+
 namespace {
+
+// Returns a number that rises by one with each migration.
+std::uint64_t sum_of_epochs(World& world)
+{
+    std::uint64_t epochs = 0;
+    for (auto const& [key, row] : world.store().rows()) {
+        epochs += row.epoch;
+    }
+    return epochs;
+}
 
 // Adds to each of the grains from `first_key` to `last_key` every 250 ms.
 void call_steadily(Grains& sim, std::int64_t first_key, std::int64_t last_key, janus::Duration time,
@@ -79,21 +115,38 @@ TEST_CASE("a grain that is hotter than a node ends up alone, stays there, and is
           "[cluster]")
 {
     LopsidedCluster sim(4, 2'000);
-    auto const migrations = [&] {
-        std::uint64_t epochs = 0;
-        for (auto const& [key, row] : sim.world.store().rows()) {
-            epochs += row.epoch;
-        }
-        return epochs;
-    };
     call_steadily(sim, 0, 3, janus::seconds(20), 15);
-    std::uint64_t const before = migrations();
+    std::uint64_t const before = sum_of_epochs(sim.world);
     call_steadily(sim, 0, 3, janus::seconds(15), 15);
-    CHECK(migrations() == before);
+    CHECK(sum_of_epochs(sim.world) == before);
     CHECK(std::min(sim.hosted(0), sim.hosted(2)) == 1);
     CHECK(std::ranges::count_if(sim.log.lines(), [](std::string const& line) {
               return line.find("Tally(0) keeps a core busy") != std::string::npos;
           }) != 0);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a grain whose load is mostly indirect is not passed back and forth forever", "[cluster]")
+{
+    janus::detail::GrainType const& type = janus::detail::grain_type_of<Delegator>;
+    janus::detail::ProgramTypes const program{{&type}, {&janus::type_info<PortMsg>::wire}};
+    World::Settings settings = Cluster::settings(2, "none");
+    settings.types = &program;
+    Cluster sim(1, settings);
+    sim.world.executor().load_factor = 2'000;
+    auto const count_migrations = [&](janus::Duration time) {
+        std::uint64_t const before = sum_of_epochs(sim.world);
+        for (std::size_t step = 0; step < 4 * static_cast<std::size_t>(time.seconds()); ++step) {
+            janus::ActorRef<PortMsg> const grain(
+                janus::detail::find_grain(sim.world.node(step % 2).runtime(), type,
+                                          *janus::detail::encode_key(std::tuple<std::int64_t>{1})));
+            grain.tell(PortMsg::Count{0, {}});
+            sim.world.run_for(janus::milliseconds(250));
+        }
+        return sum_of_epochs(sim.world) - before;
+    };
+    REQUIRE(count_migrations(janus::seconds(70)) >= 4);
+    CHECK(count_migrations(janus::seconds(60)) == 0);
     CHECK(sim.finish() == "");
 }
 

@@ -55,6 +55,8 @@ struct Referee {
                "a pinned grain has been rebalanced");
         departures[key] = {count, now()};
         migrated_at = now();
+        // The backoff would hide a policy that keeps changing its mind.
+        expect(++migrations <= 3 * rooms * seats || !is_calm, "grains keep migrating");
         sim->log.write(janus::LogLevel::info,
                        fmt::format("grain {} leaves {} at {} ms", key, hosts[key], now().millis()));
     }
@@ -80,6 +82,7 @@ struct Referee {
     std::map<std::int64_t, std::string> hosts;    // by key
     std::map<std::int64_t, Departure> departures; // by key, until the next activation
     Duration migrated_at;
+    std::int64_t migrations = 0;
     std::uint64_t view = 0;
     Duration view_changed_at;
 };

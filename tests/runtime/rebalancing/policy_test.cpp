@@ -8,6 +8,7 @@
 
 #include "rebalancing/leveller.hpp"
 #include "rebalancing/load_estimate.hpp"
+#include "rebalancing/migration_backoff.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace policy_test {
@@ -71,6 +72,39 @@ TEST_CASE("the policy leaves a grain that is hotter than a node, and moves the o
     CHECK(planned(graph, {1.04}, {0.3}) == Indices{1, 2});
     graph.grains.resize(1);
     CHECK(planned(graph, {1.0}, {0.0}).empty());
+}
+
+TEST_CASE("the policy is not misled by load that no grain explains", "[rebalancing]")
+{
+    // Each grain causes five times its measured load, as it might with a replicated session.
+    CHECK(planned(equal_grains(40, 0.005), {1.0}, {0.0}).size() == 19);
+    // If an actor causes that load instead, later plans move the other grains too.
+    std::size_t left = 40;
+    for (int plan = 0; plan < 12; ++plan) {
+        double const moved = 0.005 * static_cast<double>(40 - left);
+        left -= planned(equal_grains(left, 0.005), {1.0 - moved}, {moved}).size();
+    }
+    CHECK(left == 0);
+}
+
+TEST_CASE("a node gives the same grain away ever more rarely, until the grain has settled",
+          "[rebalancing]")
+{
+    MigrationBackoff backoff;
+    std::vector<std::int64_t> departures;
+    for (std::int64_t second = 0; second < 7'200; second += 10) {
+        backoff.forget_settled(janus::seconds(second));
+        if (backoff.allows(1, janus::seconds(second))) {
+            backoff.record(1, janus::seconds(second));
+            departures.push_back(second);
+        }
+    }
+    CHECK(departures == std::vector<std::int64_t>{0, 10, 40, 160, 640, 2'560, 6'160});
+    CHECK(backoff.allows(2, janus::seconds(7'200)));
+    janus::Duration const much_later = janus::days(1);
+    backoff.forget_settled(much_later);
+    backoff.record(1, much_later);
+    CHECK(backoff.allows(1, much_later));
 }
 
 // Rooms of skewed activity on eight nodes, which plan from noisy measurements.
