@@ -36,6 +36,7 @@ public:
 
 void GrainSession::use_local_replica()
 {
+    JANUS_ASSERT(grain_.host().sessions == nullptr);
     if (!must_be_kept()) {
         local_ = std::make_shared<LocalReplica>();
     }
@@ -127,8 +128,9 @@ std::optional<ReplicaWrite> GrainSession::take_write(Grain& object)
 
 void GrainSession::end_incarnation()
 {
-    if (replica_ != nullptr) {
-        local_expires_at_ = grain_.now() + session_lifetime;
+    if (replica_ != nullptr && local_ != nullptr) {
+        disarm(local_expiry_);
+        arm(local_expiry_, grain_.cell(), (grain_.now() + session_lifetime).millis());
     }
     replica_.reset();
     std::string().swap(written_);
@@ -137,7 +139,7 @@ void GrainSession::end_incarnation()
 
 bool GrainSession::must_be_kept() const
 {
-    return local_ != nullptr && grain_.now() < local_expires_at_;
+    return local_ != nullptr && !local_expiry_.fired.load(std::memory_order_acquire);
 }
 
 } // namespace janus::detail

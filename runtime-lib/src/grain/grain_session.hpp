@@ -10,6 +10,7 @@
 #include <string>
 
 #include <janus/detail/codec/unknown_fields.hpp>
+#include <janus/detail/message/timer.hpp>
 
 #include "grain/commit.hpp"
 #include "grain/grain_context.hpp"
@@ -48,6 +49,8 @@ public:
     /// Returns the write that brings the replica up to date, if one is needed, and assumes that it
     /// will succeed. Throws `StorageFailed` if the session is too large.
     std::optional<ReplicaWrite> take_write(Grain& object);
+    /// Drops the fields that only another version of the program knows.
+    void erase_unknown_fields() { unknown_ = {}; }
     /// Call it when an incarnation ends.
     void end_incarnation();
     /// Returns whether this object has the only copy of an inactive grain's session.
@@ -62,7 +65,7 @@ private:
     GrainContext const& grain_;
     std::shared_ptr<Replica> replica_;    // null while the grain is inactive
     std::shared_ptr<LocalReplica> local_; // null in a cluster
-    Duration local_expires_at_;
+    Timer local_expiry_;  // wakes the inactive grain, which can then release its cell
     std::string written_; // the bytes of the last write
     UnknownFields unknown_;
 };

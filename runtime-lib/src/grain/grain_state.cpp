@@ -68,6 +68,9 @@ void GrainState::erase(bool is_durable)
 {
     object->construct();
     unknown = {};
+    if (session != nullptr) {
+        session->erase_unknown_fields();
+    }
     reminders = {};
     reminders_changed = false;
     if (is_durable) {
