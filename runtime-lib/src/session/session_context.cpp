@@ -6,14 +6,15 @@
 
 namespace janus::detail {
 
-void SessionContext::refresh_members()
+bool SessionContext::refresh_members()
 {
-    membership_ = placement.membership();
-    silent_ = placement.peers.disconnected();
+    auto const former_membership = std::exchange(membership_, placement.membership());
+    List<NodeId> const former_silent = std::exchange(silent_, placement.peers.disconnected());
     best_rank_ = unsuitable;
     for (Member const& member : membership_->members) {
         best_rank_ = std::max(best_rank_, rank(member));
     }
+    return membership_ != former_membership || silent_ != former_silent;
 }
 
 // The view is read after the lease, because no node can join without the confirmation of a node

@@ -33,8 +33,9 @@ public:
 
     // -- Other members
 
-    /// Reads the membership view and the state of the links again.
-    void refresh_members();
+    /// Reads the membership view and the state of the links again, and returns whether either has
+    /// changed.
+    bool refresh_members();
     MembershipView const& membership() const { return *membership_; }
     /// Returns whether this node holds a lease as `self`. The view then lists all members.
     bool knows_all_members(NodeId self);

@@ -122,16 +122,16 @@ PolledTask<std::optional<Bytes>> SessionCopies::fetch()
         co_return copy->bytes;
     }
     begin_request();
-    co_await until([&] { return reply_ || has_heard_from_all(row_.location()); });
+    co_await until([&] { return reply_ || !ask_for_copy(row_.location()); });
     co_return std::exchange(reply_, std::nullopt);
 }
 
-// Asks the members that have not been asked yet, and returns whether no reply can still help. The
+// Asks the members that have not been asked yet, and returns whether a reply may still come. The
 // other members are asked only when the two holders have failed, because one of them may be a
 // holder that has rejoined under a new id.
-bool SessionCopies::has_heard_from_all(CopyLocation const& location)
+bool SessionCopies::ask_for_copy(CopyLocation const& location)
 {
-    auto const is_awaited = [&](NodeId node) {
+    auto const ask = [&](NodeId node) {
         if (node == self_ || context_.is_lost(node) || refusers_.contains(node)) {
             return false;
         }
@@ -140,17 +140,17 @@ bool SessionCopies::has_heard_from_all(CopyLocation const& location)
         }
         return true;
     };
-    bool const awaits_primary = is_awaited(location.primary);
-    if (is_awaited(location.backup) || awaits_primary) {
-        return false;
+    bool const awaits_primary = ask(location.primary);
+    if (ask(location.backup) || awaits_primary) {
+        return true;
     }
     bool awaits_another = false;
     for (Member const& member : context_.membership().members) {
-        if (member.status == Member::active && is_awaited(member.id)) {
+        if (member.status == Member::active && ask(member.id)) {
             awaits_another = awaits_another || !context_.is_silent(member.id);
         }
     }
-    return !awaits_another && !may_rejoin(location.primary) && !may_rejoin(location.backup);
+    return awaits_another || may_rejoin(location.primary) || may_rejoin(location.backup);
 }
 
 // The reason `proof` means that the node's process is known to have ended.

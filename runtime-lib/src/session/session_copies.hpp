@@ -35,7 +35,7 @@ private:
     void begin_request();
     void send(NodeId node, SessionFrame frame) const;
     PolledTask<bool> ask_backup(NodeId backup, SessionFrame frame);
-    bool has_heard_from_all(CopyLocation const& location);
+    bool ask_for_copy(CopyLocation const& location);
     bool may_rejoin(NodeId node) const;
     void drop(CopyLocation const& location) const;
 

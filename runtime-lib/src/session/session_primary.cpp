@@ -198,7 +198,9 @@ PolledTask<bool> SessionPrimary::check_ownership()
         std::pair const version(row_.epoch(), row_.etag());
         PolledTask<bool> reading = row_.read();
         bool const is_read = co_await reading;
-        co_return is_read&& row_.owner() == self_&& version == std::pair(row_.epoch(), row_.etag());
+        bool const is_owner =
+            is_read && row_.owner() == self_ && version == std::pair(row_.epoch(), row_.etag());
+        co_return is_owner;
     }
     SessionCopy const* const copy = copies_.own();
     std::exchange(user_->opened, nullptr)(std::string(copy != nullptr ? copy->bytes.view() : ""));

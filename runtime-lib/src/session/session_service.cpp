@@ -12,6 +12,11 @@ namespace {
 constexpr Duration session_scan_interval = seconds(1);
 // A drain waits for the scans that hand its sessions over.
 constexpr Duration draining_scan_interval = milliseconds(100);
+// A turn inspects this many sessions, which takes less than a millisecond.
+constexpr std::size_t sessions_per_turn = 256;
+// After a scan that has found no work, this pause for each session keeps the scans of a large table
+// at about 1 % of a core.
+constexpr Duration quiet_pause_per_session = microseconds(200);
 // This is the shortest delay that a protocol asks for.
 constexpr Duration sleep_resolution = milliseconds(50);
 // As many sessions are maintained at once as can share one transaction of the store. The limit
@@ -28,7 +33,8 @@ SessionService::SessionService(Cell& cell, Placement& placement, SessionInbox& i
 
 bool SessionService::has_work() noexcept
 {
-    return context_.inbox.has_work() || scan_timer_.has_fired() || sleep_timer_.has_fired();
+    return context_.inbox.has_work() || scan_ || scan_timer_.has_fired() ||
+           sleep_timer_.has_fired();
 }
 
 Turn SessionService::work()
@@ -44,20 +50,24 @@ Turn SessionService::work()
         }
     }
     if (scan_timer_.take_fired()) {
-        scan();
+        on_scan_timer();
+    }
+    if (scan_) {
+        continue_scan();
     }
     start_maintenance();
 
     if (!context_.sleepers.empty()) {
         sleep_timer_.start(sleep_resolution);
     }
-    if (!primaries_.empty() || !context_.copies.all().empty()) {
+    // One more scan resets the metrics after the last session has gone.
+    if (!primaries_.empty() || !context_.copies.all().empty() || context_.now() < next_scan_at_) {
         scan_timer_.start(context_.placement.is_draining ? draining_scan_interval
                                                          : session_scan_interval);
     }
     context_.inbox.may_leave.store(may_leave(), std::memory_order_relaxed);
     // Under load there is always more work, so the grains and the peers must get their turns.
-    return context_.inbox.has_work() && Pacing::try_yield(cell()) ? Turn::over : Turn::continues;
+    return has_work() && Pacing::try_yield(cell()) ? Turn::over : Turn::continues;
 }
 
 // -- Primaries
@@ -171,49 +181,92 @@ bool SessionService::serve_request(NodeId from, SessionFrame const& request, Ses
 
 // -- Maintenance
 
-// A backup never drops a copy because of its age alone, because a session that is only read sends
-// no updates. It checks the row instead.
-bool SessionService::is_due_for_check(SessionCopy const& copy) const
+// Call it only for the copy of a session that has no established primary on this node.
+bool SessionService::may_lack_primary(SessionCopy const& copy) const
 {
-    bool const may_lack_primary = copy.is_sealed || copy.primary == copy.holder ||
-                                  context_.is_lost(copy.primary) || context_.is_lost(copy.holder);
-    bool const is_urgent = may_lack_primary || context_.placement.is_draining;
-    return context_.now() >=
-           (is_urgent ? copy.not_checked_before : copy.used_at + session_lifetime);
+    return copy.is_sealed || copy.primary == copy.holder || context_.is_lost(copy.primary) ||
+           context_.is_lost(copy.holder);
 }
 
-void SessionService::scan()
+void SessionService::on_scan_timer()
+{
+    bool const have_members_changed = context_.refresh_members();
+    if (have_members_changed ||
+        (!scan_ && (context_.now() >= next_scan_at_ || context_.placement.is_draining))) {
+        begin_scan();
+    }
+}
+
+void SessionService::begin_scan()
 {
     context_.refresh_members();
     backlog_.clear();
-    std::int64_t sessions = 0;
-    std::int64_t single_copies = 0;
-    for (auto entry = primaries_.begin(); entry != primaries_.end();) {
-        SessionPrimary& primary = *entry->second;
-        if (primary.poll()) {
-            entry = primaries_.erase(entry);
-            continue;
+    scan_ = Scan();
+}
+
+// Sessions come and go between two turns, so the scan keeps a key instead of iterators.
+void SessionService::continue_scan()
+{
+    CopyTable::Copies const& copies = context_.copies.all();
+    for (std::size_t count = 0; count < sessions_per_turn; ++count) {
+        auto const primary = primaries_.lower_bound(scan_->next_key);
+        auto const copy = copies.lower_bound(scan_->next_key);
+        if (primary == primaries_.end() && copy == copies.end()) {
+            return finish_scan();
         }
-        sessions += primary.is_established() ? 1 : 0;
-        single_copies += primary.is_established() && !primary.has_backup() ? 1 : 0;
-        if (primary.needs_maintenance()) {
-            backlog_.push_back(entry->first);
-        }
-        ++entry;
+        bool const is_primary_first =
+            copy == copies.end() || (primary != primaries_.end() && primary->first < copy->first);
+        scan_->next_key = is_primary_first ? primary->first : copy->first;
+        inspect(scan_->next_key);
+        scan_->next_key.push_back('\0'); // the smallest key after that session
     }
-    std::int64_t backups = 0;
-    for (auto const& [key, copies] : context_.copies.all()) {
-        if (!primaries_.contains(key)) {
-            ++backups;
-            if (std::ranges::any_of(copies, [this](auto& one) { return is_due_for_check(one); })) {
-                backlog_.push_back(key);
-            }
+}
+
+void SessionService::inspect(SessionKey const& key)
+{
+    poll(key);
+    SessionPrimary const* const primary = find(key);
+    if (primary != nullptr && primary->is_established()) {
+        ++scan_->primaries;
+        scan_->single_copies += primary->has_backup() ? 0 : 1;
+        if (primary->needs_maintenance()) {
+            scan_->has_found_work = true;
+            backlog_.push_back(key);
         }
+        return;
     }
+    scan_->has_found_work = scan_->has_found_work || primary != nullptr; // a takeover is running
+    auto const found = context_.copies.all().find(key);
+    if (found == context_.copies.all().end()) {
+        return;
+    }
+    bool has_lost_primary = false;
+    bool is_due = false;
+    for (SessionCopy const& copy : found->second) {
+        // A backup never drops a copy because of its age alone, because a session that is only read
+        // sends no updates. It checks the row instead.
+        bool const is_urgent = may_lack_primary(copy) || context_.placement.is_draining;
+        Duration const due = is_urgent ? copy.not_checked_before : copy.used_at + session_lifetime;
+        is_due = is_due || context_.now() >= due;
+        has_lost_primary = has_lost_primary || context_.is_lost(copy.primary);
+        scan_->has_found_work = scan_->has_found_work || is_urgent;
+    }
+    ++scan_->backups;
+    scan_->single_copies += has_lost_primary ? 1 : 0;
+    if (is_due && primary == nullptr) {
+        backlog_.push_back(key);
+    }
+}
+
+void SessionService::finish_scan()
+{
+    Scan const scan = *std::exchange(scan_, std::nullopt);
     Metrics& metrics = context_.runtime().metrics;
-    metrics.sessions.set(static_cast<double>(sessions), "primary");
-    metrics.sessions.set(static_cast<double>(backups), "backup");
-    metrics.sessions_single_copy.set(static_cast<double>(single_copies));
+    metrics.sessions.set(static_cast<double>(scan.primaries), "primary");
+    metrics.sessions.set(static_cast<double>(scan.backups), "backup");
+    metrics.sessions_single_copy.set(static_cast<double>(scan.single_copies));
+    std::int64_t const quiet_sessions = scan.has_found_work ? 0 : scan.primaries + scan.backups;
+    next_scan_at_ = context_.now() + quiet_pause_per_session * quiet_sessions;
 }
 
 // Changes wait while their session is being maintained, so no maintenance begins while the store

@@ -23,8 +23,8 @@ public:
     void on_frame(NodeId from, SessionFrame const& frame);
     /// Continues the protocol of the session's primary, if this node has one.
     void poll(std::string_view key);
-    /// Looks at all sessions. Call it when the members have changed.
-    void scan();
+    /// Begins to look at all sessions. Call it when the members have changed.
+    void begin_scan();
 
     /// Simulations inspect the copies between turns.
     CopyTable& copies() { return context_.copies; }
@@ -37,10 +37,23 @@ public:
 private:
     using Primaries = std::map<SessionKey, std::unique_ptr<SessionPrimary>, std::less<>>;
 
+    // A scan takes several turns if there are many sessions, so that it delays no change for long.
+    struct Scan {
+        SessionKey next_key; // the sessions with smaller keys have been inspected
+        std::int64_t primaries = 0;
+        std::int64_t backups = 0;
+        std::int64_t single_copies = 0;
+        bool has_found_work = false; // including work that is running, or is not due yet
+    };
+
     SessionPrimary* find(std::string_view key) const;
     SessionPrimary& find_or_add(SessionKey const& key);
     bool serve_request(NodeId from, SessionFrame const& request, SessionFrame& reply);
-    bool is_due_for_check(SessionCopy const& copy) const;
+    bool may_lack_primary(SessionCopy const& copy) const;
+    void on_scan_timer();
+    void continue_scan();
+    void inspect(SessionKey const& key);
+    void finish_scan();
     void start_maintenance();
     bool may_leave() const;
 
@@ -49,6 +62,8 @@ private:
     Primaries primaries_;
     std::deque<SessionKey> backlog_; // the sessions that wait for their turn of maintenance
     std::vector<SessionInbox::Work> running_; // swapped with the inbox's vector to reuse memory
+    std::optional<Scan> scan_;
+    Duration next_scan_at_; // unless the members change before
     PeerTimer scan_timer_;
     PeerTimer sleep_timer_;
 };

@@ -70,7 +70,7 @@ void Sessions::on_view_changed(ViewChange const& change)
 void Sessions::request_scan()
 {
     if (inbox_.service() != nullptr) {
-        inbox_.post([](SessionService& service) { service.scan(); });
+        inbox_.post([](SessionService& service) { service.begin_scan(); });
     }
 }
 

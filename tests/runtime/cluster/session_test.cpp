@@ -6,6 +6,7 @@
 #include <janus/grain.hpp>
 
 #include "node/cluster_member.hpp"
+#include "session/session_service.hpp"
 #include "session_workload.hpp"
 
 namespace world_test {
@@ -93,6 +94,43 @@ TEST_CASE("a session that is not used regains its second copy after each loss", 
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a session counts as a single copy from the death of its primary until it is repaired",
+          "[cluster]")
+{
+    OneBasket sim(14, 3);
+    std::size_t const backup = sim.backup();
+    sim.world.crash(1);
+    while (sim.world.store().membership().count(janus::detail::Member::dead) == 0) {
+        sim.world.run_for(janus::microseconds(100));
+    }
+    for (int step = 0; !sim.reports(backup, "janus_sessions_single_copy 1"); ++step) {
+        REQUIRE((step < 20'000 && sim.holders(1).size() == 1));
+        sim.world.run_for(janus::microseconds(100));
+    }
+    sim.wait_seconds(2);
+    CHECK(sim.holders(1).size() == 2);
+    CHECK(sim.reports(backup, "janus_sessions_single_copy 0"));
+}
+
+TEST_CASE("a scan that takes several turns repairs every session", "[cluster]")
+{
+    constexpr std::int64_t grains = 450;
+    OneBasket sim(15, 3);
+    sim.world.node(0).run([] {
+        for (std::int64_t number = 1; number < grains; ++number) {
+            Baskets::basket(2 * number + 1).tell(PortMsg::Count{Baskets::add, {}});
+        }
+    });
+    sim.wait_seconds(2);
+    sim.world.crash(1);
+    sim.wait_seconds(8);
+    for (std::int64_t number = 0; number < grains; ++number) {
+        REQUIRE(sim.holders(2 * number + 1) == Nodes{0, 2});
+    }
+    CHECK(sim.reports(0, "janus_sessions_single_copy 0"));
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a draining node leaves only after the sessions of inactive grains have two other copies",
           "[cluster]")
 {
@@ -132,20 +170,20 @@ TEST_CASE("a change succeeds with a new backup if the backup dies during the cop
         std::size_t const first = sim.backup();
         sim.world.after(janus::microseconds(step * 200), [&] { sim.world.crash(first); });
         // The replacement dies too, as soon as it has received its copy.
-        bool has_struck = false;
-        std::function<void()> strike = [&] {
+        bool has_killed = false;
+        std::function<void()> kill_replacement = [&] {
             Nodes others = sim.holders(1);
             std::erase_if(others, [&](auto node) { return node == 1 || node == first; });
             if (others.empty()) {
-                return sim.world.after(janus::microseconds(100), strike);
+                return sim.world.after(janus::microseconds(100), kill_replacement);
             }
             sim.world.crash(others[0], step % 2 == 0);
-            has_struck = true;
+            has_killed = true;
         };
-        strike();
+        kill_replacement();
         CHECK(sim.ask(1, sim.add, 1) == "2");
         sim.wait_seconds(10);
-        REQUIRE(has_struck);
+        REQUIRE(has_killed);
         sim.world.crash(1);
         sim.wait_seconds(20);
         CHECK(sim.ask(1, sim.read, sim.world.living().front()) == "2");
@@ -217,6 +255,13 @@ TEST_CASE("a session ends half an hour after its grain was deactivated", "[clust
             sim.world.node(0).run(
                 [] { janus::detail::deactivate_grain(Baskets::basket(1).address()); });
             sim.pass(janus::minutes(minutes));
+            if (minutes > 30) { // an expired session occupies no memory
+                std::size_t cells = 0;
+                janus::detail::host_of(sim.world.node(0).runtime()).for_each_cell([&](auto&) {
+                    ++cells;
+                });
+                CHECK(cells == 0);
+            }
             return sim.ask(1, sim.read);
         };
         REQUIRE(sim.ask(1, sim.add) == "1");
@@ -254,6 +299,21 @@ TEST_CASE("a session that cannot be read starts from its defaults, and is report
     CHECK(sim.log.has("a session of shop.Basket cannot be read"));
     CHECK(sim.reports(2, "janus_sessions_lost_total{reason=\"unreadable\"} 1"));
     CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a session keeps the fields of a newer version until it is erased", "[cluster]")
+{
+    OneBasket sim(16, 3);
+    auto const has_new_field = [&] {
+        auto const& copies = sim.world.member(2).sessions().service()->copies().all();
+        return copies.begin()->second.at(0).bytes.view().find("newer") != std::string_view::npos;
+    };
+    REQUIRE(sim.ask(1, sim.add_new_field) == "2");
+    sim.move_to(2);
+    REQUIRE(sim.ask(1, sim.add) == "3");
+    CHECK(has_new_field());
+    REQUIRE(sim.ask(1, sim.erase) == "0");
+    CHECK(!has_new_field());
 }
 
 TEST_CASE("a turn that makes a session too large is rolled back", "[cluster]")

@@ -30,7 +30,9 @@ public:
                 count_ += Baskets::rolled_back;
                 janus::panic("P000", "the basket crashes on request");
             }
-            if (request.by == Baskets::grow) {
+            if (request.by == Baskets::erase) {
+                janus::erase();
+            } else if (request.by == Baskets::grow) {
                 stamp_ = janus::String(std::string(std::size_t{17} << 20, 'x'));
             } else if (request.by != Baskets::read) {
                 ++count_;
@@ -38,6 +40,7 @@ public:
                 stamp_ = janus::to_text(janus::detail::current_runtime().random().next());
             }
             writes_other_type_ = request.by == Baskets::change_type;
+            writes_new_field_ = request.by == Baskets::add_new_field;
             stored_ += request.by == Baskets::add_and_store ? 1 : 0;
             request.reply.send(count_);
         }
@@ -55,6 +58,10 @@ public:
         } else {
             archive& boost::serialization::make_nvp("stamp", stamp_);
         }
+        if (writes_new_field_) {
+            janus::String value("a value of a newer version");
+            archive& boost::serialization::make_nvp("new_field", value);
+        }
     }
 
 private:
@@ -62,6 +69,7 @@ private:
     std::int64_t count_ = 0;
     janus::String stamp_;
     bool writes_other_type_ = false;
+    bool writes_new_field_ = false;
 };
 
 } // namespace
@@ -104,6 +112,9 @@ public:
             last_fault_ = std::max(last_fault_, fault.time);
         }
         last_fault_ = last_fault_ + now();
+        if (seed % 3 == 0) {
+            world_.executor().load_factor = 2'000; // so that the baskets are also rebalanced
+        }
     }
 
     std::string run()

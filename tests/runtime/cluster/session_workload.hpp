@@ -19,7 +19,9 @@ struct Baskets : Cluster {
         add_and_store, // also changes the stored field
         add_and_crash, // adds `rolled_back` and then panics
         change_type,   // writes the session as an incompatible version of the program would
-        grow           // makes the session larger than its limit
+        add_new_field, // writes the session with a field that only a newer version would know
+        erase,
+        grow // makes the session larger than its limit
     };
     static constexpr std::int64_t rolled_back = 1'000'000;
 
