@@ -47,8 +47,8 @@ start_rooms() { # WORKLOAD
     join_node b "${node[@]}" --serve
     await has_said a "placed on 2"
     join_node c "${node[@]}" --serve
-    await has_more_lines 0
-    record 2 off
+    await has_more_lines 1 # the first lines include the activations
+    record 5 off
     rebalancing resume
 }
 
@@ -68,7 +68,7 @@ balance() {
 throughput() {
     start_rooms unpaced
     sleep 20
-    record 3 on
+    record 5 on
     compare "after 20 s: messages per second in chatty rooms" 1
 }
 

@@ -25,7 +25,7 @@ row() { # TITLE AWK_EXPRESSION
     printf '%-52s%12s\n' "$1" "$figure"
     printf '{"name": "%s", "median": %s}\n' "$1" "$figure" >>"$json"
 }
-row "sessions: a remote ask" '$1'
-row "sessions: a session change" '$2'
-row "sessions: a stored change on SQLite" '$3'
+row "sessions: a remote ask in microseconds" '$1'
+row "sessions: a session change in microseconds" '$2'
+row "sessions: a change on SQLite in microseconds" '$3'
 row "sessions: a change / a remote ask (target 1.5)" '$2 / $1'
