@@ -245,6 +245,8 @@ private:
                                              sim_.holders(key).size()));
         };
         await_two_copies(may_lose_members() || seen_[key] == 0);
+        // A call from before the healing may still be handled after the call below.
+        std::int64_t const seen_before = seen_[key];
         std::string reply;
         for (int attempt = 0; attempt < 5 && (reply.empty() || reply[0] > '9'); ++attempt) {
             pass(janus::seconds(attempt)); // a node refuses asks until its next write succeeds
@@ -252,8 +254,8 @@ private:
         }
         expect(reply[0] <= '9', fmt::format("after healing, basket {} fails with {}", key, reply));
         if (is_sound()) {
-            expect(may_lose_members() || std::stoll(reply) > seen_[key],
-                   fmt::format("basket {} ends with {} after {}", key, reply, seen_[key]));
+            expect(may_lose_members() || std::stoll(reply) > seen_before,
+                   fmt::format("basket {} ends with {} after {}", key, reply, seen_before));
             await_two_copies(false);
         }
     }
