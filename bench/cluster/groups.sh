@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # Measures a group of 3,000 WebSocket members on three nodes, next to one actor that serves them all
 # on one node, and next to Socket.IO with its cluster adapter. All servers run on the first core and
-# their load on the second. cluster.sh calls this script, which can also be run alone.
+# their load on the second. Each server is warmed up first, because Node.js compiles its code while
+# it runs. With several messages in flight, Janus combines a member's messages into one write. With
+# one, every server needs a system call for each delivery, which then takes most of the time.
+# cluster.sh calls this script, which can also be run alone.
 #   groups.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 
@@ -52,7 +55,7 @@ deliveries() { # SERVER MESSAGES-IN-FLIGHT
     {
         read -r && before=$(cpu_seconds $pids)
         read -r count _ dropped
-    } < <(taskset -c 1 "$bin/net_members" --members 3000 --window "$2" $ports)
+    } < <(taskset -c 1 "$bin/net_members" --members 3000 --warm-up 2 --window "$2" $ports)
     ((dropped == 0)) || echo "bench: $1 has dropped $dropped members" >&2
     compute "$count / ($(cpu_seconds $pids) - $before)"
     kill_nodes

@@ -74,6 +74,11 @@ struct Member {
     }
 };
 
+struct Load {
+    std::int64_t window = 0; // the number of messages in flight
+    std::int64_t rate = 0;   // deliveries per second; used if `window` is 0
+};
+
 struct Room {
     static constexpr char text = '\x81', ping = '\x89', pong = '\x8A';
 
@@ -83,6 +88,7 @@ struct Room {
     bool is_socket_io = false;
     int const events = ::epoll_create1(0);
     std::deque<Member> members;
+    std::int64_t said = 0;
     std::int64_t delivered = 0;
     std::int64_t dropped = 0;
     std::array<std::int64_t, 10'000> delays{}; // histogram with buckets of 0.1 ms
@@ -131,6 +137,27 @@ struct Room {
         }
         member.unread.erase(0, member.unread.size() - left.size());
     }
+    void run(Load const& load, std::int64_t seconds)
+    {
+        delivered = said = 0;
+        delays = {};
+        std::int64_t const start = microseconds();
+        for (std::int64_t time = 0; time < seconds * 1'000'000; time = microseconds() - start) {
+            std::int64_t const due = load.window != 0
+                                         ? delivered + (load.window - 1) * std::ssize(members) + 1
+                                         : load.rate * time / 1'000'000;
+            for (; said * std::ssize(members) < due; ++said) {
+                speak();
+            }
+            listen();
+        }
+    }
+    void finish_deliveries()
+    {
+        while (dropped == 0 && delivered < said * std::ssize(members)) {
+            listen();
+        }
+    }
     double percentile_99() const
     {
         std::size_t delay = 0;
@@ -147,16 +174,18 @@ int main(int argc, char** argv)
 {
     std::vector<std::string> ports;
     Room room;
-    std::int64_t count = 1'000, window = 0, rate = 0, seconds = 2;
+    Load load;
+    std::int64_t count = 1'000, seconds = 2, warm_up_seconds = 0;
     bool has_deaf = false;
     CLI::App app;
     app.add_option("ports", ports, "ports of the servers")->required();
     app.add_flag("--socket-io", room.is_socket_io, "speak the protocol of Socket.IO");
     janus::detail::add_number(app, "--members", count, "number of members that read");
     app.add_flag("--deaf", has_deaf, "add a member that never reads");
-    janus::detail::add_number(app, "--window", window, "number of messages in flight");
-    janus::detail::add_number(app, "--rate", rate, "deliveries per second, without --window");
+    janus::detail::add_number(app, "--window", load.window, "number of messages in flight");
+    janus::detail::add_number(app, "--rate", load.rate, "deliveries per second, without --window");
     janus::detail::add_number(app, "--seconds", seconds, "duration of the run");
+    janus::detail::add_number(app, "--warm-up", warm_up_seconds, "seconds of load before the run");
     CLI11_PARSE(app, argc, argv);
 
     auto const port_of = [&ports](std::size_t member) {
@@ -173,16 +202,11 @@ int main(int argc, char** argv)
     for (auto const joined = microseconds(); microseconds() < joined + 100'000;) {
         room.listen();
     }
-    std::cout << "ready" << std::endl;
-    std::int64_t const start = microseconds();
-    for (std::int64_t said = 0, time = 0; time < seconds * 1'000'000;
-         time = microseconds() - start) {
-        for (; said * count <
-               (window != 0 ? room.delivered + (window - 1) * count + 1 : rate * time / 1'000'000);
-             ++said) {
-            room.speak();
-        }
-        room.listen();
+    if (warm_up_seconds != 0) {
+        room.run(load, warm_up_seconds);
+        room.finish_deliveries();
     }
+    std::cout << "ready" << std::endl;
+    room.run(load, seconds);
     std::cout << room.delivered << ' ' << room.percentile_99() << ' ' << room.dropped << std::endl;
 }
