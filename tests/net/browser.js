@@ -6,7 +6,9 @@ const { assert, needs, once, start, started, tests } = require("./programs");
 
 needs("chromium");
 const browser = spawn("chromium", ["--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--remote-debugging-pipe", "--user-data-dir=profile"],
-  { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
+  { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"], detached: true });
+// Chromium's helper processes would otherwise write to the profile while it is being removed.
+process.on("exit", () => { try { process.kill(-browser.pid, "SIGKILL"); } catch { /* All of them have ended. */ } });
 started.push(Object.assign(browser, { said: "" }));
 const waiting = [null];
 let unread = "";

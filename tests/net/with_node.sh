@@ -3,5 +3,5 @@
 export PATH=$1:$PATH:/usr/sbin NODE_PATH=${NODE_PATH:+$NODE_PATH:}/usr/share/nodejs
 node -e 'require("ws")' 2>/dev/null || { echo "skipped: needs nodejs and node-ws" && exit 77; }
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+trap 'rm -rf "$work" || true' EXIT # a helper process of a browser may still be writing there
 cd "$work" && node "$2"
