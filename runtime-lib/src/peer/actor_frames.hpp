@@ -35,6 +35,8 @@ struct ChildCommandFrame {
         kill,     // end now, and keep the mailbox
         discard   // the child will not be restarted on this host
     };
+    // An unlimited time is capped, so that the host can add it to its clock.
+    static constexpr Duration max_time_left = days(365);
 
     std::uint8_t what = 0;
     std::uint64_t start = 0; // ignored for `discard`
@@ -60,7 +62,7 @@ struct ActorReportFrame {
         accepted,    // the child is about to start
         started,     // the child's `on_start` has returned
         exited,      // the incarnation has ended, or could not be created
-        refused,     // the host is draining, and has started nothing
+        refused,     // the host is draining, and has ignored the start with its calls
         draining     // the host is draining, so the child must leave
     };
 

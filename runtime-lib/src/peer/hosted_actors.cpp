@@ -10,7 +10,6 @@
 #include "message/inbox_level.hpp"
 #include "peer/peers.hpp"
 #include "wire/actor_types.hpp"
-#include "wire/message_codec.hpp"
 
 namespace janus::detail {
 
@@ -70,18 +69,21 @@ bool HostedActors::is_draining() const noexcept
 }
 
 // A draining node still restarts a child that has messages waiting here, so that none is lost.
-bool HostedActors::must_refuse(StartActorFrame const& frame) const
+bool HostedActors::must_refuse(StartActorFrame const& frame, ActorType const& type) const
 {
     auto const known = children_.find(frame.child);
-    return is_draining() && (known == children_.end() || !known->second.has_work());
+    if (known == children_.end()) {
+        return is_draining();
+    }
+    bool const has_other_type = known->second.address.cell->kind.load() != type.kind;
+    return has_other_type || (is_draining() && !known->second.has_work());
 }
 
 void HostedActors::on_start(StartActorFrame const& frame)
 {
     ActorType const* const type = find_actor_type(frame.signature.view(), context_.runtime.types);
-    if (type == nullptr || must_refuse(frame)) {
-        refuse_message(frame.arguments.view(), AskError{AskError::ActorDead{}},
-                       context_.references);
+    if (type == nullptr || must_refuse(frame, *type)) {
+        // The calls among the arguments stay open, because the start is repeated on another node.
         return report({ActorReportFrame::refused, frame.start});
     }
     DecodedArguments decoded = decode_arguments(*type, frame.arguments.view(), context_.references);
@@ -106,8 +108,6 @@ void HostedActors::start_child(StartActorFrame const& frame, ActorType const& ty
         Address const supervisor{&context_.cell, peer_generation, frame.child};
         child.address =
             address_of(cell_of_kind(open_down_cell(context_.runtime, supervisor), *type.kind));
-    } else if (child.address.cell->kind.load() != type.kind) {
-        return report({ActorReportFrame::refused, frame.start}); // the mailbox has other messages
     }
     if (!child.starts.empty()) {
         request_kill(child.address); // a cell must be down before it starts again
@@ -142,9 +142,10 @@ void HostedActors::on_command(ChildCommandFrame const& frame)
     if (frame.what == ChildCommandFrame::stop) {
         stop_unless_down(child.address, frame.reason);
     } else if (frame.what == ChildCommandFrame::halt) {
+        Duration const time_left =
+            std::clamp(frame.time_left, Duration(), ChildCommandFrame::max_time_left);
         post_halt(child.address, frame.reason,
-                  context_.runtime.elapsed_milliseconds() +
-                      std::max<std::int64_t>(frame.time_left.millis(), 0));
+                  context_.runtime.elapsed_milliseconds() + time_left.millis());
     } else if (frame.what == ChildCommandFrame::kill) {
         request_kill(child.address);
     }

@@ -49,7 +49,7 @@ private:
     };
 
     bool is_draining() const noexcept;
-    bool must_refuse(StartActorFrame const& frame) const;
+    bool must_refuse(StartActorFrame const& frame, ActorType const& type) const;
     void start_child(StartActorFrame const& frame, ActorType const& type, ActorArguments arguments);
     void discard(Child const& child) const;
     void report(ActorReportFrame const& frame);

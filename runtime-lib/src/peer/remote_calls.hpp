@@ -23,6 +23,9 @@ public:
     // -- calls from this node
     /// Keeps the calls of a message that is being sent, until their replies arrive.
     void add(std::vector<RemoteCall> calls);
+    /// Forgets a call that the other node has ignored. The call stays open if its `Reply` has
+    /// copies.
+    void withdraw(std::uint64_t call) { outgoing_.erase(call); }
     void on_reply(ReplyFrame const& frame);
     /// Schedules a scan for calls whose callers have stopped waiting.
     void schedule_scan();

@@ -33,6 +33,9 @@ void RemoteStarts::start(std::shared_ptr<StartProgress> progress, ActorType cons
                                                  shown_name(type.kind->name), encoded.reason));
         return end_start(*progress, StartProgress::End::exited, bad_arguments());
     }
+    for (RemoteCall const& call : encoded.calls) {
+        unconfirmed_calls_[progress->number].push_back(call.number());
+    }
     calls_.add(std::move(encoded.calls));
     queue_.send_to(BulkLane::features,
                    to_frame(StartActorFrame{progress->number, progress->child,
@@ -56,6 +59,12 @@ void RemoteStarts::abandon(StartProgress const& progress)
 
 void RemoteStarts::on_report(ActorReportFrame const& frame)
 {
+    auto const calls = unconfirmed_calls_.extract(frame.start);
+    if (!calls.empty() && frame.what == ActorReportFrame::refused) {
+        for (std::uint64_t const call : calls.mapped()) {
+            calls_.withdraw(call);
+        }
+    }
     auto const found = open_.find(frame.start);
     if (found == open_.end()) {
         if (frame.what == ActorReportFrame::spawned) {
@@ -93,6 +102,7 @@ void RemoteStarts::on_report(ActorReportFrame const& frame)
 
 void RemoteStarts::on_node_lost()
 {
+    unconfirmed_calls_.clear();
     for (auto const& [number, progress] : std::exchange(open_, {})) {
         end_start(*progress, StartProgress::End::node_lost);
     }

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <map>
 #include <memory>
+#include <vector>
 
 #include <janus/detail/wire/actor_type.hpp>
 
@@ -53,6 +54,8 @@ private:
     SendQueue& queue_;
     RemoteCalls& calls_;
     std::map<std::uint64_t, std::shared_ptr<StartProgress>> open_; // by number
+    // The calls among the arguments of each start, until the first report about that start.
+    std::map<std::uint64_t, std::vector<std::uint64_t>> unconfirmed_calls_;
 };
 
 } // namespace janus::detail

@@ -173,8 +173,7 @@ private:
 
     Duration time_until_kill() const
     {
-        // An unlimited time is capped, so that the host can add it to its clock.
-        constexpr std::int64_t max_time_ms = days(365).millis();
+        constexpr std::int64_t max_time_ms = ChildCommandFrame::max_time_left.millis();
         StopGrace const* const grace = cell_.cold_state->stop_grace.get();
         return milliseconds(
             grace != nullptr ? std::min(grace->limit - now_milliseconds(cell_), max_time_ms) : 0);
