@@ -1,9 +1,8 @@
 #include "supervision/actor_tree.hpp"
 
-#include <algorithm>
 #include <map>
 #include <optional>
-#include <vector>
+#include <set>
 
 #include <fmt/format.h>
 #include <janus/detail/message/actor_kind.hpp>
@@ -65,7 +64,7 @@ public:
         for (RootSupervisors::Root const& root : runtime_.root_supervisors->alive()) {
             text_ += fmt::format("supervisor {} <{}> {}\n", shown_name(root.name),
                                  root.address.number, state_of(phase_of(root.address)));
-            roots_.push_back(root.address.number);
+            listed_.insert(root.address.number);
             children(*root.table, 1);
         }
         others();
@@ -82,6 +81,7 @@ private:
     {
         for (SupervisionTable::ChildView const& child : table.views()) {
             ChildStatus const& status = child.status;
+            listed_.insert(child.address.number);
             text_.append(4 * depth, ' ');
             text_ += child.inner == nullptr ? "" : "supervisor ";
             text_ += status.id.view();
@@ -127,7 +127,7 @@ private:
         }
     }
 
-    // Lists the actors that have no supervisor, oldest first.
+    // Lists the actors that have no supervisor on this node, oldest first.
     void others()
     {
         std::map<std::uint32_t, Cell const*> found;
@@ -135,8 +135,9 @@ private:
             Owner const owner = cell.owner.load(std::memory_order_relaxed);
             std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
             Phase const phase = cell.phase.load(std::memory_order_relaxed);
-            bool const is_root = std::find(roots_.begin(), roots_.end(), number) != roots_.end();
-            if (owner != Owner::supervisor && phase != Phase::dead && !is_root) {
+            // Only in a cluster can a child be missing from the tables of this node's supervisors.
+            bool const may_be_missing = owner != Owner::supervisor || runtime_.nodes != nullptr;
+            if (may_be_missing && phase != Phase::dead && !listed_.contains(number)) {
                 found.emplace(number, &cell);
             }
         });
@@ -159,7 +160,7 @@ private:
 
     Runtime& runtime_;
     std::string text_;
-    std::vector<std::uint32_t> roots_;
+    std::set<std::uint32_t> listed_; // the numbers of the supervisors and their children
 };
 
 } // namespace

@@ -10,6 +10,22 @@
 
 namespace remote_test {
 
+// Replies with 1 as soon as it starts.
+class Job : public world_test::Port {
+public:
+    explicit Job(janus::Reply<std::int64_t> reply) { reply.send(1); }
+};
+
+} // namespace remote_test
+
+template <> struct janus::actor_traits<remote_test::Job> {
+    using message = wire_sample::PortMsg;
+    using parameters = std::tuple<janus::Reply<std::int64_t>>;
+    static constexpr std::string_view name = "remote_test.Job";
+};
+
+namespace remote_test {
+
 namespace {
 
 using janus::NodeChoice;
@@ -33,6 +49,16 @@ template <class Awaitable> janus::Task<> await_made(std::function<Awaitable()> m
 {
     auto waiting = make();
     co_await waiting;
+}
+
+janus::Task<bool> run_job()
+{
+    auto const reply = janus::Reply<std::int64_t>::create();
+    auto spawning = janus::spawn_on<Job>(NodeChoice::other(), reply);
+    co_await spawning;
+    auto waiting = reply.wait();
+    janus::Result<std::int64_t> const result = co_await waiting;
+    co_return result.is_ok();
 }
 
 // A cluster whose first node spawns the actors and runs the supervisor.
@@ -130,6 +156,16 @@ TEST_CASE("remote actors: a spawn that is impossible says why", "[cluster]")
     site.check_end();
 }
 
+TEST_CASE("remote actors: a spawn that a draining node refuses keeps its `Reply`", "[cluster]")
+{
+    Site site(3);
+    site.world.peers(1).begin_draining(); // the other nodes do not know that yet
+    for (int i = 0; i < 2; ++i) {
+        CHECK(site.world.node(0).run(run_job));
+    }
+    site.check_end();
+}
+
 TEST_CASE("remote actors: a node without a cluster runs what it may", "[cluster]")
 {
     Site site(1);
@@ -176,6 +212,15 @@ TEST_CASE("remote actors: a crash keeps the child's node, reference and mailbox"
     CHECK(site.ask(site.child("a")) == "ok");
     CHECK(site.team.status()[0].restarts == 2);
     CHECK(record.nodes_of("a") == Names{node});
+    site.check_end();
+}
+
+TEST_CASE("remote actors: the tree of a host lists the children that it runs", "[cluster]")
+{
+    Site site(2);
+    site.start({worker_on(NodeChoice::other(), "a")});
+    CHECK(site.world.node(1).tree().contains("Worker <"));
+    CHECK(!site.world.node(0).tree().contains("\nWorker <"));
     site.check_end();
 }
 
