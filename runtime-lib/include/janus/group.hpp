@@ -51,6 +51,8 @@ struct GroupEvent {
 template <> struct type_info<GroupEvent> {
     static constexpr std::string_view name = "GroupEvent";
     static constexpr std::array<std::string_view, 2> cases{"Presence", "Gap"};
+    /// Lets an event reach a member that is a supervised child on another node.
+    static WireMessage const wire;
 };
 
 namespace detail {
@@ -75,7 +77,9 @@ void check_group_name(String const& name, std::source_location where);
 Task<Result<void>> join_group(GroupName group, Address member, String key, bool wants_presence,
                               std::source_location where);
 void leave_group(GroupName const& group, Address member);
-void publish_to_group(GroupName const& group, Envelope* message);
+// Returns the queue that leads to the group's home if that queue is full, or else a null address.
+Address publish_to_group(GroupName const& group, Envelope* message);
+Task<> wait_for_group_queue(Address full_queue);
 Task<Result<List<String>>> group_keys(GroupName group);
 Task<Result<std::int64_t>> group_count(GroupName group);
 
@@ -124,10 +128,13 @@ public:
     /// pauses before its own next message. A `Reply` in the message fails with `Unhandled`.
     template <detail::PayloadFor<M> P> void publish(P&& message) const
     {
-        detail::Envelope* const envelope = detail::make_envelope<M>(std::forward<P>(message));
-        detail::fail_replies(*static_cast<M*>(envelope->payload()),
-                             AskError{AskError::Unhandled{}});
-        detail::publish_to_group(untyped(), envelope);
+        post(std::forward<P>(message));
+    }
+    /// Publishes the message at once, and returns a task that waits while the group's home is
+    /// behind. Use it in a loop, where `publish` could fill the queue and cause a `Gap`.
+    template <detail::PayloadFor<M> P> Task<> publish_when_ready(P&& message) const
+    {
+        return detail::wait_for_group_queue(post(std::forward<P>(message)));
     }
 
     /// Returns the keys that are present, sorted and without duplicates. Fails with `Timeout` after
@@ -142,8 +149,20 @@ public:
     String to_text() const { return String("Group"); }
     /// Returns whether both values name the same group.
     friend bool operator==(Group const&, Group const&) = default;
+    /// Lets the value cross the network, as its name.
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("name", name_);
+    }
 
 private:
+    template <class P> detail::Address post(P&& message) const
+    {
+        detail::Envelope* const envelope = detail::make_envelope<M>(std::forward<P>(message));
+        detail::fail_replies(*static_cast<M*>(envelope->payload()),
+                             AskError{AskError::Unhandled{}});
+        return detail::publish_to_group(untyped(), envelope);
+    }
     detail::GroupName untyped() const { return {&detail::group_type<M>, name_}; }
 
     String name_;

@@ -8,6 +8,7 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/condition_wait.hpp"
 #include "group/group_codec.hpp"
 #include "group/group_service.hpp"
 #include "group/groups.hpp"
@@ -15,6 +16,8 @@
 #include "message/backpressure.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/recent_receivers.hpp"
+
+janus::WireMessage const janus::type_info<janus::GroupEvent>::wire = wire_message<GroupEvent>();
 
 namespace janus::detail {
 
@@ -24,6 +27,8 @@ namespace {
 constexpr std::size_t max_group_name_bytes = 4'096;
 // A call must be able to outlast the eviction of a home's node, which takes several seconds.
 constexpr Duration group_call_timeout = seconds(30);
+// The wait of a publisher ends early in the same cases as that of a `send` in a loop.
+constexpr Waiter cancellable_wait{.ready = nullptr, .cancellable = true};
 
 GroupService& own_group_service()
 {
@@ -108,7 +113,7 @@ void leave_group(GroupName const& group, Address member)
     }
 }
 
-void publish_to_group(GroupName const& group, Envelope* message)
+Address publish_to_group(GroupName const& group, Envelope* message)
 {
     GroupSender& sender = own_group_service().sender();
     GroupPublish frame{group_id(group), to_publication(message, sender.runtime(), sender.peers())};
@@ -118,12 +123,25 @@ void publish_to_group(GroupName const& group, Envelope* message)
         if (effects->receivers != nullptr) {
             effects->receivers->add(queue);
         }
-        effects->hold_reply(*new AfterCommit([&sender, frame] { sender.publish(frame); }));
+        effects->hold_sending(*new AfterCommit([&sender, frame] { sender.publish(frame); }));
     } else {
         sender.publish(std::move(frame));
     }
-    if (queue.cell != nullptr && !has_capacity(queue)) {
-        pause_before_next_message(queue);
+    if (queue.cell == nullptr || has_capacity(queue)) {
+        return {};
+    }
+    pause_before_next_message(queue);
+    return queue;
+}
+
+// A grain's turn does not wait, because it holds its publications back until it has committed.
+Task<> wait_for_group_queue(Address full_queue)
+{
+    if (full_queue.cell != nullptr && current().effects == nullptr) {
+        Cell& cell = current_cell();
+        ConditionWait waiting(cell, cancellable_wait,
+                              [&] { return capacity_or_wait(cell, full_queue); });
+        co_await waiting;
     }
 }
 

@@ -44,7 +44,13 @@ void GroupSender::send_locked(NodeId node, GroupFrame frame)
     if (node == self_) {
         return local_.receive(self_, std::move(frame));
     }
-    peers_->directory().of(node).handle.post([self = self_, frame = std::move(frame)](Peer& peer) {
+    // The frame counts at once, because a publisher can be much faster than the peer.
+    PeerHandle const handle = peers_->directory().of(node).handle;
+    std::size_t const size =
+        sizeof frame + std::visit([](auto const& one) { return footprint(one); }, frame);
+    handle.peer->backpressure().count_posted(size);
+    handle.post([self = self_, size, frame = std::move(frame)](Peer& peer) {
+        peer.backpressure().count_arrived(size);
         // This node may have rejoined, and the frames of its former id must not use the new links.
         if (peer.context().self != self) {
             return;
@@ -68,7 +74,7 @@ bool GroupSender::is_behind(NodeId node) const
 bool GroupSender::is_behind_locked(NodeId node) const
 {
     return node != self_ &&
-           peers_->directory().of(node).handle.peer->backpressure().unacked_bytes() >=
+           peers_->directory().of(node).handle.peer->backpressure().queued_bytes() >=
                max_queued_bytes;
 }
 

@@ -45,7 +45,7 @@ public:
 
     /// Sends a frame. It is dropped if `node` is 0 or is lost.
     void send(NodeId node, GroupFrame frame);
-    /// Returns whether `max_queued_bytes` wait for the node's acknowledgement.
+    /// Returns whether `max_queued_bytes` wait to be sent to the node or acknowledged by it.
     bool is_behind(NodeId node) const;
 
     /// Sends a publication to the group's home. If there is no home, or it is behind, drops the

@@ -1,5 +1,6 @@
 #include "group/group_service.hpp"
 
+#include <optional>
 #include <type_traits>
 #include <utility>
 
@@ -25,16 +26,6 @@ constexpr std::size_t max_turn_cost = 8'192;
 // Each signal counts as this many deliveries, so that a turn gives one member fewer messages than
 // that member handles in its own turn.
 constexpr std::size_t signal_cost = 64;
-
-// Returns null if the frame carries no publication.
-Publication* publication_in(GroupFrame& frame)
-{
-    if (auto* const publish = std::get_if<GroupPublish>(&frame)) {
-        return &publish->publication;
-    }
-    auto* const message = std::get_if<GroupMessage>(&frame);
-    return message != nullptr ? &message->publication : nullptr;
-}
 
 } // namespace
 
@@ -76,14 +67,27 @@ void GroupService::post_view(GroupView view)
 void GroupService::post_frame(NodeId self, NodeId from, GroupFrame frame)
 {
     Level level = one_message;
-    if (Publication* const publication = publication_in(frame)) {
-        // Other nodes do not pause for this queue, so only dropping can limit its size.
-        if (weight_of(cell().backlog.load()) > group_service_kind.limits.weight) {
-            *publication = Publication::dropped();
+    std::optional<QueuedMarkers::Marker> marker;
+    auto const weigh_or_drop = [&]<class F>(F& content) {
+        if constexpr (std::is_same_v<F, GroupPublish> || std::is_same_v<F, GroupMessage>) {
+            // Other nodes do not pause for this queue, so only dropping can limit its size.
+            if (weight_of(cell().backlog.load()) > group_service_kind.limits.weight) {
+                content.publication = Publication::dropped();
+                marker.emplace(F::kind, content.group);
+            }
+            level += weight_of_bytes(sizeof frame + content.publication.size());
         }
-        level += weight_of_bytes(publication->size());
+    };
+    std::visit(weigh_or_drop, frame);
+    if (!marker) {
+        markers_.clear(from);
+    } else if (!markers_.add(from, *marker)) {
+        return;
     }
-    auto task = [this, self, from, frame = std::move(frame)]() mutable {
+    auto task = [this, self, from, marker, frame = std::move(frame)]() mutable {
+        if (marker) {
+            markers_.remove(from, *marker);
+        }
         if (self == view_.self && view_.is_live(from)) {
             on_frame(from, std::move(frame));
         }

@@ -9,6 +9,7 @@
 #include "group/group_homes.hpp"
 #include "group/group_queries.hpp"
 #include "group/group_relays.hpp"
+#include "group/queued_markers.hpp"
 #include "peer/peer_timer.hpp"
 
 namespace janus::detail {
@@ -44,6 +45,7 @@ private:
     void on_timer();
 
     Address const address_;
+    QueuedMarkers markers_;
     GroupSender sender_;
     GroupView view_;
     GroupHomes homes_{sender_};

@@ -58,10 +58,17 @@ void EffectBuffer::hold_reply(ReplySlot& slot)
     effects_.push_back(Effect{{}, nullptr, &slot});
 }
 
+void EffectBuffer::hold_sending(ReplySlot& sending)
+{
+    hold_reply(sending);
+    effects_.back().is_sending = true;
+}
+
 bool EffectBuffer::holds_message() const
 {
-    return std::any_of(effects_.begin(), effects_.end(),
-                       [](Effect const& effect) { return effect.envelope != nullptr; });
+    return std::any_of(effects_.begin(), effects_.end(), [](Effect const& effect) {
+        return effect.envelope != nullptr || effect.is_sending;
+    });
 }
 
 void EffectBuffer::append(EffectBuffer& other)

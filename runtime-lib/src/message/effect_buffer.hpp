@@ -40,6 +40,9 @@ public:
     }
     // Holds back a reply that is already stored in the slot, and keeps the slot alive.
     void hold_reply(ReplySlot& slot);
+    /// Works like `hold_reply` for an AfterCommit that sends a message, such as a publication. It
+    /// counts for `holds_message`, so that a grain commits and releases it before a wait.
+    void hold_sending(ReplySlot& sending);
     // Moves the other buffer's effects to the end of this buffer.
     void append(EffectBuffer& other);
     // Delivers all effects in order. Any thread may call it.
@@ -56,6 +59,7 @@ private:
         Envelope* envelope;
         ReplySlot* reply;
         bool is_admitted = false;
+        bool is_sending = false; // see `hold_sending`
     };
     // Sums for `held_for`, which most turns never need.
     struct Totals {

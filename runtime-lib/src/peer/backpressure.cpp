@@ -18,7 +18,7 @@ constexpr std::size_t max_queued_bytes = MailboxOptions{}.bytes;
 
 bool Backpressure::has_capacity(Address receiver) const noexcept
 {
-    return unacked_bytes() < send_window &&
+    return queued_bytes() < send_window &&
            !MailboxLimits().are_exceeded_by(context_.cell.backlog.load()) &&
            (overfilled_count_.load() == 0 || state_of(receiver) != MailboxFrame::overfilled);
 }
@@ -85,7 +85,10 @@ void Backpressure::publish(std::size_t unacked)
     if (before == 0 && unacked != 0) {
         context_.runtime.begin_pending();
     }
-    if (std::exchange(may_release_, false) || before >= send_window) {
+    // This is a single step, so that a sender never counts a frame twice or not at all.
+    std::size_t const queued_before =
+        queued_bytes_.fetch_add(unacked - before - std::exchange(arrived_bytes_, 0));
+    if (std::exchange(may_release_, false) || queued_before >= send_window) {
         release_waiting(context_.cell);
     }
     if (before != 0 && unacked == 0) {

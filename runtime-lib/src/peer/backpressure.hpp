@@ -28,6 +28,10 @@ public:
     /// Returns whether the other node has reported that the receiver's mailbox is full.
     bool is_mailbox_full(Address receiver) const noexcept;
     std::size_t unacked_bytes() const noexcept { return unacked_bytes_.load(); }
+    /// Returns the unacknowledged bytes together with those of `count_posted`.
+    std::size_t queued_bytes() const noexcept { return queued_bytes_.load(); }
+    /// Counts a frame that the caller is about to post to the peer, which calls `count_arrived`.
+    void count_posted(std::size_t bytes) noexcept { queued_bytes_ += bytes; }
 
     // -- only in the peer's turn
     /// Removes a message from the level of the messages that wait for the peer's turn.
@@ -37,12 +41,14 @@ public:
             may_release_ = true;
         }
     }
+    /// Reverts `count_posted` at the next `publish`, from when the frame counts as unacknowledged.
+    void count_arrived(std::size_t bytes) noexcept { arrived_bytes_ += bytes; }
     void on_report(MailboxFrame const& frame);
     void on_node_lost();
     /// Returns whether `publish` would change anything.
     bool is_outdated(std::size_t unacked) const noexcept
     {
-        return may_release_ || unacked != unacked_bytes();
+        return may_release_ || arrived_bytes_ != 0 || unacked != unacked_bytes();
     }
     /// Publishes the number of unacknowledged bytes, and wakes the senders that may continue.
     void publish(std::size_t unacked);
@@ -58,6 +64,8 @@ private:
 
     PeerContext const& context_;
     std::atomic<std::size_t> unacked_bytes_{0};
+    std::atomic<std::size_t> queued_bytes_{0};
+    std::size_t arrived_bytes_ = 0; // since the last `publish`
     // These counts let senders skip the lock while no mailbox is full.
     std::atomic<std::size_t> full_count_{0};
     std::atomic<std::size_t> overfilled_count_{0};

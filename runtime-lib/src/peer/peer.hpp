@@ -32,7 +32,7 @@ public:
 
     // -- any thread
     PeerContext const& context() const noexcept { return context_; }
-    Backpressure const& backpressure() const noexcept { return backpressure_; }
+    Backpressure& backpressure() noexcept { return backpressure_; }
     RemoteLiveness& liveness() noexcept { return liveness_; }
     bool is_link_down() const noexcept { return link_.is_reported_down(); }
 

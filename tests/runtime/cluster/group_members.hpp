@@ -1,7 +1,6 @@
 #pragma once
 // A message for groups, and a member that records what it receives.
 
-#include <functional>
 #include <string>
 
 #include <janus/group.hpp>
@@ -15,12 +14,14 @@ struct NewsMsg {
         std::int64_t publisher = 0;
         std::int64_t serial = 0;
         janus::String text;
+        janus::ActorRef<NewsMsg> author{};
         friend bool operator==(Item const&, Item const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
             archive& boost::serialization::make_nvp("publisher", publisher);
             archive& boost::serialization::make_nvp("serial", serial);
             archive& boost::serialization::make_nvp("text", text);
+            archive& boost::serialization::make_nvp("author", author);
         }
     };
     enum class Case : std::uint8_t { Item };

@@ -3,9 +3,11 @@
 #include <catch2.hpp>
 
 #include <deque>
+#include <functional>
 #include <numeric>
 
-#include "group/group_view.hpp"
+#include "group/group_service.hpp"
+#include "group/groups.hpp"
 #include "group_members.hpp"
 #include "group_workload.hpp"
 #include "node/cluster_member.hpp"
@@ -21,7 +23,13 @@ using Serials = std::vector<std::int64_t>;
 constexpr std::int64_t gap = -1;
 
 struct Inbox final : ReaderLog {
-    void on_item(NewsMsg::Item const& item) override { serials.push_back(item.serial); }
+    void on_item(NewsMsg::Item const& item) override
+    {
+        serials.push_back(item.serial);
+        if (react) {
+            react(item);
+        }
+    }
     void on_gap() override { serials.push_back(gap); }
     void on_presence(janus::GroupEvent::Presence const& presence) override
     {
@@ -29,6 +37,7 @@ struct Inbox final : ReaderLog {
     }
 
     janus::ActorRef<ReaderMsg> actor;
+    std::function<void(NewsMsg::Item const&)> react; // runs in the turn of the actor
     Serials serials;
     std::vector<std::string> lists; // of each `Presence`
 };
@@ -38,6 +47,17 @@ Serials serials_up_to(std::size_t last)
     Serials serials(last);
     std::iota(serials.begin(), serials.end(), 1);
     return serials;
+}
+
+janus::Task<> publish_in_loop(janus::Group<NewsMsg> group, std::int64_t count, janus::String text,
+                              bool waits)
+{
+    for (std::int64_t serial = 1; serial <= count; ++serial) {
+        auto waiting = group.publish_when_ready(NewsMsg::Item{0, serial, text});
+        if (waits) {
+            co_await waiting;
+        }
+    }
 }
 
 // A cluster with one group, whose home is on a chosen node.
@@ -228,6 +248,110 @@ TEST_CASE("publications that cannot reach the home become a gap", "[world]")
     room.world.heal();
     room.world.run_for(janus::seconds(20));
     CHECK(member.serials == Serials{1, 2, 3, gap});
+    CHECK(room.sim.finish() == "");
+}
+
+TEST_CASE("an actor that publishes pauses while the home is behind, and loses nothing", "[world]")
+{
+    Newsroom room(3, 0);
+    Inbox const& member = room.join(2);
+    Inbox& publisher = room.inboxes.emplace_back();
+    publisher.react = [&](NewsMsg::Item const& item) {
+        room.group.publish(NewsMsg::Item{0, item.serial, std::string(std::size_t{6} << 20, 'x')});
+    };
+    publisher.actor = room.world.node(1).spawn<Reader<>>(&publisher);
+    room.cut_link(0, 1);
+    for (std::int64_t const serial : serials_up_to(6)) {
+        publisher.actor.tell(NewsMsg::Item{0, serial, {}});
+        room.world.run_for(janus::milliseconds(10));
+    }
+    CHECK(publisher.serials == Serials{1});
+    room.world.heal();
+    room.world.run_for(janus::seconds(20));
+    CHECK(member.serials == serials_up_to(6));
+    CHECK(room.sim.finish() == "");
+}
+
+TEST_CASE("a loop waits for the home, or else fills a queue of limited size", "[world]")
+{
+    Newsroom room(2, 0);
+    Inbox const& member = room.join(0);
+    bool const waits = GENERATE(true, false);
+    janus::String const text(std::string(std::size_t{1} << 20, 'x'));
+    room.world.node(1).run([&] { return publish_in_loop(room.group, 20, text, waits); });
+    room.world.run_for(janus::seconds(20));
+    Serials expected = serials_up_to(waits ? 20 : 16);
+    if (!waits) {
+        expected.push_back(gap);
+    }
+    CHECK(member.serials == expected);
+    CHECK(room.sim.finish() == "");
+}
+
+TEST_CASE("an overloaded node queues one marker for any number of dropped messages", "[world]")
+{
+    Newsroom room(1);
+    Inbox const& member = room.join(0);
+    janus::String const text(std::string(std::size_t{1} << 20, 'x'));
+    std::uint32_t queued = 0;
+    for (int flood = 0; flood < 2; ++flood) {
+        room.world.node(0).run([&]() -> janus::Task<> {
+            for (std::int64_t serial = 1; serial <= 1'000; ++serial) {
+                room.group.publish(NewsMsg::Item{0, serial, text});
+            }
+            auto& sender = room.world.node(0).runtime().groups->service().sender();
+            queued = janus::detail::messages_of(sender.queue_for("any").cell->backlog);
+            co_return;
+        });
+        CHECK(queued == 65);
+        room.settle();
+        CHECK(member.serials.back() == gap);
+        room.publish(0);
+        room.settle();
+        CHECK(member.serials.back() == room.serial);
+    }
+    CHECK(room.sim.finish() == "");
+}
+
+TEST_CASE("a published reference leads to its actor from every node", "[world]")
+{
+    Newsroom room(3, 1);
+    Inbox& author = room.inboxes.emplace_back();
+    author.actor = room.world.node(0).spawn<Reader<>>(&author);
+    for (std::size_t node = 0; node < 3; ++node) {
+        room.join(node).react = [](NewsMsg::Item const& item) { item.author.send(item); };
+    }
+    room.world.node(0).run([&]() -> janus::Task<> {
+        room.group.publish(NewsMsg::Item{0, 7, {}, author.actor});
+        co_return;
+    });
+    room.settle();
+    CHECK(author.serials == Serials{7, 7, 7});
+    CHECK(room.sim.finish() == "");
+}
+
+TEST_CASE("a message that a node cannot read becomes a gap, and is logged", "[world]")
+{
+    Newsroom room(2, 0);
+    Inbox const& member = room.join(1);
+    room.publish(0);
+    room.world.node(0).runtime().groups->service().sender().publish(
+        {"group_test.NewsMsg\n" + room.group.name().to_std(), {.revision = 2}});
+    room.publish(0);
+    room.settle();
+    CHECK(member.serials == Serials{1, gap, 2});
+    CHECK(std::ranges::any_of(room.sim.log.lines(), [](std::string const& line) {
+        return line.find("a published NewsMsg cannot be read") != std::string::npos;
+    }));
+    CHECK(room.sim.finish() == "");
+}
+
+TEST_CASE("an actor on another node cannot be added to a group", "[world]")
+{
+    Newsroom room(2);
+    janus::ActorRef<ReaderMsg> const remote(room.sim.on_node(1).address());
+    CHECK_THROWS_AS(room.world.node(0).run([&] { return room.group.join(remote); }), janus::Panic);
+    CHECK(room.count(0) == 0);
     CHECK(room.sim.finish() == "");
 }
 
