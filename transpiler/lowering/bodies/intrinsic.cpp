@@ -345,10 +345,11 @@ cpp::Expr Intrinsics::send(Expr& expression)
     if (made.intrinsic == Intrinsic::try_send) {
         return cpp::method(parts[0], "try_send", {parts[1]});
     }
+    std::string const method(made.text.empty() ? "send" : made.text);
     if (!made.in_loop) {
-        return cpp::method(parts[0], "send", {parts[1]});
+        return cpp::method(parts[0], method, {parts[1]});
     }
-    return parts_.calls.awaited(cpp::method(parts[0], "send_when_ready", {parts[1]}), "auto",
+    return parts_.calls.awaited(cpp::method(parts[0], method + "_when_ready", {parts[1]}), "auto",
                                 {temporary_name(name_hint(*made.arguments[1]), "send")},
                                 expression.type, {});
 }

@@ -1,6 +1,5 @@
 #include "semantics/analyse/sent_values.hpp"
 
-#include "semantics/program/sendable.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
@@ -100,13 +99,6 @@ public:
                 }
             }
         }
-        for (Supervisor const& supervisor : program_.supervisors) {
-            for (ChildSpec const& child : supervisor.children) {
-                for (std::size_t at = 0; child.is_remote && at < child.arguments.size(); ++at) {
-                    reject_local_argument(*child.actor, at, *child.arguments[at]);
-                }
-            }
-        }
         for_each_root(program_, *this);
     }
 
@@ -136,30 +128,8 @@ public:
     }
 
 private:
-    /// Reports an argument that cannot reach the node on which its actor starts.
-    void reject_local_argument(Actor const& actor, std::size_t at, Expr const& argument)
-    {
-        if (auto const reason = why_not_encodable(program_.types, argument.type)) {
-            Local const& parameter = *actor.parameters[at];
-            diagnostics_.add(
-                Diagnostic{Code::S3002, argument.span,
-                           fmt::format("the argument `{}` of `{}` cannot be sent to another node",
-                                       parameter.name, actor.name)}
-                    .note(*reason)
-                    .suggest("pass plain data or an `ActorRef`, and make the value in `on_start`")
-                    .at(parameter.span, "declared here"));
-        }
-    }
-
     void intrinsic(IntrinsicCall& call)
     {
-        bool const is_member = call.intrinsic == Intrinsic::start_remote_child;
-        if (is_member || call.intrinsic == Intrinsic::spawn_remote) {
-            std::size_t const first = is_member ? 2 : 0; // after the supervisor and the id
-            for (std::size_t at = 0; at < call.actor->parameters.size(); ++at) {
-                reject_local_argument(*call.actor, at, *call.arguments[first + at]);
-            }
-        }
         switch (call.intrinsic) {
         case Intrinsic::grain_reference:
         case Intrinsic::activate_grain:
@@ -187,7 +157,6 @@ private:
     {
         Function const& function = *call.function;
         bool const sends = is_runtime_method(function, "Reply", "send") ||
-                           is_runtime_method(function, "ClusterGroup", "publish") ||
                            is_runtime_method(function, "Channel", "send");
         if (!sends && !(function.kind == FunctionKind::builtin && function.mutates_self)) {
             return;

@@ -122,8 +122,7 @@ public:
             check_function_for_node(as<Call>(*slot));
         }
         if (slot->kind == ExprKind::call &&
-            (is_runtime_method(*as<Call>(*slot).function, "Reply", "send") ||
-             is_runtime_method(*as<Call>(*slot).function, "ClusterGroup", "publish"))) {
+            is_runtime_method(*as<Call>(*slot).function, "Reply", "send")) {
             SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
         }
         for_each_child(*slot, *this);

@@ -37,7 +37,10 @@ std::string_view waiting_intrinsic(IntrinsicCall const& call)
     case Intrinsic::await_task:
         return "`await`";
     case Intrinsic::send:
-        return call.in_loop ? "a `send` inside a loop" : "";
+        if (!call.in_loop) {
+            return "";
+        }
+        return call.text == "publish" ? "a `publish` inside a loop" : "a `send` inside a loop";
     default:
         return "";
     }

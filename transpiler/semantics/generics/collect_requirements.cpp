@@ -80,6 +80,7 @@ private:
     void add_use(Function const& function, TypeRef owner, std::span<TypeRef const> own, Span span);
     void add_call(Call const& call);
     void add_intrinsic(IntrinsicCall const& call);
+    void add_remote_arguments(Actor const& actor, std::span<Expr* const> arguments);
     void add_operator(BinaryOp op, TypeRef operand, Span span);
 
     Environment& environment_;
@@ -203,6 +204,9 @@ void RequirementCollector::add(Supervisor& supervisor)
         if (!child.type_arguments.empty()) {
             require(need::Instance{child.actor}, child.type_arguments, child.span);
         }
+        if (child.is_remote) {
+            add_remote_arguments(*child.actor, child.arguments);
+        }
     }
     for_each_root(supervisor, *this);
 }
@@ -250,8 +254,24 @@ void RequirementCollector::add_call(Call const& call)
     add_use(function, owner, call.type_arguments, call.span);
 }
 
+/// `arguments` is empty for a pool, and may be followed by the name of a node.
+void RequirementCollector::add_remote_arguments(Actor const& actor,
+                                                std::span<Expr* const> arguments)
+{
+    for (std::size_t at = 0; at < arguments.size() && at < actor.parameters.size(); ++at) {
+        require(need::RemoteArgument{&actor, actor.parameters[at]}, {arguments[at]->type},
+                arguments[at]->span);
+    }
+}
+
 void RequirementCollector::add_intrinsic(IntrinsicCall const& call)
 {
+    std::span<Expr* const> const given(call.arguments.begin(), call.arguments.end());
+    if (call.intrinsic == Intrinsic::spawn_remote) {
+        add_remote_arguments(*call.actor, given);
+    } else if (call.intrinsic == Intrinsic::start_remote_child) {
+        add_remote_arguments(*call.actor, given.subspan(2)); // after the supervisor and the id
+    }
     switch (call.intrinsic) {
     case Intrinsic::print:
     case Intrinsic::println:

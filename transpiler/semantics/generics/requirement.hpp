@@ -18,6 +18,11 @@ struct ZeroValue {
     std::string_view variable; // the variable that has no initial value; empty for list elements
 };
 struct Sendable {};
+/// An argument of the type can reach the node on which its actor starts.
+struct RemoteArgument {
+    Actor const* actor = nullptr;
+    Local const* parameter = nullptr;
+};
 struct Storable {
     bool may_be_transient = false; // `@transient` would lift the requirement
     bool is_key = false;           // the type is a grain's key, so its encoding must never change
@@ -64,10 +69,10 @@ struct UnchangedReceiver {
 } // namespace need
 
 using Need =
-    std::variant<need::ZeroValue, need::Sendable, need::Storable, need::FitsLiteral,
-                 need::IntegerOperand, need::Printable, need::JsonEncodable, need::JsonDecodable,
-                 need::ErrorType, need::Droppable, need::Bound, need::TraitObject,
-                 need::TraitMethod, need::Instance, need::UnchangedReceiver>;
+    std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
+                 need::FitsLiteral, need::IntegerOperand, need::Printable, need::JsonEncodable,
+                 need::JsonDecodable, need::ErrorType, need::Droppable, need::Bound,
+                 need::TraitObject, need::TraitMethod, need::Instance, need::UnchangedReceiver>;
 
 struct Requirement {
     Need need;

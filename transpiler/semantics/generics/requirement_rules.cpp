@@ -44,6 +44,21 @@ public:
         return because(why_not_sendable(type_), Code::S3002, "is not sendable");
     }
 
+    Problem operator()(need::RemoteArgument const& need) const
+    {
+        auto const reason = why_not_encodable(environment_.types, type_);
+        if (!reason) {
+            return std::nullopt;
+        }
+        return problem(Code::S3002,
+                       fmt::format("the argument `{}` of `{}` cannot be sent to another node",
+                                   need.parameter->name, need.actor->name))
+            .note(*reason)
+            .note("an actor with `node` or `@requires` may start on another node")
+            .suggest("pass plain data or an `ActorRef`, and make the value in `on_start`")
+            .at(need.parameter->span, "declared here");
+    }
+
     Problem operator()(need::Storable const& need) const
     {
         Problem found = because(why_not_storable(type_), Code::S3002,

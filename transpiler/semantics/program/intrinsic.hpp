@@ -15,7 +15,7 @@ enum class Intrinsic : std::uint8_t {
     start_supervisor, // arguments for `supervisor`; suspends
     grain_reference,  // the key of the grain `actor`
     activate_grain,   // the key of the grain `actor`
-    send,             // target, message; suspends if `in_loop`
+    send,             // target, message; suspends if `in_loop`; `text` is "publish" for a group
     try_send,         // target, message
     send_after,       // milliseconds, target, message
     ask,              // target, case, timeout in milliseconds or null; suspends

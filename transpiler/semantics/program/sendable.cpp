@@ -122,6 +122,9 @@ Reason Check::of_structure(TypeRef type)
                                    type, "may refer to an actor that does not outlive the process"))
                              : std::nullopt;
         }
+        if (storable_ && structure.name == "ClusterGroup") {
+            return rejection(type, "is a group; store its name instead");
+        }
         if (storable_ && (is_handle(type) || structure.name == "Pid")) {
             return rejection(type, "does not outlive the process");
         }
@@ -175,7 +178,8 @@ std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type)
         return reason;
     }
     return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
-        if ((part.field && part.field->transient) || is_library_type(part.type, {"ActorRef"})) {
+        if ((part.field && part.field->transient) ||
+            is_library_type(part.type, {"ActorRef", "ClusterGroup"})) {
             return AcceptPart{};
         }
         if (part.type->kind == TypeKind::function) {

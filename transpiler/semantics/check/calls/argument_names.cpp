@@ -27,6 +27,10 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
         if (std::find(parameters.begin(), parameters.end(), name) == parameters.end()) {
             Diagnostic problem{Code::S0001, argument.name.span,
                                fmt::format("{} has no parameter `{}`", callee, name)};
+            if (name == "node") {
+                problem.note("to choose an actor's node, write the option outside all parentheses: "
+                             "`let a = spawn Worker(1), node: .any`");
+            }
             suggest_nearest(problem, name, parameters);
             return problem;
         }

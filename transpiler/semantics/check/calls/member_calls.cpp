@@ -92,7 +92,10 @@ Expr* Methods::call_with_type_arguments(ast::Call const& expression, ast::Index 
                              : argument.value ? types().from_expression(argument.value)
                                               : nullptr;
         if (!type) {
-            return nullptr;
+            auto const* const space = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
+            bool const is_group = space && space->name.text == "cluster" &&
+                                  member->name.text == "group" && !find_local("cluster");
+            return is_group ? parts_.group_calls.wrong_message_type(callee.span) : nullptr;
         }
         arguments.type_arguments.push_back(type);
     }
