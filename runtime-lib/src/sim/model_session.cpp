@@ -175,9 +175,34 @@ void ModelSession::advance()
         return; // a callback has submitted a request
     }
     while (!queue_.empty() && !is_paused_) {
-        run_first_request();
+        if (left_in_batch_ == 0) {
+            begin_batch();
+        } else {
+            --left_in_batch_;
+            run_first_request();
+        }
     }
     is_advancing_ = false;
+}
+
+// A batch begins when the previous one was due to end, and not when the simulator has ended it,
+// because the simulator rounds times up to whole milliseconds.
+void ModelSession::begin_batch()
+{
+    constexpr std::size_t max_batch = 256;
+    ModelStore::ServiceTimes const& times = model_.service_times;
+    if (times == ModelStore::ServiceTimes()) {
+        left_in_batch_ = 1;
+        return;
+    }
+    left_in_batch_ = std::min(queue_.size(), max_batch);
+    batch_end_ = std::max(batch_end_, queue_[left_in_batch_ - 1].submitted) + times.per_batch;
+    for (std::size_t i = 0; i < left_in_batch_; ++i) {
+        batch_end_ += queue_[i].is_write ? times.per_write : times.per_read;
+    }
+    if (batch_end_ > now()) {
+        pause(batch_end_ - now());
+    }
 }
 
 void ModelSession::run_first_request()

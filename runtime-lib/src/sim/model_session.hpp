@@ -1,7 +1,7 @@
 #pragma once
 // ModelSession is one node's connection to the ModelStore. Like the PostgreSQL store, it runs
 // requests in order, sets those for locked rows aside, and fails them when the server is away.
-// While no fault is active, a request completes inside the call. It is not thread-safe.
+// Without faults and service times, a request completes inside the call. It is not thread-safe.
 
 #include <deque>
 
@@ -25,6 +25,8 @@ public:
     void cancel_planned_faults();
     /// Discards all requests without calling back, because the node has crashed.
     void close();
+    /// Returns the number of requests that have not completed.
+    std::size_t queued() const { return queue_.size() + set_aside_.size(); }
 
     void read(StoreKey key, Loaded done) override;
     void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
@@ -60,6 +62,7 @@ private:
     template <class Result, class Work>
     void submit(StoreKey key, bool is_write, std::function<void(Result)> done, Work work);
     void advance();
+    void begin_batch();
     void run_first_request();
     void execute(Request const& request);
     void fail_set_aside();
@@ -76,6 +79,8 @@ private:
     std::uint64_t wanted_timeline_ = 0;
     std::deque<Request> queue_;
     std::vector<Request> set_aside_; // waiting for locked rows
+    std::size_t left_in_batch_ = 0;  // requests at the front whose service time has been spent
+    Duration batch_end_;
     bool is_advancing_ = false;
     bool is_paused_ = false;
     bool is_closed_ = false;

@@ -137,7 +137,8 @@ bool ModelStore::is_writable_for(std::size_t node) const
 
 bool ModelStore::has_faults() const noexcept
 {
-    return !cut_.empty() || !isolated_.empty() || locks_.has_locks_of_people();
+    return !cut_.empty() || !isolated_.empty() || locks_.has_locks_of_people() ||
+           service_times != ServiceTimes();
 }
 
 std::uint64_t ModelStore::changes() const noexcept

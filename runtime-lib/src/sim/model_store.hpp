@@ -32,6 +32,14 @@ public:
         std::function<void()> exchanged;                    ///< after a membership transaction
         std::function<void(std::uint64_t write_id)> stored; ///< once it may be acknowledged
     };
+    /// Says how long one session takes for a batch, which is the sum of these times. A batch holds
+    /// the requests that were waiting when it began, but at most 256.
+    struct ServiceTimes {
+        Duration per_batch{};
+        Duration per_read{};
+        Duration per_write{}; ///< for a claim, a load, a commit or a release
+        friend bool operator==(ServiceTimes, ServiceTimes) = default;
+    };
     /// Stands for every node, including those that start later.
     static constexpr std::size_t all_nodes = SIZE_MAX;
 
@@ -77,7 +85,7 @@ public:
     Reach reach(std::size_t node) const;
     /// Returns whether the node can commit on the current primary.
     bool is_writable_for(std::size_t node) const;
-    /// Returns whether any fault is delaying requests.
+    /// Returns whether any fault or service time is delaying requests.
     bool has_faults() const noexcept;
     /// Returns how often a fault that affects whole nodes has begun or ended.
     std::uint64_t changes() const noexcept;
@@ -93,6 +101,7 @@ public:
     ModelLocks& locks() noexcept { return locks_; }
 
     Replication replication;
+    ServiceTimes service_times;
     /// If it is positive, the response to the membership transaction with this number is lost.
     std::int64_t failing_exchange = 0;
 

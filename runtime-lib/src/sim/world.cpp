@@ -130,8 +130,10 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types)
     std::size_t const number = nodes_.size();
     Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
     Options options = settings_.options;
-    if (settings_.nodes > 1) {
+    if (settings_.nodes > 1 || settings_.always_models_store) {
         made.stores = store_.open(number);
+    }
+    if (settings_.nodes > 1) {
         made.net = network_.open(number);
         if (!offers.is_empty()) {
             options.cluster.offers = std::move(offers);
