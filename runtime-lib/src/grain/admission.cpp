@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/mailbox.hpp>
 
 #include "grain/grain_host.hpp"
 #include "message/admitted_mark.hpp"
@@ -54,6 +55,41 @@ template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_s
                      [&](Envelope& message) { return is_ask(message) && needs_store(message); });
 }
 
+bool may_write(GrainType const& type, Envelope& message)
+{
+    return type.persist == Persist::turn &&
+           std::ranges::count(type.writing_messages, name_of_message(message)) != 0;
+}
+
+void refuse_late_activations(GrainContext const& grain, StoreGate::Need need)
+{
+    StoreGate& gate = grain.host().store_gate();
+    if (!gate.is_busy()) {
+        return;
+    }
+    auto const is_late = [&](Envelope& message) {
+        if (!is_ask(message) || request_slot(message.slot)->is_abandoned()) {
+            return false;
+        }
+        std::uint64_t const commits = may_write(grain.type(), message) ? 1 : 0;
+        return !gate.admit(grain, *request_slot(message.slot),
+                           {need.requests + commits, need.joins_line});
+    };
+    drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::Overloaded{}}, is_late);
+}
+
+// The caller sets `abandoned` and then reads `handler`, so one side sees the other's write.
+void wake_when_first_ask_is_abandoned(Cell& cell)
+{
+    while (has_message(cell) && is_ask(*cell.queue)) {
+        ReplySlot& request = *request_slot(cell.queue->slot);
+        request.handler.store(&cell);
+        if (!request.is_abandoned()) {
+            return;
+        }
+    }
+}
+
 } // namespace
 
 void refuse_new_asks(Cell& cell)
@@ -89,9 +125,44 @@ void refuse_new_writes(GrainContext const& grain)
         !grain.host().outage().is_away(StoreAccess::write)) {
         return;
     }
-    refuse_new_asks_if(grain.cell(), [&](Envelope& ask) {
-        return std::ranges::count(grain.type().writing_messages, name_of_message(ask)) != 0;
-    });
+    refuse_new_asks_if(grain.cell(), [&](Envelope& ask) { return may_write(grain.type(), ask); });
+}
+
+void refuse_late_writes(GrainContext const& grain, bool is_committing)
+{
+    StoreGate& gate = grain.host().store_gate();
+    Cell& cell = grain.cell();
+    while (gate.load().has_backlog() && has_message(cell) && is_ask(*cell.queue)) {
+        Envelope* const ask = cell.queue;
+        ReplySlot const& request = *request_slot(ask->slot);
+        if (gate.load().surely_admits(request) || !may_write(grain.type(), *ask) ||
+            gate.admit(grain, request, {.requests = is_committing ? 2U : 1U})) {
+            return;
+        }
+        cell.queue = ask->next;
+        count_out(cell, *ask);
+        EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+        drop_silently(ask, AskError{AskError::Overloaded{}});
+        current().effects = effects;
+    }
+}
+
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
+                     bool is_urgent)
+{
+    StorePermit const before = permit;
+    if (before == StorePermit::none) {
+        refuse_late_activations(grain, {requests, !is_urgent});
+    }
+    if (before != StorePermit::held &&
+        !grain.host().store_gate().try_acquire(permit, grain.cell(), is_urgent)) {
+        wake_when_first_ask_is_abandoned(grain.cell());
+        return false;
+    }
+    if (before == StorePermit::wanted) {
+        refuse_late_activations(grain, {requests, false});
+    }
+    return true;
 }
 
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)

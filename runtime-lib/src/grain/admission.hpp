@@ -6,14 +6,10 @@
 #include <janus/detail/message/reply_slot.hpp>
 
 #include "grain/grain_context.hpp"
+#include "grain/store_permit.hpp"
+#include "message/delay_predictor.hpp"
 
 namespace janus::detail {
-
-/// Returns whether a caller waits for a reply to the message.
-inline bool is_ask(Envelope const& envelope) noexcept
-{
-    return envelope.slot != 0 && request_slot(envelope.slot)->operations->is_request;
-}
 
 /// Fails the asks that have arrived since the cell last looked at its inbox with `StorageFailed`.
 /// Sends and older asks stay in the mailbox.
@@ -31,6 +27,17 @@ void admit_while_stalled(Cell& cell, bool is_store_away);
 
 /// Refuses the new asks whose handlers may write, if the store is away for writing.
 void refuse_new_writes(GrainContext const& grain);
+
+/// Fails the next asks with `Overloaded`, for as long as they may write and the store could not
+/// commit them by their deadline. With `is_committing`, a write must first wait for another.
+void refuse_late_writes(GrainContext const& grain, bool is_committing);
+
+/// Returns true once the grain holds the permit for a lookup or a load, which needs `requests`
+/// requests to the store. Otherwise the cell is woken to call it again, and also when the caller of
+/// its first ask gives up. Asks that would be late fail with `Overloaded` before and after the
+/// wait, so check afterwards whether the grain is still needed. See StoreGate.
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
+                     bool is_urgent = false);
 
 /// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);

@@ -123,9 +123,11 @@ void CommitQueue::write_row()
     if (Runtime& runtime = grain_.runtime(); runtime.metrics.commit_duration.is_enabled()) {
         sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());
     }
+    request_number_ = grain_.host().store_gate().load().begin_request();
     CompletionQueue& completions = grain_.host().completions();
     if (!completions.is_worthwhile()) {
         return store_->commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
+            self->end_request();
             if (result.status == StoreStatus::done) {
                 self->on_row_written();
             } else {
@@ -135,12 +137,18 @@ void CommitQueue::write_row()
     }
     self_ = shared_from_this();
     store_->commit(*in_flight_.row, [this, &completions](CommitResult result) {
+        end_request();
         if (result.status == StoreStatus::done) {
             completions.add(*this);
         } else {
             std::exchange(self_, nullptr)->on_row_failed(std::move(result));
         }
     });
+}
+
+void CommitQueue::end_request() const
+{
+    grain_.host().store_gate().load().end_request(request_number_);
 }
 
 void CommitQueue::complete()

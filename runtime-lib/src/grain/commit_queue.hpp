@@ -65,6 +65,7 @@ private:
 
     void begin(Commit commit);
     void write_row();
+    void end_request() const;
     void complete();
     void on_row_failed(CommitResult result);
     void on_row_written();
@@ -78,6 +79,7 @@ private:
     // The thread that is working on the commit in flight owns these members.
     Commit in_flight_;
     std::uint64_t etag_;
+    std::uint64_t request_number_ = 0;  // see StoreLoad
     std::optional<Duration> sent_at_;   // set only if metrics are enabled
     std::shared_ptr<CommitQueue> self_; // keeps this alive in the completion queue
     std::unique_ptr<Failure> failure_;

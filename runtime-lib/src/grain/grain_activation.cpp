@@ -49,6 +49,7 @@ GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::st
 // The route may use the activation while it is destroyed.
 GrainActivation::~GrainActivation()
 {
+    release_store_permit();
     incarnation_.reset();
     set_route(nullptr);
 }
@@ -85,6 +86,7 @@ GrainActivation::Step GrainActivation::try_activate()
     if (place == GrainRoute::Place::here) {
         return begin_incarnation();
     }
+    release_store_permit();
     reminders.drop_alarm();
     if (place == GrainRoute::Place::unknown) {
         return Step::wait;
@@ -112,6 +114,18 @@ bool GrainActivation::settle_former_commits()
     return true;
 }
 
+// Returns true at once if the activation reads no row.
+bool GrainActivation::try_acquire_store_permit()
+{
+    return type().persist == Persist::never || (route() != nullptr && route()->has_row()) ||
+           pass_store_gate(*this, store_permit_, 1);
+}
+
+void GrainActivation::release_store_permit() noexcept
+{
+    host().store_gate().release(store_permit_);
+}
+
 GrainActivation::Step GrainActivation::begin_incarnation()
 {
     if (host().refuses_activations()) {
@@ -121,6 +135,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
                                            "of the type {} are dropped",
                                            shown_name(type().name)));
         }
+        release_store_permit();
         refuse_messages(AskError{AskError::ActorDead{}});
         listeners.notify(ListenerEvent::activated);
         return Step::wait_for_message;
@@ -128,8 +143,14 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     if (host().is_stopping()) {
         reminders.drop_alarm();
     }
-    bool const is_reminder_due = reminders.take_activation_request();
-    if (!has_message(cell()) && !is_activation_requested_ && !is_reminder_due) {
+    is_activation_requested_ = reminders.take_activation_request() || is_activation_requested_;
+    // The gate may refuse or drop the messages for which the grain is needed.
+    auto const is_needed = [this] { return has_message(cell()) || is_activation_requested_; };
+    if (is_needed() && !try_acquire_store_permit() && is_needed()) {
+        return Step::wait;
+    }
+    if (!is_needed()) {
+        release_store_permit();
         cell().cold_state->stop_requested = false;
         return Step::wait_for_message;
     }
@@ -226,6 +247,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     if (route() != nullptr) {
         route()->ended(reason);
     }
+    release_store_permit();
     AskError const error = error_for_callers();
     if (incarnation_) {
         incarnation_->end(phase);

@@ -12,6 +12,7 @@
 #include "grain/activation_listeners.hpp"
 #include "grain/grain_context.hpp"
 #include "grain/grain_reminders.hpp"
+#include "grain/store_permit.hpp"
 
 namespace janus::detail {
 
@@ -69,6 +70,9 @@ public:
     /// Empties the mailbox. Asks fail with `error`, and sends become logged dead letters.
     void refuse_messages(AskError const& error);
 
+    /// Lets another grain use the store, because this one has loaded its row or no longer needs it.
+    void release_store_permit() noexcept;
+
     bool is_active() const { return incarnation_ != nullptr; }
     /// Returns true while a reminder is being delayed after a failure.
     bool delays_reminders() const { return reminders.is_backing_off(); }
@@ -83,12 +87,14 @@ public:
 
 private:
     bool settle_former_commits();
+    bool try_acquire_store_permit();
     Step begin_incarnation();
 
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
+    StorePermit store_permit_ = StorePermit::none;
 };
 
 /// The cell must belong to a grain.

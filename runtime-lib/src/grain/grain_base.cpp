@@ -39,6 +39,7 @@ void Loading::await_suspend(std::coroutine_handle<> caller) noexcept
 
 void Loading::await_resume()
 {
+    activation_.release_store_permit();
     activation_.incarnation().check_row();
 }
 

@@ -60,7 +60,7 @@ bool program_has_durable_grains()
 }
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
-    : runtime_(runtime), stores_(stores), where_(std::move(where)), program_(std::move(program)),
+    : runtime_(runtime), stores_(stores), store_name_{std::move(where), std::move(program)},
       outage_(runtime)
 {
     for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
@@ -71,6 +71,7 @@ GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::s
 // The cells outlive their grains, so they get their own generations back.
 GrainHost::~GrainHost()
 {
+    store_gate_.close();
     runtime_.grains = nullptr;
     runtime_.grain_host = nullptr;
     for (NameTable& shard : shards_) {
@@ -117,6 +118,18 @@ GrainName GrainHost::name_of(std::uint32_t generation)
     LockGuard const guard(shard.lock);
     NameRecord const& name = shard.find(generation);
     return {name.type->name, name.key};
+}
+
+std::string GrainHost::text_of(std::uint32_t generation)
+{
+    GrainType const& type = type_of({.generation = generation});
+    return std::string(shown_name(type.name)) + type.key_text(name_of(generation).key);
+}
+
+bool GrainHost::lacks_store(std::uint32_t generation)
+{
+    return outage_.is_away(StoreAccess::write) &&
+           type_of({.generation = generation}).persist != Persist::never;
 }
 
 void GrainHost::tell(Address grain, GrainControl note)
@@ -215,8 +228,8 @@ Store& GrainHost::store()
 {
     LockGuard const guard(store_lock_);
     if (!store_) {
-        store_ =
-            stores_ != nullptr ? stores_->open(where_, program_) : open_store(where_, program_);
+        auto const& [where, program] = store_name_;
+        store_ = stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
         store_->set_log(runtime_.log());
         if (routes != nullptr) {
             store_.reset(recovering_ = new RecoveringStore(std::move(store_)));
@@ -224,7 +237,7 @@ Store& GrainHost::store()
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
         }
-        warn_of_unread_state(runtime_.log(), *store_, program_);
+        warn_of_unread_state(runtime_.log(), *store_, program);
         if (store_->is_shared()) {
             publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
         }
@@ -321,9 +334,16 @@ GrainHost& host_of(Runtime& runtime) noexcept
     return *runtime.grain_host;
 }
 
+// While the store is congested, a reference to an inactive grain names another cell, as a reference
+// from an earlier activation does. A send then takes the slow path, where its sender can be paused.
 Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
 {
-    return host_of(runtime).find(type, std::move(key));
+    Address found = host_of(runtime).find(type, std::move(key));
+    if (Cell* const store = runtime.congested_store.load(std::memory_order_acquire);
+        store != nullptr && found.cell->phase.load(std::memory_order_relaxed) == Phase::inactive) {
+        found.cell = store;
+    }
+    return found;
 }
 
 void activate_grain(Address grain)

@@ -20,6 +20,7 @@
 #include "grain/foreign_types.hpp"
 #include "grain/grain_route.hpp"
 #include "grain/name_table.hpp"
+#include "grain/store_gate.hpp"
 #include "grain/store_outage.hpp"
 #include "message/grain_directory.hpp"
 #include "seams/lock.hpp"
@@ -46,6 +47,8 @@ public:
     // an unknown type is found too; see ForeignTypes.
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
+    std::string text_of(std::uint32_t generation) override;
+    bool lacks_store(std::uint32_t generation) override;
     GrainType const& type_of(Address grain);
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
@@ -63,6 +66,7 @@ public:
     // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
     StoreOutage& outage() noexcept { return outage_; }
+    StoreGate& store_gate() noexcept { return store_gate_; }
     CompletionQueue& completions() noexcept { return completions_; }
     // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
     // clock.
@@ -100,16 +104,22 @@ public:
 
 private:
     enum class Stage : std::uint8_t { running, stopping, closed };
+    // The arguments of `open_store`.
+    struct StoreName {
+        std::string where;
+        std::string program;
+    };
 
     Address address_of_name(NameTable& shard, NameRecord& name);
 
     Runtime& runtime_;
     Stores* const stores_;
-    std::string const where_;
-    std::string const program_;
+    StoreName const store_name_;
     std::atomic<Stage> stage_{Stage::running};
     std::atomic<std::int64_t> cells_{0};
-    StoreOutage outage_; // declared before the grains, which use it until they are destroyed
+    // These two are declared before the grains, which use them until they are destroyed.
+    StoreOutage outage_;
+    StoreGate store_gate_{runtime_};
     ForeignTypes foreign_types_;
     NameArchive archive_;
     std::deque<NameTable> shards_;

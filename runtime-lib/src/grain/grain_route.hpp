@@ -39,6 +39,8 @@ public:
     virtual bool try_release() = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
     virtual bool expects_messages() const = 0;
+    /// Returns whether `load` will not need the store. Call it after `locate` has returned `here`.
+    virtual bool has_row() const = 0;
 
     // -- While the grain is active
     // Loads the grain's row, or the row of one of its former names.

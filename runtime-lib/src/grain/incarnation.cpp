@@ -294,6 +294,7 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
             return step;
         }
     }
+    refuse_late_writes(grain_, is_committing);
     if (is_committing) {
         if (Step const step = step_during_commit(moment); step != Step::proceed) {
             return step;

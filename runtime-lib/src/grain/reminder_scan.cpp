@@ -74,7 +74,10 @@ private:
         std::erase_if(types, [this](GrainType const* type) {
             return host_.routes != nullptr && !host_.routes->scans_reminders_of(*type);
         });
-        if (types.empty() || host_.runtime().should_inject(PlantedBug::forgets_reminder)) {
+        // The overdue rows stay in the store, so a later scan finds them.
+        bool const is_store_congested = host_.runtime().congested_store.load() != nullptr;
+        if (types.empty() || is_store_congested ||
+            host_.runtime().should_inject(PlantedBug::forgets_reminder)) {
             co_return;
         }
         std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();

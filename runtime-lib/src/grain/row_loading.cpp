@@ -44,7 +44,7 @@ PolledTask<LoadResult> load_under_name(GrainContext const& grain, Store& store,
         if (GrainRoute* const route = grain.route()) {
             route->load(std::move(key), std::move(done));
         } else {
-            store.load(std::move(key), std::move(done));
+            store.load(std::move(key), grain.host().store_gate().load().counted(std::move(done)));
         }
     });
 }

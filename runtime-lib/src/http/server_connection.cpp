@@ -29,6 +29,12 @@ constexpr std::int64_t max_concurrent_bodies = 8;
     out.append("Date: ").append(last.second.view()).append("\r\n");
 }
 
+// The refusal has been logged where it happened. Admission forgets a refusal after one second.
+HttpResponse overloaded_response()
+{
+    return error_response(503, "the server is overloaded").with_header("retry-after", "1");
+}
+
 class ServerConnection {
 public:
     ServerConnection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection)
@@ -101,10 +107,13 @@ private:
             owes_response_ = true;
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
-            if (result.is_error()) {
+            if (result.is_ok()) {
+                check(response = *std::move(result));
+            } else if (result.error().name().view() == "Overloaded") {
+                response = overloaded_response();
+            } else {
                 throw EscapedError(result.error(), result.where());
             }
-            check(response = *std::move(result));
         } catch (BadMessage const& bad) {
             if (bad.status == 400 && had_no_length) {
                 runtime_.warn(fmt::format("http: invalid data after a {} request; the client may "

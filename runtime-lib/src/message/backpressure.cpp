@@ -38,6 +38,9 @@ bool has_capacity(Address address, Level more) noexcept
     if (is_elsewhere(address)) [[unlikely]] {
         return cell.runtime->remote_actors->has_capacity(address);
     }
+    if (&cell == cell.runtime->congested_store.load() && !address.is_grain()) [[unlikely]] {
+        return false;
+    }
     std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
     return cell.generation.load(std::memory_order_relaxed) != address.generation ||
            (word & closed) != 0 ||
@@ -77,6 +80,25 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
     // Recheck, because the target may meanwhile have gained capacity or begun to wait for this
     // sender. A redundant wake-up is harmless.
     return has_capacity(target) || is_waited_for(sender);
+}
+
+// A grain does not wait, because its sends are held back until its commit.
+Address awaited_after_send(Address to, Delivery outcome) noexcept
+{
+    if (outcome == Delivery::overfull) {
+        return to;
+    }
+    if (!to.is_grain() || to.cell == nullptr || this_thread().effects != nullptr) {
+        return {};
+    }
+    Cell const* const store = to.cell->runtime->congested_store.load();
+    Cell const* const grain =
+        store == nullptr || is_elsewhere(to) ? nullptr : present_address(to).cell;
+    if (grain == nullptr) {
+        return {};
+    }
+    Phase const phase = grain->phase.load(std::memory_order_relaxed);
+    return phase == Phase::inactive || phase == Phase::starting ? address_of(*store) : Address{};
 }
 
 void pause_before_next_message(Address target) noexcept

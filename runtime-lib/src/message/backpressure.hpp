@@ -18,6 +18,9 @@ bool has_capacity(Address address, Level more = one_message) noexcept;
 // Returns true if the target has capacity or the sender must not wait. Otherwise registers the
 // sender to be woken when there is capacity.
 bool capacity_or_wait(Cell& sender, Address target) noexcept;
+// Returns what the sender of a one-way message should wait for: an overfilled receiver, or the
+// congested store if the receiver is an inactive grain. Otherwise returns an empty address.
+Address awaited_after_send(Address to, Delivery outcome) noexcept;
 // Called after a plain send has overfilled its target.
 void pause_before_next_message(Address target) noexcept;
 // Wakes the waiting senders if the target has capacity or is gone. Call it in the target's turn.

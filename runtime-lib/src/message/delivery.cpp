@@ -197,8 +197,9 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
 
 // The fast path of every send, for a living receiver with capacity and a sender whose effects are
 // not held back. The caller must schedule a parked receiver. It does so last, as a tail call, so
-// that this path needs no stack frame.
-[[gnu::always_inline]] inline FastPath deliver_fast(Address to, Envelope* envelope) noexcept
+// that this path needs no stack frame. `request` is null for a one-way message.
+[[gnu::always_inline]] inline FastPath deliver_fast(Address to, Envelope* envelope,
+                                                    ReplySlot const* request = nullptr) noexcept
 {
     if (this_thread().effects != nullptr || to.cell == nullptr ||
         (envelope->slot & interleaves) != 0) [[unlikely]] {
@@ -215,7 +216,10 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     Level const level = level_with(word, *envelope);
     Level const total = level + cell.backlog.load(std::memory_order_relaxed);
-    bool const can_accept = (word & closed) == 0 && limits.surely_allow(total);
+    bool const can_accept =
+        (word & closed) == 0 && limits.surely_allow(total) &&
+        (request == nullptr || total < MailboxAdmission::min_checked_level ||
+         cell.runtime->mailbox_admission.was_quick_for(cell, request->deadline));
     if (can_accept && total >= long_inbox) [[unlikely]] {
         point_far_ahead(cell, *envelope, level);
     }
@@ -270,6 +274,10 @@ Delivery hold(Address to, Envelope* envelope, Limit limit, EffectBuffer& effects
 [[gnu::noinline]] Delivery post_slow(Address to, Envelope* envelope, Limit limit) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;
+    // An ask that a grain holds back for its commit is judged when it is released.
+    if (effects == nullptr && envelope->slot != 0 && try_refuse_late_ask(to, envelope)) {
+        return Delivery::full;
+    }
     Delivery const outcome =
         effects != nullptr ? hold(to, envelope, limit, *effects) : deliver(to, envelope, limit);
     if (!is_taken(outcome)) {
@@ -306,10 +314,10 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     return ends_loop(this_thread().cell, full);
 }
 
-[[gnu::always_inline]] inline Delivery post_within(Address to, Envelope* envelope,
-                                                   Limit limit) noexcept
+[[gnu::always_inline]] inline Delivery post_within(Address to, Envelope* envelope, Limit limit,
+                                                   ReplySlot const* request = nullptr) noexcept
 {
-    switch (deliver_fast(to, envelope)) {
+    switch (deliver_fast(to, envelope, request)) {
     case FastPath::delivered:
     case FastPath::delivered_to_few:
         return Delivery::delivered;
@@ -323,11 +331,11 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 
 [[gnu::noinline]] bool post_in_loop_slow(Address to, Envelope* envelope, Address& full) noexcept
 {
-    bool const is_full = post_slow(to, envelope, Limit::policy) == Delivery::overfull;
+    Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
     bool const ends = ends_loop(sender, full);
-    if (is_full && pauses_for(sender, to)) {
-        full = to;
+    if (awaited.cell != nullptr && pauses_for(sender, awaited)) {
+        full = awaited;
         return true;
     }
     return ends;
@@ -335,8 +343,9 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 
 [[gnu::noinline]] void post_from_turn_slow(Address to, Envelope* envelope) noexcept
 {
-    if (post_slow(to, envelope, Limit::policy) == Delivery::overfull) {
-        pause_before_next_message(to);
+    Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
+    if (awaited.cell != nullptr) {
+        pause_before_next_message(awaited);
     }
 }
 
@@ -404,7 +413,7 @@ Delivery post_if_capacity(Address to, Envelope* envelope) noexcept
 
 Delivery post_admitted(Address to, Envelope* envelope) noexcept
 {
-    return post_within(to, envelope, Limit::admitted);
+    return post_within(to, envelope, Limit::admitted, request_slot(envelope->slot));
 }
 
 void post_unlimited(Address to, Envelope* envelope) noexcept
@@ -419,6 +428,7 @@ void forward_message(Cell& cell, Address to) noexcept
     Envelope* const envelope = cell.queue;
     cell.queue = envelope->next;
     count_out(cell, *envelope);
+    end_probe_if_any(cell, *envelope);
     if (deliver(to, envelope, Limit::none) == Delivery::dead) {
         drop_undelivered(to, envelope, Delivery::dead);
     }
@@ -451,7 +461,7 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
         return;
     }
     // If the message cannot be delivered, it is dropped and its reply fails with the reason.
-    post_within(to, envelope, Limit::strict);
+    post_within(to, envelope, Limit::strict, &slot);
 }
 
 void wake(Cell& cell) noexcept

@@ -74,6 +74,10 @@ public:
     // accept all of `protocols`.
     virtual Address find(std::string_view type, std::string key, Protocols const& protocols) = 0;
     virtual GrainName name_of(std::uint32_t generation) = 0;
+    // Returns the grain's name for the log, such as `Account("ann")`.
+    virtual std::string text_of(std::uint32_t generation) = 0;
+    // Returns whether the grain stores its state, and the store is known to be away.
+    virtual bool lacks_store(std::uint32_t generation) = 0;
     virtual void tell(Address grain, GrainControl control) = 0;
     // Delivers a message that was transferred from the grain's mailbox on its former host.
     virtual void accept_transferred(Address grain, OwnedEnvelope message) = 0;

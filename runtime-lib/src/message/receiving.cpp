@@ -228,6 +228,7 @@ bool has_wanted_message(Cell& cell) noexcept
         }
         cell.queue = envelope->next;
         count_out(cell, *envelope);
+        end_probe_if_any(cell, *envelope);
         // A withdrawn message that is not a request, such as a timer's, may still hold a `Reply`.
         drop_silently(envelope, request_slot(envelope->slot)->operations->is_request
                                     ? AskError{AskError::Timeout{}}
@@ -249,6 +250,7 @@ Envelope* take_envelope(Cell& cell) noexcept
         observer->takes(cell, *envelope);
     }
     if (envelope->slot != 0) [[unlikely]] {
+        end_probe_if_any(cell, *envelope);
         // The cell takes over the envelope's reference to the reply slot.
         cell.request = std::exchange(envelope->slot, 0);
     }

@@ -18,7 +18,9 @@
 #include <janus/seams.hpp>
 #include <janus/string.hpp>
 
+#include "message/mailbox_admission.hpp"
 #include "message/node_variables.hpp"
+#include "message/overload_report.hpp"
 #include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
@@ -133,6 +135,13 @@ public:
     Metrics metrics;
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
     std::atomic<TurnSamples*> turn_samples{nullptr};
+
+    // -- overload
+    MailboxAdmission mailbox_admission;
+    OverloadReport overload{*this};
+    // While the store is too far behind, this cell stands for it as a full mailbox, for which the
+    // senders to inactive grains wait. The cell has no actor. Otherwise the pointer is null.
+    std::atomic<Cell*> congested_store{nullptr};
 
     // The first user starts the network under the lock, because most programs need not even link
     // it.

@@ -37,6 +37,7 @@ public:
     HistogramMetric migration_frozen;
     GaugeMetric<0> load;
     HistogramMetric reminder_delay;
+    CounterMetric<1> refused_asks; ///< by queue
 
     GaugeMetric<1> sessions; ///< by role
     GaugeMetric<0> sessions_single_copy;

@@ -13,7 +13,58 @@
 
 namespace janus::detail {
 
+// A transferred ask has been admitted to its mailbox, and its migration waits for it.
 void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options)
+{
+    if (is_ask(*envelope) && !options.is_transferred) {
+        if (!load_.admit(*request_slot(envelope->slot), held_.bytes())) {
+            return drop_silently(envelope, AskError{AskError::Overloaded{}});
+        }
+        if (!can_send()) {
+            return held_.add(to, envelope);
+        }
+    }
+    send_held_asks(to);
+    encode_and_queue(to, envelope, options);
+}
+
+void MessageSender::update()
+{
+    load_.update();
+    if (!held_.is_empty() && can_send()) {
+        send_unless_expired(held_.take_all());
+    }
+}
+
+bool MessageSender::try_drop_expired(HeldAsks::Ask& ask) const
+{
+    ReplySlot const& request = *request_slot(ask.envelope->slot);
+    if (!request.is_abandoned() && request.deadline > context_.runtime.coarse_milliseconds()) {
+        return false;
+    }
+    drop_silently(ask.envelope.release(), AskError{AskError::Timeout{}});
+    return true;
+}
+
+void MessageSender::drop_expired_asks()
+{
+    for (HeldAsks::Ask& ask : held_.take_all()) {
+        if (!try_drop_expired(ask)) {
+            held_.add(ask.to, ask.envelope.release());
+        }
+    }
+}
+
+void MessageSender::send_unless_expired(std::vector<HeldAsks::Ask> asks)
+{
+    for (HeldAsks::Ask& ask : asks) {
+        if (!try_drop_expired(ask)) {
+            encode_and_queue(ask.to, ask.envelope.release(), {});
+        }
+    }
+}
+
+void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOptions options)
 {
     EncodedMessage message = encode_message(*envelope, context_.references);
     if (message.type == nullptr) {

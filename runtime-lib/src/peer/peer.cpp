@@ -36,7 +36,7 @@ Peer::~Peer()
 
 Peer::Open Peer::open() const noexcept
 {
-    return {queue_.unacked_bytes(),           calls_.outgoing_count(),   calls_.incoming_count(),
+    return {sender_.pending_bytes(),          calls_.outgoing_count(),   calls_.incoming_count(),
             monitors_.watching_count(),       monitors_.watched_count(), monitors_.link_count(),
             starts_.count() + hosted_.count()};
 }
@@ -58,6 +58,7 @@ void Peer::lost()
     link_.close();
     std::exchange(queue_, {}); // unlike an assignment, this also frees the buffers
     std::exchange(pieces_, {});
+    sender_.on_node_lost();
     calls_.on_node_lost();
     monitors_.on_node_lost();
     starts_.on_node_lost();
@@ -87,6 +88,7 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
     } else if (signal->kind == Signal::Kind::started || signal->kind == Signal::Kind::exited) {
         hosted_.on_child_signal(*signal);
     } else if (is_member()) {
+        sender_.send_held_asks(signal->to);
         monitors_.send(*signal);
     } else {
         RemoteMonitors::refuse(*signal);
@@ -101,7 +103,7 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
 bool Peer::has_work() noexcept
 {
     return link_.has_work() || queue_.can_feed() ||
-           backpressure_.is_outdated(queue_.unacked_bytes()) || reports_.has_work() ||
+           backpressure_.is_outdated(sender_.pending_bytes()) || reports_.has_work() ||
            calls_.is_scan_due() || heartbeat_.has_fired();
 }
 
@@ -114,6 +116,7 @@ Turn Peer::work()
     if (heartbeat_.take_fired()) {
         heartbeat_.start(Link::heartbeat_interval);
         link_.on_heartbeat_due();
+        sender_.drop_expired_asks();
         calls_.check_deadlines();
         hosted_.update_drain();
     }
@@ -146,7 +149,8 @@ void Peer::publish_progress()
 {
     queue_.release_acked_tokens();
     calls_.release_acked_replies();
-    backpressure_.publish(queue_.unacked_bytes());
+    sender_.update();
+    backpressure_.publish(sender_.pending_bytes());
 }
 
 // -- to the other node
@@ -165,6 +169,7 @@ void Peer::send_message(Address to, Envelope* envelope, DeliveryOptions options)
 void Peer::send_frame(Address receiver, std::string frame)
 {
     if (is_member()) {
+        sender_.send_held_asks(receiver);
         queue_.send_to(receiver, std::move(frame));
     }
 }

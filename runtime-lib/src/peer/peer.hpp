@@ -92,7 +92,7 @@ private:
     HostedActors hosted_{context_, queue_};
     Backpressure backpressure_{context_};
     MailboxReports reports_{context_, queue_};
-    MessageSender sender_{context_, queue_, calls_};
+    MessageSender sender_{context_, queue_, calls_, link_};
     MessageReceiver receiver_{context_, queue_, reports_};
     PeerTimer heartbeat_{context_.cell};
     Pacing pacing_;

@@ -30,6 +30,8 @@ public:
     Hosting& operator=(Hosting const&) = delete;
 
     std::uint64_t epoch() const { return epoch_; }
+    /// See GrainRoute::has_row.
+    bool has_row() const { return row_ != nullptr; }
     /// See GrainRoute::load.
     void load(StoreKey key, Store::Loaded done);
     /// Returns whether the row has turned out to belong to another node.

@@ -31,7 +31,12 @@ PolledTask<Location> Lookup::run(NodeId hint)
         if (attempt > max_quick_attempts || hint == context_.self ||
             context_.has_pending_subscribers() || !context_.placement.membership()->is_live(hint)) {
             auto finding = find_owner();
-            LoadResult row = co_await finding;
+            std::optional<LoadResult> owned = co_await finding;
+            release_permit();
+            if (!owned) {
+                break;
+            }
+            LoadResult& row = *owned;
             if (is_transient(row)) {
                 auto asking = ask_all_members();
                 Attempt found = co_await asking;
@@ -69,8 +74,19 @@ PolledTask<Location> Lookup::run(NodeId hint)
 }
 
 // Yields the row once a living member owns it. The owner is 0 if no member can host the grain.
-PolledTask<LoadResult> Lookup::find_owner()
+// Yields nothing if the grain is no longer needed before a request to the store has been sent.
+PolledTask<std::optional<LoadResult>> Lookup::find_owner()
 {
+    // A subscriber is urgent, because its own node has admitted the work and has begun it.
+    co_await until([&] {
+        constexpr std::uint64_t requests = 2; // the row is read, and then claimed
+        return pass_store_gate(context_.grain, permit_, requests,
+                               context_.has_pending_subscribers()) ||
+               !context_.is_needed();
+    });
+    if (!context_.is_needed()) {
+        co_return std::nullopt;
+    }
     Placement& placement = context_.placement;
     GrainType const& type = context_.grain.type();
     auto reading = context_.read_row();
@@ -90,7 +106,11 @@ PolledTask<LoadResult> Lookup::find_owner()
             }
             break;
         }
+        if (!context_.is_needed()) {
+            co_return std::nullopt;
+        }
         if (!knows_all_members) {
+            release_permit();
             co_await context_.sleep(RouteContext::poll_interval);
             continue;
         }

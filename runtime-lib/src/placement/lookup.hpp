@@ -3,6 +3,7 @@
 // the only directory. Its owner changes only through that owner's own write or after its death, so
 // a node that reads its own id there may activate the grain. Use it only in the grain's turns.
 
+#include "grain/store_permit.hpp"
 #include "placement/location.hpp"
 
 namespace janus::detail {
@@ -11,6 +12,7 @@ class Lookup {
 public:
     /// `hint` is a node that probably knows the host, or 0.
     Lookup(RouteContext& context, NodeId hint) : context_(context), task_(run(hint)) {}
+    ~Lookup() { release_permit(); }
     Lookup(Lookup const&) = delete;
     Lookup& operator=(Lookup const&) = delete;
 
@@ -25,7 +27,8 @@ private:
     using Attempt = std::variant<Unlocated, Subscription>; // a redirection, or a grant
 
     PolledTask<Location> run(NodeId hint);
-    PolledTask<LoadResult> find_owner();
+    PolledTask<std::optional<LoadResult>> find_owner();
+    void release_permit() noexcept { context_.placement.host.store_gate().release(permit_); }
     PolledTask<Attempt> subscribe(NodeId node, GrainControl request, Duration timeout);
     PolledTask<Attempt> ask_all_members();
     void refuse(LoadResult const& result);
@@ -33,6 +36,7 @@ private:
     RouteContext& context_;
     ExchangeId request_; // empty unless a subscription has been requested
     std::optional<GrainControl> reply_;
+    StorePermit permit_ = StorePermit::none;
     PolledTask<Location> task_;
 };
 

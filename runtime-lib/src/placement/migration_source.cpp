@@ -126,6 +126,7 @@ void MigrationSource::transfer_mailbox()
     while (cell.queue != nullptr && has_message(cell)) {
         OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
         count_out(cell, *message);
+        end_probe_if_any(cell, *message);
         context_.placement.peers.transfer_message(target, std::move(message));
     }
     reply_.reset();

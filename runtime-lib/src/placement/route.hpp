@@ -18,6 +18,7 @@ public:
     Place locate(bool is_wanted) override;
     bool try_release() override;
     bool expects_messages() const override;
+    bool has_row() const override { return active_hosting().has_row(); }
     void load(StoreKey key, Store::Loaded done) override;
     Permit permit() override;
     bool try_begin_migration() override;

@@ -112,7 +112,8 @@ void RouteContext::wake_within(Duration time)
 PolledTask<LoadResult> RouteContext::read_row()
 {
     StoreReply<LoadResult> reading(cell());
-    placement.host.store().locate(row_of(grain), reading.callback());
+    StoreLoad& load = placement.host.store_gate().load();
+    placement.host.store().locate(row_of(grain), load.counted(reading.callback()));
     LoadResult result = co_await reading;
     if (result.status == StoreStatus::done) {
         placement.host.outage().note_success(StoreAccess::read);
@@ -123,7 +124,8 @@ PolledTask<LoadResult> RouteContext::read_row()
 PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
 {
     StoreReply<LoadResult> claiming(cell());
-    placement.host.store().claim(std::move(claim), claiming.callback());
+    StoreLoad& load = placement.host.store_gate().load();
+    placement.host.store().claim(std::move(claim), load.counted(claiming.callback()));
     LoadResult result = co_await claiming;
     if (result.status == StoreStatus::conflict || result.status == StoreStatus::unknown) {
         auto reading = read_row();

@@ -27,6 +27,7 @@ bool AskError::maybe_executed() const
     case Case::Deadlock:
     case Case::NoCapableNode:
     case Case::ActiveElsewhere:
+    case Case::Overloaded:
         return false;
     }
     return true;

@@ -162,6 +162,7 @@ private:
         auto const& faults = world_.settings().faults;
         switch (janus::which(error)) {
         case Case::Timeout:
+        case Case::Overloaded:
             return true; // the allowance has been checked
         case Case::NodeLost:
             return may_have_lost_messages_since(call.begun);

@@ -223,7 +223,7 @@ private:
         }
         std::string const error = reply.error().name().to_std();
         bool const is_justified =
-            is_over_ || may_lose_members() || error == "Timeout" ||
+            is_over_ || may_lose_members() || error == "Timeout" || error == "Overloaded" ||
             (error == "ActorCrashed" && request == Baskets::add_and_crash) ||
             (error == "StorageFailed" && world_.settings().faults.has("refuse"));
         expect(is_justified, fmt::format("a call to basket {} has failed with {}", key, error));

@@ -55,6 +55,6 @@ TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[
     auto const again = next.grain<Account>(janus::String("ann"));
     CHECK(again.ask_blocking(AccountMsg::Balance{}, janus::seconds(60)).unwrap() == 111);
     CHECK(count(log, "limit on file sizes") == 1);
-    CHECK(count(log, "Account(\"ann\")") == 1);
+    CHECK(count(log, "Account(\"ann\") is the first to wait") == 1);
     CHECK(count(log, "works again") == 1);
 }

@@ -84,6 +84,7 @@ TEST_CASE("maybe_executed is false only for errors that rule out any effect", "[
     CHECK(AskError{AskError::Timeout{}}.maybe_executed());
     CHECK(AskError{AskError::ActorCrashed{}}.maybe_executed());
     CHECK_FALSE(AskError{AskError::MailboxFull{}}.maybe_executed());
+    CHECK_FALSE(AskError{AskError::Overloaded{}}.maybe_executed());
     CHECK_FALSE(AskError{AskError::StorageFailed{false}}.maybe_executed());
     CHECK(AskError{AskError::StorageFailed{true}}.maybe_executed());
 }

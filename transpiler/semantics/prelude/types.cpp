@@ -24,7 +24,7 @@ error AskError {
     MailboxFull,
     Deadlock { chain: String }, Cancelled, NoCapableNode, ActiveElsewhere { process: i64 },
     NodeLost,
-    StorageFailed { maybe_committed: bool }, Failed { name: String },
+    StorageFailed { maybe_committed: bool }, Failed { name: String }, Overloaded,
 }
 
 @cpp("janus::Pid")

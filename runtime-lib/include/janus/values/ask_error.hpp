@@ -39,6 +39,9 @@ struct AskError {
     JANUS_PLAIN_CASE(NoCapableNode);
     /// The connection to the actor's node was lost.
     JANUS_PLAIN_CASE(NodeLost);
+    /// The message was refused, because a mailbox, the store or a link was too far behind to
+    /// complete it by its deadline.
+    JANUS_PLAIN_CASE(Overloaded);
 #undef JANUS_PLAIN_CASE
     /// The actor is waiting for its restart, which is due in `after_ms` milliseconds.
     struct Restarting {
@@ -101,12 +104,13 @@ struct AskError {
         ActiveElsewhere,
         NodeLost,
         StorageFailed,
-        Failed
+        Failed,
+        Overloaded
     };
 
     /// Holds the current case.
     Variant<Timeout, ActorDead, ActorCrashed, Restarting, Unhandled, NoReply, MailboxFull, Deadlock,
-            Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed, Failed>
+            Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed, Failed, Overloaded>
         value;
 
     friend bool operator==(AskError const&, AskError const&) = default;
@@ -120,10 +124,10 @@ struct AskError {
 template <> struct type_info<AskError> {
     static constexpr std::string_view name = "AskError";
     static constexpr bool is_error = true;
-    static constexpr std::array<std::string_view, 14> cases{
+    static constexpr std::array<std::string_view, 15> cases{
         "Timeout",         "ActorDead",   "ActorCrashed",  "Restarting", "Unhandled",
         "NoReply",         "MailboxFull", "Deadlock",      "Cancelled",  "NoCapableNode",
-        "ActiveElsewhere", "NodeLost",    "StorageFailed", "Failed"};
+        "ActiveElsewhere", "NodeLost",    "StorageFailed", "Failed",     "Overloaded"};
 };
 
 } // namespace janus

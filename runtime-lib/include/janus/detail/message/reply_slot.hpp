@@ -56,6 +56,9 @@ struct ReplySlot : Pooled {
     // needs no atomic decrement. That does not hold for `Reply::create`.
     bool is_asked = false;
     bool has_distant_deadline = false; // the deadline was far away when the slot was created
+    // The request measures the wait in its mailbox; see MailboxAdmission. Only the owner of the
+    // request's envelope uses this field.
+    bool is_probe = false;
 
     bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // Returns whether the waiting end no longer wants the reply.
