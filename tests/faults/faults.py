@@ -74,6 +74,10 @@ def run_scenario(scenario, programs, ignores_times):
         print(f"{recovery.seconds:6.1f} s to recover after {recovery.event}")
         if recovery.seconds > recovery.limit and not ignores_times:
             problems.append(f"the recovery took more than {recovery.limit} s: {recovery.event}")
+    for figure in lab.figures:
+        print("  " + figure.text)
+        if not figure.is_acceptable and not ignores_times:
+            problems.append("this figure is not acceptable: " + figure.text)
     try:
         problems += lab.finish()
     except Failure as failure:

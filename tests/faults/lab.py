@@ -40,6 +40,14 @@ class Recovery:
     limit: float
 
 
+@dataclass
+class Figure:
+    """A measurement that depends on the speed of the machine, such as a goodput."""
+
+    text: str
+    is_acceptable: bool
+
+
 class Lab:
     """Runs in the current folder. A method raises a Failure if its expectation is not met."""
 
@@ -48,6 +56,7 @@ class Lab:
         self.database = Database(self.network, settings.standby, settings.pool_mode)
         self.processes = {}
         self.recoveries = []
+        self.figures = []
         self.workload = None
         self._programs = programs
         self._settings = settings
@@ -184,6 +193,9 @@ class Lab:
     def record_recovery(self, event, within):
         """Records the time since `mark`, for a recovery that the caller has just observed."""
         self.recoveries.append(Recovery(event, time.monotonic() - self._fault_time, within))
+
+    def record_figure(self, text, is_acceptable):
+        self.figures.append(Figure(text, is_acceptable))
 
     def expect_no_failed_call(self, except_grain=None):
         """Ends the workload, and requires that all of its calls have succeeded."""

@@ -50,6 +50,11 @@ class Process:
         wait_until(lambda: not self.is_running(), f"{self._process.args} has ended")
         return self._process.returncode
 
+    def memory_mib(self):
+        """Returns the resident memory of the process alone."""
+        pages = int(Path(f"/proc/{self._process.pid}/statm").read_text().split()[1])
+        return pages * os.sysconf("SC_PAGE_SIZE") // 2**20
+
     def signal(self, number):
         """Sends a signal to the process alone."""
         self._process.send_signal(number)

@@ -29,4 +29,4 @@ def scenario(**settings):
     return register
 
 
-from . import failovers, groups, nodes, partitions, sessions, store  # noqa: E402, F401
+from . import failovers, groups, nodes, overload, partitions, sessions, store  # noqa: E402, F401
