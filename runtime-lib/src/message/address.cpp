@@ -16,7 +16,10 @@ bool is_alive(Address address) noexcept
         return address.is_grain() || (is_elsewhere(address) &&
                                       address.cell->runtime->remote_actors->check_alive(address));
     }
-    return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0;
+    // A grain also closes its inbox when it releases the cell, and only the directory can tell that
+    // from a stop.
+    return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0 ||
+           (address.is_grain() && present_address(address, true).cell != nullptr);
 }
 
 Address present_address(Address grain, bool for_message) noexcept

@@ -5,6 +5,7 @@
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/end_marker.hpp"
+#include "message/node_directory.hpp"
 #include "message/receiving.hpp"
 
 namespace janus::detail {
@@ -17,6 +18,13 @@ void post_signal(Address to, std::unique_ptr<Signal> signal) noexcept
         return;
     }
     Cell& cell = *to.cell;
+    // The next occupant of a grain's former cell would pass the signal on only in its own turn, so
+    // that the sender's next message could overtake the signal.
+    if (to.is_grain() && cell.generation.load(std::memory_order_acquire) != to.generation &&
+        !is_elsewhere(to)) {
+        refuse_signal(*signal);
+        return;
+    }
     Signal* first = cell.signals.load(std::memory_order_relaxed);
     do {
         if (first == no_signals) {
