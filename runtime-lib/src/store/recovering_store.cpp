@@ -105,7 +105,7 @@ void RecoveringStore::release(StoreKey key)
 
 void RecoveringStore::stay_on(std::uint64_t timeline)
 {
-    is_recording_ = true;
+    is_recording_ = timeline != 0;
     store_->stay_on(timeline);
 }
 

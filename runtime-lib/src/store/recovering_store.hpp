@@ -30,7 +30,8 @@ public:
     void claim(StoreClaim claim, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
-    // Also starts to remember writes.
+    // Also starts to remember writes, unless the timeline is 0, because such a store has no
+    // standby.
     void stay_on(std::uint64_t timeline) override;
 
     // Blocks all access, switches to `timeline` and writes back what the server lacks. Only one
