@@ -446,7 +446,7 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     drain(cell);
     cell.generation.fetch_add(1, std::memory_order_acq_rel);
     Signal* signal = cell.signals.exchange(no_signals, std::memory_order_acq_rel);
-    while (signal != nullptr) {
+    while (signal != nullptr && signal != no_signals) { // a grain has closed the queue already
         std::unique_ptr<Signal> owned(std::exchange(signal, signal->next));
         refuse_signal(*owned);
     }

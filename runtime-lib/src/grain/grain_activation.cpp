@@ -58,6 +58,9 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
 {
     JANUS_ASSERT(!incarnation_);
     Hibernation& hibernation = *kept;
+    if (route() != nullptr) {
+        route()->resume(std::move(hibernation.route));
+    }
     incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get(), std::move(kept));
     move_into_cell(hibernation, *this);
 }
@@ -174,12 +177,18 @@ bool GrainActivation::try_release()
     bool const is_remembered = reminders.has_alarm() || (session && session->must_be_kept()) ||
                                !listeners.is_empty() || !cold_state.monitors.empty() ||
                                !cold_state.links.empty() || cold_state.crashes;
-    return !is_remembered && (route() == nullptr || route()->try_release()) &&
-           host().try_release(cell());
+    if (is_remembered) {
+        return false;
+    }
+    return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
 }
 
 bool GrainActivation::hibernate()
 {
+    if (route() != nullptr && !route()->may_hibernate()) {
+        incarnation_->idle().postpone_hibernation();
+        return false;
+    }
     return try_to_hibernate(*this, incarnation_->state(), incarnation_->idle().timeout_at());
 }
 

@@ -33,6 +33,25 @@ std::shared_ptr<Call> make_control_call(GrainControl note)
         [note = std::move(note)](Cell& cell) { activation_of(cell).route()->on_control(note); });
 }
 
+// Closes a cell that has neither a message nor a signal. The caller holds the shard's lock, which a
+// sender takes when it finds the cell closed. That sender thus posts to the grain's next cell
+// before it continues, so that its signals and messages keep their order.
+bool try_close(Cell& cell)
+{
+    Signal* no_signal = nullptr;
+    if (!cell.signals.compare_exchange_strong(no_signal, no_signals, std::memory_order_acq_rel,
+                                              std::memory_order_relaxed)) {
+        return false;
+    }
+    std::uintptr_t empty = 0;
+    if (!cell.inbox.compare_exchange_strong(empty, closed, std::memory_order_acq_rel,
+                                            std::memory_order_relaxed)) {
+        cell.signals.store(nullptr, std::memory_order_release);
+        return false;
+    }
+    return true;
+}
+
 } // namespace
 
 GrainTypeRegistration::GrainTypeRegistration(GrainType const& type_)
@@ -76,9 +95,9 @@ GrainHost::~GrainHost()
     runtime_.grain_host = nullptr;
     for (NameTable& shard : shards_) {
         for (NameRecord const* const name : shard.records()) {
-            if (name->activation) {
-                name->activation->cell().generation.store(name->activation->former_generation(),
-                                                          std::memory_order_release);
+            if (auto const* const activation = name->state_as<GrainActivation>()) {
+                activation->cell().generation.store(activation->former_generation(),
+                                                    std::memory_order_release);
             }
         }
     }
@@ -164,36 +183,41 @@ Address GrainHost::find(std::uint32_t generation, bool for_message)
 // Gives the grain a cell if it has none. The caller holds the shard's lock.
 Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
 {
-    if (!name.activation) {
-        Cell& made = cell_of_kind(open_cell(runtime_), *name.type->kind);
-        made.owner.store(Owner::grain, std::memory_order_relaxed);
-        made.phase.store(Phase::inactive, std::memory_order_relaxed);
-        if (name.number == 0) {
-            name.number = made.number.load(std::memory_order_relaxed);
-        }
-        made.number.store(name.number, std::memory_order_relaxed);
-        name.activation = std::make_unique<GrainActivation>(*this, *name.type, name.key, made);
-        made.generation.store(name.generation, std::memory_order_release);
-        cold_state_of(made).grain = name.activation.get();
-        if (name.hibernation) {
-            name.activation->resume(std::move(name.hibernation));
-        }
-        shard.mark_active(name);
-        cells_.fetch_add(1, std::memory_order_relaxed);
-        // The first turn parks the cell, so that a message can wake it.
-        runtime_.ready(made);
+    if (auto const* const activation = name.state_as<GrainActivation>()) {
+        return address_of(activation->cell());
     }
-    return address_of(name.activation->cell());
+    Cell& made = cell_of_kind(open_cell(runtime_), *name.type->kind);
+    made.owner.store(Owner::grain, std::memory_order_relaxed);
+    made.phase.store(Phase::inactive, std::memory_order_relaxed);
+    if (name.number == 0) {
+        name.number = made.number.load(std::memory_order_relaxed);
+    }
+    made.number.store(name.number, std::memory_order_relaxed);
+    auto activation = std::make_unique<GrainActivation>(*this, *name.type, name.key, made);
+    made.generation.store(name.generation, std::memory_order_release);
+    cold_state_of(made).grain = activation.get();
+    if (auto* const hibernation = std::get_if<std::unique_ptr<Hibernation>>(&name.state)) {
+        activation->resume(std::move(*hibernation));
+    } else if (auto* const location = std::get_if<std::unique_ptr<CachedLocation>>(&name.state)) {
+        activation->route()->resume(std::move(*location));
+        --counts_.cached_locations;
+    }
+    name.state = std::move(activation);
+    shard.mark_active(name);
+    counts_.cells.fetch_add(1, std::memory_order_relaxed);
+    // The first turn parks the cell, so that a message can wake it.
+    runtime_.ready(made);
+    return address_of(made);
 }
 
 bool GrainHost::is_under_memory_pressure() noexcept
 {
-    return (cells_.load(std::memory_order_relaxed) > hibernation_threshold ||
+    return (counts_.cells.load(std::memory_order_relaxed) > hibernation_threshold ||
             runtime_.should_inject(Faults::Site::memory_pressure)) &&
            runtime_.observer() == nullptr && !is_stopping();
 }
 
-bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack)
+bool GrainHost::try_release(Cell& cell, std::function<NameRecord::State()> const& pack)
 {
     // An observer may still ask for the cell's counters.
     if (runtime_.observer() != nullptr) {
@@ -204,21 +228,21 @@ bool GrainHost::try_release(Cell& cell, std::function<std::unique_ptr<Hibernatio
     {
         NameTable& shard = shards_[NameTable::shard_of(generation)];
         LockGuard const guard(shard.lock);
-        // A sender that finds the inbox closed takes this lock to look up the grain's next cell.
-        std::uintptr_t empty = 0;
-        if (!cell.inbox.compare_exchange_strong(empty, closed, std::memory_order_acq_rel,
-                                                std::memory_order_relaxed)) {
+        if (!try_close(cell)) {
             return false;
         }
         NameRecord& name = shard.find(generation);
-        activation = std::move(name.activation);
+        activation = std::get<std::unique_ptr<GrainActivation>>(std::exchange(name.state, {}));
         if (pack) {
-            name.hibernation = pack();
+            name.state = pack();
+            if (name.state_as<CachedLocation>() != nullptr) {
+                ++counts_.cached_locations;
+            }
         } else if (!is_stopping()) { // archiving the name would be wasted during shutdown
             shard.mark_inactive(name);
         }
     }
-    cells_.fetch_sub(1, std::memory_order_relaxed);
+    counts_.cells.fetch_sub(1, std::memory_order_relaxed);
     cell.generation.store(activation->former_generation(), std::memory_order_release);
     dispose(cell, ExitReason{});
     return true;
@@ -273,8 +297,8 @@ void GrainHost::for_each_cell(std::function<void(Cell&)> const& visit)
     for (NameTable& shard : shards_) {
         LockGuard const guard(shard.lock);
         for (NameRecord const* const name : shard.records()) {
-            if (name->activation) {
-                visit(name->activation->cell());
+            if (auto const* const activation = name->state_as<GrainActivation>()) {
+                visit(activation->cell());
             }
         }
     }
@@ -286,7 +310,7 @@ std::vector<std::uint32_t> GrainHost::hibernating()
     for (NameTable& shard : shards_) {
         LockGuard const guard(shard.lock);
         for (NameRecord const* const name : shard.records()) {
-            if (name->hibernation) {
+            if (name->state_as<Hibernation>() != nullptr) {
                 found.push_back(name->generation);
             }
         }
@@ -297,6 +321,40 @@ std::vector<std::uint32_t> GrainHost::hibernating()
 void GrainHost::wake_all()
 {
     for_each_cell(&wake);
+}
+
+// Resuming the grains, so that each notices the loss, would take five times their memory.
+void GrainHost::forget_former_member()
+{
+    for (NameTable& shard : shards_) {
+        std::vector<NameRecord::State> forgotten; // destroyed after the lock has been released
+        LockGuard const guard(shard.lock);
+        std::vector<NameRecord*> names;
+        for (NameRecord* const name : shard.records()) {
+            if (auto const* const activation = name->state_as<GrainActivation>()) {
+                wake(activation->cell());
+            } else if (!std::holds_alternative<std::monostate>(name->state)) {
+                names.push_back(name);
+            }
+        }
+        for (NameRecord* const name : names) {
+            if (name->state_as<Hibernation>() != nullptr) {
+                runtime_.metrics.grains.add(-1, name->type->name);
+            } else {
+                --counts_.cached_locations;
+            }
+            forgotten.push_back(std::exchange(name->state, {}));
+            shard.mark_inactive(*name);
+        }
+    }
+}
+
+void GrainHost::inspect(std::uint32_t generation,
+                        std::function<void(NameRecord const&)> const& visit)
+{
+    NameTable& shard = shards_[NameTable::shard_of(generation)];
+    LockGuard const guard(shard.lock);
+    visit(shard.find(generation));
 }
 
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)

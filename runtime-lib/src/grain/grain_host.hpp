@@ -54,9 +54,12 @@ public:
     void accept_transferred(Address grain, OwnedEnvelope message) override;
     // Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
-    // Releases a grain's cell, and must run in that cell's turn. Returns false if a message has
-    // just arrived. For a grain that hibernates, `pack` returns what must be kept.
-    bool try_release(Cell& cell, std::function<std::unique_ptr<Hibernation>()> const& pack = {});
+    /// Wakes every grain's cell, ends the hibernating grains without a hook, and empties the
+    /// location cache. Call it when this node has taken a new member id.
+    void forget_former_member();
+    // Releases a grain's cell, and must run in that cell's turn. Returns false if a message or a
+    // signal has just arrived. `pack` returns the Hibernation or CachedLocation to keep, if any.
+    bool try_release(Cell& cell, std::function<NameRecord::State()> const& pack = {});
     // Returns true if so many grains have a cell that the idle ones should hibernate.
     bool is_under_memory_pressure() noexcept;
     // Opens the store on first use. Throws StoreError.
@@ -90,9 +93,13 @@ public:
 
     /// Calls `visit` for each grain that has a cell. `visit` must not use the host.
     void for_each_cell(std::function<void(Cell&)> const& visit);
-    std::int64_t cell_count() const noexcept { return cells_.load(std::memory_order_relaxed); }
+    std::int64_t cell_count() const noexcept { return counts_.cells.load(); }
     /// Returns the generations of the grains that hibernate.
     std::vector<std::uint32_t> hibernating();
+    std::int64_t cached_location_count() const noexcept { return counts_.cached_locations.load(); }
+    /// Calls `visit` with a grain's record, without giving the grain a cell. `visit` must not use
+    /// the host.
+    void inspect(std::uint32_t generation, std::function<void(NameRecord const&)> const& visit);
 
     Runtime& runtime() { return runtime_; }
     /// Returns the grain types of the program that this node runs.
@@ -109,6 +116,10 @@ private:
         std::string where;
         std::string program;
     };
+    struct Counts {
+        std::atomic<std::int64_t> cells{0};
+        std::atomic<std::int64_t> cached_locations{0};
+    };
 
     Address address_of_name(NameTable& shard, NameRecord& name);
 
@@ -116,7 +127,7 @@ private:
     Stores* const stores_;
     StoreName const store_name_;
     std::atomic<Stage> stage_{Stage::running};
-    std::atomic<std::int64_t> cells_{0};
+    Counts counts_;
     // These two are declared before the grains, which use them until they are destroyed.
     StoreOutage outage_;
     StoreGate store_gate_{runtime_};

@@ -5,6 +5,7 @@
 
 #include <janus/store.hpp>
 
+#include "grain/cached_location.hpp"
 #include "grain/grain_activation.hpp"
 #include "grain/transferred_state.hpp"
 #include "message/grain_directory.hpp"
@@ -16,6 +17,12 @@ inline StoreKey row_of(GrainContext const& grain)
 {
     return {std::string(grain.type().name), grain.key()};
 }
+
+/// What the route of a hibernating grain keeps. Any thread may destroy it.
+class HibernatingRoute {
+public:
+    virtual ~HibernatingRoute() = default;
+};
 
 class GrainRoute {
 public:
@@ -32,11 +39,18 @@ public:
 
     virtual ~GrainRoute() = default;
 
+    // -- Before the cell's first turn, on any thread. These must not call back into the GrainHost.
+    /// Continues as the host of a grain that has hibernated.
+    virtual void resume(std::unique_ptr<HibernatingRoute> kept) = 0;
+    /// Continues with the subscription that an earlier route has cached.
+    virtual void resume(std::unique_ptr<CachedLocation> location) = 0;
+
     // -- While the grain is inactive
     // With `is_wanted`, the grain should be activated even though it has no message.
     virtual Place locate(bool is_wanted) = 0;
-    // Returns true if the route has no state to keep, so that the cell can be released.
-    virtual bool try_release() = 0;
+    /// Releases the cell if the route has nothing to keep, or only a CachedLocation. If it returns
+    /// true, the activation and the route have been destroyed.
+    virtual bool try_release_cell() = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
     virtual bool expects_messages() const = 0;
     /// Returns whether `load` will not need the store. Call it after `locate` has returned `here`.
@@ -54,6 +68,10 @@ public:
     virtual Option<String> destination() const = 0;
     /// Returns whether a migration has begun, for which the grain is deactivating.
     virtual bool is_migrating() const = 0;
+    /// Returns false while a HibernatingRoute cannot hold the route's state, which is temporary.
+    virtual bool may_hibernate() = 0;
+    /// Moves the state out of the route, which must then be destroyed. Requires `may_hibernate`.
+    virtual std::unique_ptr<HibernatingRoute> hibernate() = 0;
 
     // -- At any time
     /// Returns whether no migration and no lookup is in progress.

@@ -10,15 +10,6 @@ namespace janus::detail {
 
 namespace {
 
-// An empty call is enough to resume the grain, which then notices that it has timed out.
-void on_idle_timeout(WheelEntry& timer) noexcept
-{
-    auto const& self = static_cast<Hibernation const&>(timer);
-    if (self.wheel != nullptr) {
-        post_call(present_address({self.cell, self.generation}), make_call([](Cell&) {}));
-    }
-}
-
 // Returns true if nothing refers to this particular cell or keeps state in it.
 bool is_unattached(ColdState const& cold_state)
 {
@@ -34,7 +25,9 @@ bool is_unattached(ColdState const& cold_state)
 
 bool fits_hibernation(GrainContext const& grain, GrainState const& state)
 {
-    return grain.type().hibernates && grain.route() == nullptr && !state.reminders_changed &&
+    // In a cluster, a session stays open for as long as the incarnation holds its replica.
+    bool const holds_replica = grain.type().has_session && grain.route() != nullptr;
+    return grain.type().hibernates && !holds_replica && !state.reminders_changed &&
            state.reminders.is_empty() && state.unknown.is_empty() && state.newer_revision == 0 &&
            grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state);
 }
@@ -43,10 +36,8 @@ bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration tim
 {
     Cell& cell = grain.cell();
     auto kept = std::make_unique<Hibernation>();
-    kept->generation = address_of(cell).generation;
-    kept->action = &on_idle_timeout;
     kept->timeout_at = timeout_at;
-    arm(*kept, cell, timeout_at.millis());
+    kept->start(cell, timeout_at);
     return grain.host().try_release(cell, [&] {
         JANUS_ASSERT(cell.body == state.object);
         current().effects = nullptr;
@@ -55,6 +46,9 @@ bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration tim
         kept->grain.reset(state.object);
         kept->grain->set_activation(nullptr);
         kept->row = std::move(state.row);
+        if (GrainRoute* const route = grain.route()) {
+            kept->route = route->hibernate();
+        }
         return std::move(kept);
     });
 }

@@ -1,23 +1,23 @@
 #pragma once
 // Hibernation saves memory on a node with many idle grains. A hibernating grain is still active,
-// but keeps only its object and what it knows of its row. It has no cell, coroutine or
+// but keeps only its object and what it knows of its row. It has no cell, coroutine, route or
 // GrainActivation. Any message restores those, without running a hook or reading the store
-// (decision 80).
+// (decisions 80 and 162).
 
 #include <memory>
 
-#include <janus/detail/message/timer.hpp>
-
 #include "grain/grain_context.hpp"
+#include "grain/grain_route.hpp"
 #include "grain/grain_state.hpp"
+#include "grain/resume_timer.hpp"
 
 namespace janus::detail {
 
-struct Hibernation : Pooled, Timer { // the timer fires at the idle timeout
-    std::uint32_t generation = 0;
+struct Hibernation : ResumeTimer { // the timer fires at the idle timeout
     std::unique_ptr<Grain> grain;
     KnownRow row;
     Duration timeout_at;
+    std::unique_ptr<HibernatingRoute> route; // null outside a cluster
 };
 
 /// Returns true if a Hibernation can hold all that the grain and its cell need to remember.

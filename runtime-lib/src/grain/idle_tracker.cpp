@@ -19,10 +19,18 @@ constexpr Duration hibernation_retry_delay = milliseconds(1);
 } // namespace
 
 // The grain must not hibernate again at once, because the message that resumed it has yet to
-// arrive.
+// arrive. A grain that is not in regular use waits only briefly, because it may have been resumed
+// for a control message from another node, such as the end of a subscription.
 void IdleTracker::resume(Duration timeout_at)
 {
     idle_since_ = timeout_at - grain_.type().idle_timeout;
+    Duration const now = grain_.now();
+    bool const is_in_regular_use = now - idle_since_ <= max_regular_gap;
+    hibernates_at_ = now + (is_in_regular_use ? max_regular_gap : min_time_to_hibernation);
+}
+
+void IdleTracker::postpone_hibernation()
+{
     hibernates_at_ = grain_.now() + max_regular_gap;
 }
 

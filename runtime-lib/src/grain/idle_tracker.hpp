@@ -37,6 +37,8 @@ public:
     /// Returns `hibernate` if the time for that has come. Otherwise it arms the timer that wakes
     /// the grain for the next decision.
     Activation::Step wait(bool may_hibernate);
+    /// Delays the next step `hibernate` by a second, because the grain cannot hibernate yet.
+    void postpone_hibernation();
 
 private:
     bool has_reached(Duration time) const;

@@ -3,8 +3,11 @@
 // grain by type and key, or by the generation that references carry. It keeps a limited number of
 // inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
 
+#include <variant>
+
 #include <boost/unordered/unordered_flat_set.hpp>
 
+#include "grain/cached_location.hpp"
 #include "grain/grain_activation.hpp"
 #include "grain/hibernation.hpp"
 #include "store/name_archive.hpp"
@@ -12,13 +15,22 @@
 namespace janus::detail {
 
 struct NameRecord : Pooled {
+    /// What this node keeps of the grain beside its name. Only a GrainActivation has a cell.
+    using State = std::variant<std::monostate, std::unique_ptr<GrainActivation>,
+                               std::unique_ptr<Hibernation>, std::unique_ptr<CachedLocation>>;
+
+    /// Returns null unless `state` holds a pointer to a `T`.
+    template <class T> T* state_as() const
+    {
+        auto const* const held = std::get_if<std::unique_ptr<T>>(&state);
+        return held != nullptr ? held->get() : nullptr;
+    }
+
     GrainType const* type;
     std::string key;
     std::uint32_t generation; // shared by all cells that the grain ever has
     std::uint32_t number = 0; // the number in the grain's Pid
-    // At most one of these is set. If both are null, the grain is inactive and has no cell.
-    std::unique_ptr<GrainActivation> activation = {};
-    std::unique_ptr<Hibernation> hibernation = {};
+    State state = {};
 };
 
 class NameTable {

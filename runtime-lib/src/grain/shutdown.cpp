@@ -36,6 +36,7 @@ struct RoundResult {
     std::atomic<bool> is_over{false};
     std::atomic<bool> has_deactivated{false};
     std::atomic<bool> expects_messages{false}; // other nodes may still send some
+    std::atomic<std::int64_t> resumed{0};      // grains that have hibernated and are still active
 };
 
 // All cells share this call. The round is over when the last of them has released it.
@@ -115,15 +116,19 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& tim
     // They are listed first, so that a grain which resumes in between is not missed.
     std::vector<std::uint32_t> const hibernating = host.hibernating();
     host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), round); });
-    std::int64_t const max_cells = host.cell_count() + max_resumed;
+    auto const count_out = make_call([result](Cell&) { --result->resumed; });
     for (std::uint32_t const generation : hibernating) {
-        while (host.cell_count() > max_cells) {
+        while (result->resumed >= max_resumed) {
             if (time_since_start(runtime) >= times.deadline) {
                 return result;
             }
             pause_briefly(runtime);
         }
-        post_call(host.find(generation, false), round);
+        ++result->resumed;
+        post_call(host.find(generation, false), make_call([round, count_out](Cell& cell) {
+                      round->run(cell);
+                      activation_of(cell).notify_when_inactive(address_of(cell), count_out);
+                  }));
     }
     round.reset();
     await_round(host, *result, times);

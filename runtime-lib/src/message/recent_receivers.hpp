@@ -20,8 +20,8 @@ public:
     void add(Address receiver);
     // Records that all held messages have now been sent.
     void note_released();
-    // Returns whether all messages have arrived. Call it and `take` only once the sender is
-    // inactive.
+    // Returns whether all messages have arrived. Call it and `take` only while the sender holds
+    // no message back.
     bool are_reached();
     // Removes and returns the remaining receivers, with one representative for each remote node.
     std::vector<Address> take();

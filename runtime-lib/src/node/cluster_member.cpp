@@ -93,9 +93,11 @@ std::string ClusterMember::describe(NodeId node)
     return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
 }
 
+// Without a holder of the lease, only hibernating grains are left, and these are lost already.
 bool ClusterMember::has_grains()
 {
-    return std::ranges::any_of(placement_.hosted.counts(),
+    return lease_.holder() != 0 &&
+           std::ranges::any_of(placement_.hosted.counts(),
                                [](auto const& count) { return count.second != 0; });
 }
 
@@ -146,7 +148,7 @@ void ClusterMember::update_peers(ViewChange const& change)
     bool const is_new_member = peers_.self() != self;
     if (is_new_member) {
         peers_.begin_as(self);
-        placement_.host.wake_all();
+        placement_.host.forget_former_member();
     }
     for (Member const& member : before.members) {
         // A joining node that the store has forgotten may apply again with the same id.

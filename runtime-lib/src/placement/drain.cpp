@@ -51,7 +51,7 @@ void Drain::request_migrations()
 {
     std::size_t const running = std::min(placement_.migrations.count(), max_concurrent_migrations);
     for (Address const grain :
-         placement_.hosted.next(cursor_, max_concurrent_migrations - running)) {
+         placement_.next_hosted(cursor_, max_concurrent_migrations - running)) {
         post_to_route(grain, [token = WorkCounter::Token(placement_.migrations)](Route& route) {
             route.request_migration(PlacementReason::drain);
         });

@@ -4,34 +4,44 @@
 
 namespace janus::detail {
 
-void HostedGrains::add(Address grain, GrainType const& type)
+void HostedGrains::add(std::uint32_t generation, GrainType const& type)
 {
     LockGuard const guard(lock_);
-    bool const is_new = by_generation_.emplace(grain.generation, grain).second;
-    JANUS_ASSERT(is_new);
+    auto& block = blocks_[generation / block_size];
+    JANUS_ASSERT(!block.test(generation % block_size));
+    block.set(generation % block_size);
     ++counts_[type.name];
 }
 
-void HostedGrains::remove(Address grain, GrainType const& type)
+void HostedGrains::remove(std::uint32_t generation, GrainType const& type)
 {
     LockGuard const guard(lock_);
-    bool const was_hosted = by_generation_.erase(grain.generation) != 0;
-    JANUS_ASSERT(was_hosted);
+    auto const block = blocks_.find(generation / block_size);
+    JANUS_ASSERT(block != blocks_.end() && block->second.test(generation % block_size));
+    if (block->second.reset(generation % block_size).none()) {
+        blocks_.erase(block);
+    }
     --counts_[type.name];
 }
 
-std::vector<Address> HostedGrains::next(std::uint32_t& cursor, std::size_t limit)
+std::vector<std::uint32_t> HostedGrains::next(std::uint32_t& cursor, std::size_t limit)
 {
     LockGuard const guard(lock_);
-    std::vector<Address> found;
-    auto entry = by_generation_.upper_bound(cursor);
-    for (; entry != by_generation_.end() && found.size() < limit; ++entry) {
-        found.push_back(entry->second);
-        cursor = entry->first;
+    std::vector<std::uint32_t> found;
+    for (auto block = blocks_.lower_bound(cursor / block_size); block != blocks_.end(); ++block) {
+        for (std::uint32_t bit = 0; bit < block_size; ++bit) {
+            std::uint32_t const generation = block->first * block_size + bit;
+            if (generation <= cursor || !block->second.test(bit)) {
+                continue;
+            }
+            if (found.size() == limit) {
+                return found;
+            }
+            found.push_back(generation);
+            cursor = generation;
+        }
     }
-    if (entry == by_generation_.end()) {
-        cursor = 0;
-    }
+    cursor = 0;
     return found;
 }
 

@@ -50,22 +50,31 @@ bool holds_resources(GrainActivation const& grain)
 } // namespace
 
 Hosting::Hosting(RouteContext& context, LoadResult row, Option<ExitReason> recent_end)
-    : context_(context), address_(address_of(context.cell())), type_(context.grain.type()),
-      epoch_(row.row.epoch), revision_(row.row.revision),
-      row_(std::make_unique<LoadResult>(std::move(row))), recent_end_(std::move(recent_end))
+    : Hosting(context, std::make_unique<Ownership>(context, row.row))
 {
-    JANUS_ASSERT(row_->row.owner == context_.self);
-    context_.placement.hosted.add(address_, type_);
+    row_ = std::make_unique<LoadResult>(std::move(row));
+    ownership_->recent_end = std::move(recent_end);
 }
 
-Hosting::~Hosting()
+Hosting::Hosting(RouteContext& context, std::unique_ptr<Ownership> ownership)
+    : context_(context), type_(context.grain.type()), ownership_(std::move(ownership))
+{}
+
+bool Hosting::may_hibernate() const
 {
-    context_.placement.hosted.remove(address_, type_);
+    return !migration_ && context_.now() >= paused_until_;
+}
+
+std::unique_ptr<Ownership> Hosting::hibernate()
+{
+    ownership_->subscribers.shrink_to_fit();
+    return std::move(ownership_);
 }
 
 void Hosting::load(StoreKey key, Store::Loaded done)
 {
-    revision_ = std::max(revision_, type_.revision); // any activation may write
+    ownership_->revision =
+        std::max(ownership_->revision, type_.revision); // any activation may write
     Store& store = context_.placement.host.store();
     if (key.type != type_.name) {
         return claim_former_name(store, context_.placement.membership(), key, std::move(done));
@@ -85,35 +94,37 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 
 void Hosting::grant(PendingSubscriber requester)
 {
-    std::erase_if(subscribers_, [this](Subscriber const& subscriber) {
+    std::erase_if(ownership_->subscribers, [this](Subscriber const& subscriber) {
         return context_.is_lost(subscriber.subscription.node);
     });
-    subscribers_.push_back({.subscription = requester.id, .is_watching = requester.is_watching});
+    ownership_->subscribers.push_back(
+        {.subscription = requester.id, .is_watching = requester.is_watching});
     context_.send(requester.id, {.kind = GrainControl::reply,
                                  .node = context_.self,
-                                 .epoch = epoch_,
-                                 .reason = recent_end_});
+                                 .epoch = ownership_->epoch,
+                                 .reason = ownership_->recent_end});
 }
 
 void Hosting::on_release(ExchangeId subscription)
 {
-    std::erase_if(subscribers_, [&](Subscriber const& subscriber) {
+    std::erase_if(ownership_->subscribers, [&](Subscriber const& subscriber) {
         return subscriber.subscription == subscription;
     });
 }
 
 void Hosting::on_watch(ExchangeId subscription)
 {
-    auto const found = std::ranges::find(subscribers_, subscription, &Subscriber::subscription);
-    if (found != subscribers_.end()) {
+    auto const found =
+        std::ranges::find(ownership_->subscribers, subscription, &Subscriber::subscription);
+    if (found != ownership_->subscribers.end()) {
         found->is_watching = true;
     }
 }
 
 void Hosting::revoke_subscriptions()
 {
-    recent_end_ = none;
-    for (Subscriber& subscriber : subscribers_) {
+    ownership_->recent_end = none;
+    for (Subscriber& subscriber : ownership_->subscribers) {
         if (!std::exchange(subscriber.is_revoked, true)) {
             context_.send(subscriber.subscription, {GrainControl::revoke});
         }
@@ -122,7 +133,7 @@ void Hosting::revoke_subscriptions()
 
 bool Hosting::has_subscribers() const
 {
-    return std::ranges::any_of(subscribers_, [this](Subscriber const& subscriber) {
+    return std::ranges::any_of(ownership_->subscribers, [this](Subscriber const& subscriber) {
         return !context_.is_lost(subscriber.subscription.node);
     });
 }
@@ -130,10 +141,10 @@ bool Hosting::has_subscribers() const
 void Hosting::report_end(ExitReason const& reason)
 {
     // Links carry only crashes, so a later deactivation must not hide one.
-    if (!recent_end_ || !recent_end_->is_abnormal()) {
-        recent_end_ = reason;
+    if (!ownership_->recent_end || !ownership_->recent_end->is_abnormal()) {
+        ownership_->recent_end = reason;
     }
-    for (Subscriber& subscriber : subscribers_) {
+    for (Subscriber& subscriber : ownership_->subscribers) {
         if (subscriber.is_watching) {
             context_.send(subscriber.subscription, {.kind = GrainControl::ended, .reason = reason});
             subscriber.is_watching = !reason.is_abnormal(); // see Subscription::on_ended
@@ -152,7 +163,7 @@ void Hosting::request_migration(PlacementReason reason, NodeId target, ExchangeI
 
 bool Hosting::may_rebalance() const
 {
-    return !type_.is_pinned && context_.now() >= rebalanced_from_ &&
+    return !type_.is_pinned && context_.now() >= ownership_->rebalanced_from &&
            (type_.is_movable || !holds_resources(context_.grain));
 }
 
@@ -160,7 +171,7 @@ bool Hosting::may_migrate(PlacementReason reason)
 {
     // A subscriber that has ignored an earlier revocation would make this attempt time out too.
     bool const has_silent_subscriber =
-        std::ranges::any_of(subscribers_, [this](Subscriber const& subscriber) {
+        std::ranges::any_of(ownership_->subscribers, [this](Subscriber const& subscriber) {
             return subscriber.is_revoked && !context_.is_lost(subscriber.subscription.node);
         });
     if (has_silent_subscriber) {
@@ -190,9 +201,10 @@ bool Hosting::try_begin_migration()
     Placement& placement = context_.placement;
     auto const membership = placement.membership();
     if (context_.grain.is_active() && transfers_state(type_)) {
-        revision_ = std::max(revision_, type_.revision); // the target must read the unsaved state
+        ownership_->revision = std::max(ownership_->revision,
+                                        type_.revision); // the target must read the unsaved state
     }
-    HostQuery const query{type_, revision_, migration_->reason, migration_->target};
+    HostQuery const query{type_, ownership_->revision, migration_->reason, migration_->target};
     NodeId const target =
         may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
     // If this node has just lost its member id, the chooser takes that id for another member.
@@ -204,7 +216,8 @@ bool Hosting::try_begin_migration()
     }
     if (migration_->requester.number != 0) {
         Member const* const named = membership->find(query.only);
-        bool const is_too_old = named != nullptr && named->revision_of(type_.name) < revision_;
+        bool const is_too_old =
+            named != nullptr && named->revision_of(type_.name) < ownership_->revision;
         context_.send(
             migration_->requester,
             {.kind = GrainControl::reply, .node = context_.self, .is_target_too_old = is_too_old});
@@ -227,7 +240,7 @@ void Hosting::pause_automatic_migrations()
 
 void Hosting::postpone_rebalancing()
 {
-    rebalanced_from_ = context_.now() + RouteContext::retention_time;
+    ownership_->rebalanced_from = context_.now() + RouteContext::retention_time;
 }
 
 } // namespace janus::detail

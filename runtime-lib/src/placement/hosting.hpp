@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "placement/route_context.hpp"
+#include "placement/ownership.hpp"
 
 namespace janus::detail {
 
@@ -25,11 +25,12 @@ class Hosting {
 public:
     /// `row` must name this node as its owner. See `recent_end` for the last parameter.
     Hosting(RouteContext& context, LoadResult row, Option<ExitReason> recent_end);
-    ~Hosting();
+    /// Continues after the grain has hibernated.
+    Hosting(RouteContext& context, std::unique_ptr<Ownership> ownership);
     Hosting(Hosting const&) = delete;
     Hosting& operator=(Hosting const&) = delete;
 
-    std::uint64_t epoch() const { return epoch_; }
+    std::uint64_t epoch() const { return ownership_->epoch; }
     /// See GrainRoute::has_row.
     bool has_row() const { return row_ != nullptr; }
     /// See GrainRoute::load.
@@ -37,7 +38,11 @@ public:
     /// Returns whether the row has turned out to belong to another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
     /// Returns whether a newer revision of the program has written the row.
-    bool has_newer_row() const { return revision_ > type_.revision; }
+    bool has_newer_row() const { return ownership_->revision > type_.revision; }
+    /// Returns false while the Ownership alone would not be enough to continue.
+    bool may_hibernate() const;
+    /// Moves the Ownership out of this object, which must then be destroyed.
+    std::unique_ptr<Ownership> hibernate();
 
     // -- Subscribers
 
@@ -52,7 +57,7 @@ public:
     void report_end(ExitReason const& reason);
     /// Returns the reason of an activation's end that a watcher may have missed because its
     /// subscription was revoked, or nothing if no activation has ended since that revocation.
-    Option<ExitReason> const& recent_end() const { return recent_end_; }
+    Option<ExitReason> const& recent_end() const { return ownership_->recent_end; }
 
     // -- Migration
 
@@ -72,28 +77,18 @@ public:
     void postpone_rebalancing();
 
 private:
-    struct Subscriber {
-        ExchangeId subscription;
-        bool is_watching = false;
-        bool is_revoked = false;
-    };
+    using Subscriber = Ownership::Subscriber;
 
     bool may_rebalance() const;
     bool may_migrate(PlacementReason reason);
 
     RouteContext& context_;
-    // The destructor needs these two, and runs after the cell has been released.
-    Address const address_;
     GrainType const& type_;
-    std::uint64_t const epoch_;
-    std::uint32_t revision_;          // the highest revision that the row can have
+    std::unique_ptr<Ownership> ownership_;
     std::unique_ptr<LoadResult> row_; // kept until the first activation
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
-    std::vector<Subscriber> subscribers_;
-    Option<ExitReason> recent_end_;
     std::unique_ptr<Migration> migration_;
-    Duration paused_until_;    // for automatic migrations
-    Duration rebalanced_from_; // rebalancing leaves the grain alone before this time
+    Duration paused_until_; // for automatic migrations
 };
 
 } // namespace janus::detail

@@ -47,4 +47,13 @@ bool Placement::has_been_active_as(NodeId id)
     return active_ids_.contains(id);
 }
 
+std::vector<Address> Placement::next_hosted(std::uint32_t& cursor, std::size_t limit)
+{
+    std::vector<Address> grains;
+    for (std::uint32_t const generation : hosted.next(cursor, limit)) {
+        grains.push_back(host.find(generation, false));
+    }
+    return grains;
+}
+
 } // namespace janus::detail

@@ -27,6 +27,8 @@ public:
     void set_membership(MembershipView membership);
     /// Returns whether this node has been an active member under the id, and so could host grains.
     bool has_been_active_as(NodeId id);
+    /// Like `HostedGrains::next`, but returns addresses, for which hibernating grains are resumed.
+    std::vector<Address> next_hosted(std::uint32_t& cursor, std::size_t limit);
 
     GrainHost& host;
     Peers& peers;
@@ -36,6 +38,8 @@ public:
     HostedGrains hosted;
     /// Counts the migrations of which this node is the source or the target.
     WorkCounter migrations;
+    /// Limits the location cache to about 50 MB. Only simulations may change it.
+    std::int64_t max_cached_locations = 262'144;
     std::atomic<bool> is_draining{false};
     /// Set at the end of a drain. From then on no other node may send to a grain on this one.
     std::atomic<bool> is_leaving{false};

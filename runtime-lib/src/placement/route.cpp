@@ -72,6 +72,7 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Protocol>& proto
 
 GrainRoute::Place Route::locate(bool is_wanted)
 {
+    resumed_from_.reset();
     context_.is_activation_wanted = is_wanted;
     std::optional<Place> place;
     while (!place) {
@@ -161,32 +162,6 @@ bool Route::try_reset()
         return false; // other nodes may send to this node until it rejoins, which wakes the cell
     }
     context_.self = member;
-    return true;
-}
-
-bool Route::try_release()
-{
-    if (!is_settled() || context_.is_needed()) {
-        return false;
-    }
-    if (!context_.receivers.are_reached()) {
-        context_.wake_within(milliseconds(RecentReceivers::max_transit_ms));
-        return false;
-    }
-    if (std::holds_alternative<Unlocated>(state_)) {
-        return true;
-    }
-    Hosting const* const here = state_as<Hosting>();
-    if (context_.now() < context_.retain_until || (here != nullptr && here->has_subscribers())) {
-        context_.wake_within(RouteContext::retention_time);
-        return false;
-    }
-    if (here != nullptr) {
-        context_.placement.host.release(row_of(grain()));
-    } else {
-        std::get<Subscription>(state_).release(context_);
-    }
-    state_ = Unlocated{};
     return true;
 }
 

@@ -15,8 +15,10 @@ class Route final : public GrainRoute {
 public:
     Route(Placement& placement, GrainActivation& grain) : context_(placement, grain) {}
 
+    void resume(std::unique_ptr<HibernatingRoute> kept) override;
+    void resume(std::unique_ptr<CachedLocation> location) override;
     Place locate(bool is_wanted) override;
-    bool try_release() override;
+    bool try_release_cell() override;
     bool expects_messages() const override;
     bool has_row() const override { return active_hosting().has_row(); }
     void load(StoreKey key, Store::Loaded done) override;
@@ -24,6 +26,8 @@ public:
     bool try_begin_migration() override;
     Option<String> destination() const override;
     bool is_migrating() const override { return active_hosting().is_migrating(); }
+    bool may_hibernate() override;
+    std::unique_ptr<HibernatingRoute> hibernate() override;
     RecentReceivers& receivers() override { return context_.receivers; }
     std::unique_ptr<TransferredState>& transferred_state() override { return context_.state; }
     bool is_settled() const override;
@@ -63,6 +67,8 @@ private:
     template <class Protocol> std::optional<Place> advance(std::unique_ptr<Protocol>& protocol);
     // Resets a lost route. Returns false while other nodes may still send to this node.
     bool try_reset();
+    // Implements `try_release_cell` for a subscription that has not expired.
+    bool try_release_cell(Subscription const& subscription);
 
     // Does the work that waits for the host, on the host.
     void serve(Hosting& hosting);
@@ -79,6 +85,8 @@ private:
 
     RouteContext context_;
     State state_;
+    std::unique_ptr<CachedLocation> resumed_from_; // kept until the first turn; see ResumeTimer
+    Duration resumed_at_;
 };
 
 /// Runs `work(route)` in the grain's turn. It may be called on any thread.

@@ -10,6 +10,25 @@
 
 namespace janus::detail {
 
+Subscription::Subscription(RouteContext const& context, CachedLocation const& location)
+    : host_(address_of(context.cell())), epoch_(location.epoch), is_watching_(location.is_watching)
+{
+    host_.cell = location.peer;
+    id_ = {context.placement.peers.home_of(host_), location.subscription};
+}
+
+std::unique_ptr<CachedLocation> Subscription::to_cached(RouteContext const& context) const
+{
+    auto location = std::make_unique<CachedLocation>();
+    location->peer = host_.cell;
+    location->subscriber = context.self;
+    location->subscription = id_.number;
+    location->epoch = epoch_;
+    location->is_watching = is_watching_;
+    location->start(context.cell(), context.retain_until);
+    return location;
+}
+
 bool Subscription::forward(RouteContext& context)
 {
     // Watchers learn this late of a lost host, which is little beside the time to detect the loss.

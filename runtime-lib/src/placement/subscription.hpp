@@ -13,6 +13,9 @@ public:
         : id_(id), host_(host), epoch_(epoch)
     {}
 
+    /// Continues the subscription in `location`.
+    Subscription(RouteContext const& context, CachedLocation const& location);
+
     ExchangeId id() const { return id_; }
     std::uint64_t epoch() const { return epoch_; }
     bool is_host_lost() const { return is_node_lost(host_); }
@@ -24,6 +27,8 @@ public:
     void on_ended(ExitReason const& reason);
     /// Returns the subscription to the host, after all messages that were forwarded.
     void release(RouteContext& context) const;
+    /// Returns the subscription in the form that needs no cell, with its timer armed.
+    std::unique_ptr<CachedLocation> to_cached(RouteContext const& context) const;
     /// Notifies the local monitors and links that the host is gone.
     void report_lost_host(RouteContext& context) const;
 

@@ -76,7 +76,7 @@ void Leveller::level()
     own = std::min(own, counts[self]);
     for (auto const& [node, count] : plan_levelling(counts, self, own)) {
         for (Address const grain :
-             placement_.hosted.next(cursor_, static_cast<std::size_t>(count))) {
+             placement_.next_hosted(cursor_, static_cast<std::size_t>(count))) {
             if (!balancer_.is_responsible_for(grain)) {
                 post_to_route(grain, [target = node](Route& route) {
                     route.request_migration(PlacementReason::rebalance, target);

@@ -95,7 +95,7 @@ std::string migrate_grains(World& world, SeededRandom& random)
 {
     std::size_t const from = any_node(world, random);
     std::uint32_t cursor = 0;
-    for (Address const grain : world.member(from).placement().hosted.next(cursor, 100)) {
+    for (Address const grain : world.member(from).placement().next_hosted(cursor, 100)) {
         post_to_route(grain, [target = world.peers(any_node(world, random)).self()](Route& route) {
             route.request_migration(PlacementReason::requested, target);
         });

@@ -111,6 +111,24 @@ std::string orphaned_child(Peers& node)
     return found;
 }
 
+// Returns the rows and the names of some of the grains that the node believes to be its own. A
+// hibernating grain always counts, because it must have been dropped if the node has lost it.
+std::map<StoreKey, std::string> hosted_grains(Placement& node)
+{
+    std::map<StoreKey, std::string> grains;
+    std::uint32_t cursor = 0;
+    for (std::uint32_t const generation : node.hosted.next(cursor, 100)) {
+        node.host.inspect(generation, [&](NameRecord const& name) {
+            auto const* const activation = name.state_as<GrainActivation>();
+            if (activation == nullptr || !activation->route()->is_lost()) {
+                grains[{std::string(name.type->name), name.key}] =
+                    std::string(shown_name(name.type->name)) + name.type->key_text(name.key);
+            }
+        });
+    }
+    return grains;
+}
+
 std::string on_node(Peers const& node, std::string const& violation)
 {
     return fmt::format("node {}: {}", node.self(), violation);
@@ -133,13 +151,10 @@ std::string violated_invariant(std::span<Peers* const> nodes)
 
 std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows)
 {
-    std::uint32_t cursor = 0;
-    for (Address const address : node.hosted.next(cursor, 100)) {
-        GrainActivation const& grain = activation_of(*address.cell);
-        auto const row = rows.find(row_of(grain));
-        if (!grain.route()->is_lost() &&
-            (row == rows.end() || row->second.owner != node.lease.holder())) {
-            return fmt::format("{} is active on a node that does not own its row", grain.text());
+    for (auto const& [key, text] : hosted_grains(node)) {
+        auto const row = rows.find(key);
+        if (row == rows.end() || row->second.owner != node.lease.holder()) {
+            return fmt::format("{} is active on a node that does not own its row", text);
         }
     }
     return {};
@@ -147,11 +162,9 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
 
 std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
 {
-    std::uint32_t cursor = 0;
-    for (Address const address : node.hosted.next(cursor, 100)) {
-        GrainActivation const& grain = activation_of(*address.cell);
-        if (!grain.route()->is_lost() && !served.insert(row_of(grain)).second) {
-            return fmt::format("{} is active on two nodes that hold a lease", grain.text());
+    for (auto const& [key, text] : hosted_grains(node)) {
+        if (!served.insert(key).second) {
+            return fmt::format("{} is active on two nodes that hold a lease", text);
         }
     }
     return {};

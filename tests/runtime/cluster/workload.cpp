@@ -176,6 +176,9 @@ private:
         if (node == 0) {
             start(set_reminder());
         }
+        if (node % 2 == 1) { // these nodes also release subscriptions early
+            world_.member(node).placement().max_cached_locations = 2;
+        }
         if (is_quiet_ && node % 3 != 1) {
             return;
         }

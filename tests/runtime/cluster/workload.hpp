@@ -47,6 +47,7 @@ std::string run_workload(std::uint64_t seed, std::optional<janus::detail::Plante
 template <> struct janus::actor_traits<world_test::Tally> {
     using message = wire_sample::PortMsg;
     using key = std::tuple<std::int64_t>;
+    static constexpr bool hibernates = true;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"abacus"};
     static constexpr std::string_view name = "world_test.Tally";
 };

@@ -18,7 +18,7 @@ void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& wr
 // A read-only turn needs a marker too, because it may reveal what earlier turns have written.
 void CommitCheck::takes(GrainActivation& grain)
 {
-    if (auto const known = grains_.find(&grain);
+    if (auto const known = grains_.find(key_of(grain));
         known != grains_.end() && !known->second->open.empty()) {
         mark(grain, known->second);
     }
@@ -26,7 +26,7 @@ void CommitCheck::takes(GrainActivation& grain)
 
 void CommitCheck::writes(GrainActivation& grain, std::uint64_t write_id)
 {
-    std::shared_ptr<Writes>& writes = grains_[&grain];
+    std::shared_ptr<Writes>& writes = grains_[key_of(grain)];
     if (writes == nullptr) {
         writes = std::make_shared<Writes>(Writes{grain.text()});
     }

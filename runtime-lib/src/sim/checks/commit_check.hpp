@@ -15,7 +15,7 @@ class CommitCheck {
 public:
     explicit CommitCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    void wakes(GrainActivation& grain) { grains_.erase(&grain); }
+    void wakes(GrainActivation& grain) { grains_.erase(key_of(grain)); }
     void takes(GrainActivation& grain);
     void writes(GrainActivation& grain, std::uint64_t write_id);
     // The store calls this when a write is durable, including the earlier writes merged into it.
@@ -34,10 +34,17 @@ private:
         std::uint64_t number;
     };
 
+    // A grain that hibernates keeps its generation, but not its GrainActivation.
+    using Key = std::pair<Runtime const*, std::uint32_t>;
+    static Key key_of(GrainActivation const& grain)
+    {
+        return {&grain.runtime(), address_of(grain.cell()).generation};
+    }
+
     void mark(GrainActivation& grain, std::shared_ptr<Writes> const& writes);
 
     Verdict& verdict_;
-    std::unordered_map<GrainActivation const*, std::shared_ptr<Writes>> grains_;
+    std::map<Key, std::shared_ptr<Writes>> grains_;
     std::unordered_map<std::uint64_t, Write> open_; // by id
 };
 
