@@ -64,7 +64,6 @@ struct Referee {
     void on_activation(std::int64_t key, std::int64_t count)
     {
         watch_membership();
-        hosts[key] = janus::cluster::here().to_std();
         if (auto const entry = departures.extract(key)) {
             bool const is_excused = has_fault("failover") ||
                                     (!is_calm && view_changed_at > entry.mapped().time - margin);
@@ -101,6 +100,8 @@ public:
             PortMsg& message = co_await inbox.next();
             auto request = std::move(janus::as<PortMsg::Count>(message));
             ++count_;
+            // A suspended node can finish an activation after it was evicted, but gets no messages.
+            referee.hosts[key_] = janus::cluster::here().to_std();
             if (key_ % seats != 0) {
                 referee.expect(request.by == count_ || !referee.is_calm,
                                "a message was lost or has overtaken another");
@@ -180,7 +181,9 @@ public:
         referee = {};
         referee.sim = &sim_;
         referee.is_calm = is_calm_;
-        world_.executor().load_factor = 200; // the rooms then need about one core
+        // The rooms then need about one core, so that no node that has its share of them falls
+        // below `negligible_load`, where it would stop giving grains away.
+        world_.executor().load_factor = 500;
         auto const schedule = janus::detail::plan_faults(world_.settings().faults, seed);
         last_fault_ = referee.now() + (schedule.empty() ? Duration() : schedule.back().time);
     }
@@ -250,6 +253,10 @@ private:
     // Returns why the rooms have not come to rest, or an empty string.
     std::string unrest() const
     {
+        // A grain that is deactivated between two messages may be placed anew at any time.
+        if (referee.has_fault("deactivate")) {
+            return {};
+        }
         if (referee.now() - referee.migrated_at < janus::seconds(15)) {
             return "grains keep migrating";
         }
