@@ -56,5 +56,9 @@ TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[
     CHECK(again.ask_blocking(AccountMsg::Balance{}, janus::seconds(60)).unwrap() == 111);
     CHECK(count(log, "limit on file sizes") == 1);
     CHECK(count(log, "Account(\"ann\") is the first to wait") == 1);
+    // Until the outage is known, the stalled mailbox may refuse asks with Overloaded.
+    auto const overloads = count(log, "overload: asks to Account(\"ann\")");
+    CHECK(overloads <= 1);
+    CHECK(count(log, "Account(\"ann\")") == 1 + overloads);
     CHECK(count(log, "works again") == 1);
 }
