@@ -91,7 +91,8 @@ void GrainSession::restore(Grain& object)
                     grain_.type().name, reader.reason()));
 }
 
-// Only a grain outside a cluster hibernates, and only when all of its changes are committed.
+// A grain with a session hibernates only outside a cluster (see `fits_hibernation`), and only when
+// all of its changes are committed.
 void GrainSession::resume(Grain& object)
 {
     use_local_replica();
