@@ -207,6 +207,23 @@ TEST_CASE("lookups and loads are cancelled when their callers give up", "[overlo
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a limited number of grains wait for the store, whatever the timeout", "[overload]")
+{
+    constexpr std::int64_t limit = janus::detail::StoreGate::max_waiting_grains;
+    LoadGenerator sim(1);
+    sim.world.store().cut(0, seconds(3), ModelStore::Reach::ignored);
+    Outcomes const& calls = sim.repeat({sim.new_keys(), seconds(2)}, limit + 1'000, {});
+    sim.run_for(milliseconds(500));
+
+    CHECK(sim.host().store_gate().waiting_count() == limit);
+    CHECK(calls.count("Overloaded") == 1'000 - 256); // the others have sent their requests
+    CHECK(sim.logged("50000 grains are waiting for the store") == 1);
+    sim.run_for(seconds(5));
+    CHECK(sim.host().store_gate().waiting_count() == 0);
+    CHECK(Meter::turns == 0);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a mailbox that is stalled by an outage refuses with StorageFailed", "[overload]")
 {
     LoadGenerator sim(1);
