@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures a durable counter behind HTTP. `./dev bench service` calls this script. The parts are
-# the scripts in service/: peers, cluster and overload. Without a PART, all of them run.
+# the scripts in service/: peers, cluster, overload and memory. Without a PART, all of them run.
+# The part million, which is a long form of memory, runs only if it is named.
 #   service.sh BUILD [--against OLDER] [--rounds N] [--json FILE] [--svg FILE] [PART...]
 set -euo pipefail
 
@@ -12,14 +13,18 @@ while (($# > 0)); do
     --against | --rounds) options+=("$1" "${2:-}") && shift ;;
     --json) : >"${2:-}" && options+=("$1" "$2") && shift ;;
     --svg) export SVG=${2:-} && shift ;;
-    peers | cluster | overload) parts+=("$1") ;;
+    peers | cluster | overload | memory | million) parts+=("$1") ;;
     *) echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2 ;;
     esac
     shift || break
 done
-((${#parts[@]} > 0)) || parts=(peers cluster overload)
+((${#parts[@]} > 0)) || parts=(peers cluster overload memory)
 
 for part in "${parts[@]}"; do
-    bash "$here/service/$part.sh" "$build" "${options[@]}"
+    if [[ $part == million ]]; then
+        bash "$here/service/memory.sh" "$build" "${options[@]}" --million
+    else
+        bash "$here/service/$part.sh" "$build" "${options[@]}"
+    fi
     echo
 done
