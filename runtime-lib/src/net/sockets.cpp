@@ -19,7 +19,7 @@ namespace {
 template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
 {
     if (EffectBuffer* const effects = current().effects; effects != nullptr && outbox) {
-        effects->hold_reply(*new AfterCommit([outbox, work] { work(*outbox); }));
+        effects->hold_sending(*new AfterCommit([outbox, work] { work(*outbox); }));
     } else if (outbox) {
         work(*outbox);
     }
