@@ -17,6 +17,10 @@ public:
 
     void ask(String const& group, bool wants_keys, Reply<GroupList> reply)
     {
+        // All queries have the same timeout, so the oldest are the first to be abandoned.
+        while (!open_.empty() && open_.begin()->second.reply.reply_slot()->is_abandoned()) {
+            open_.erase(open_.begin());
+        }
         GroupQuery const query{group, ++last_number_, wants_keys};
         NodeId const home = sender_.home_of(group);
         open_.emplace(query.number, Open{query, home, std::move(reply)});
