@@ -89,9 +89,11 @@ run test --sim --nodes 3 --seeds 3 --faults yield,wake,late "$here/cluster.jan"
 expect_code 0
 [[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
 
-run test --sim --nodes 3 --seeds 3 --faults yield,wake,late "$here/rebalancing.jan"
-expect_code 0
-[[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
+for program in rebalancing groups; do
+    run test --sim --nodes 3 --seeds 3 --faults yield,wake,late "$here/$program.jan"
+    expect_code 0
+    [[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
+done
 
 # One program has a grain and its renamed successor (`@was`). The successor must not release the
 # other grain's row.
