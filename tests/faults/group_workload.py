@@ -73,6 +73,15 @@ class GroupWorkload:
         self._await_presence(nodes)
         self._lab.record_recovery(f"{event} (presence)", within)
 
+    def await_more_items(self, node):
+        """Waits until the node's member of every group has heard a further event."""
+        for group in GROUPS:
+            expected = len(self._read(node, group, "heard")) + 1
+            wait_until(
+                lambda: len(self._read(node, group, "heard")) >= expected,
+                f"{node} hears more items in {group}",
+            )
+
     def finish(self, publishers, members):
         """Ends the workload. The members must have been in the groups since its beginning."""
         self._is_stopping = True

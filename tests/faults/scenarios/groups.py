@@ -1,7 +1,5 @@
 """Groups keep their order and their presence while nodes come and go."""
 
-from time import sleep
-
 from group_workload import GroupWorkload
 
 from . import scenario
@@ -31,7 +29,7 @@ def groups_survive_an_eviction(lab):
     lab.process("b").resume()
     lab.mark()
     groups.expect_presence("abc", "it continues", within=8)
-    sleep(1)  # so that the members on b hear more items
+    groups.await_more_items("b")
     groups.finish(publishers="ac", members="abc")
 
 
@@ -39,9 +37,9 @@ def groups_survive_an_eviction(lab):
 def groups_survive_a_drain(lab):
     """A node with members and homes of groups drains."""
     groups = GroupWorkload(lab, "abc")
-    sleep(1)  # so that items are heard before the drain
+    groups.await_more_items("b")
     lab.expect(lab.drain("b") == [0], "the node has ended with an error")
     lab.mark()
     groups.expect_presence("ac", "a node drains", within=3)
-    sleep(1)
+    groups.await_more_items("a")
     groups.finish(publishers="ac", members="ac")
