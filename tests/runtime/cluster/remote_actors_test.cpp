@@ -309,6 +309,23 @@ TEST_CASE("remote actors: a drain restarts a child elsewhere, and loses no messa
     site.check_end();
 }
 
+TEST_CASE("remote actors: a transient child survives a group restart during a drain", "[cluster]")
+{
+    Site site(3);
+    site.start({worker_on(NodeChoice::other(), "a").restart(janus::Restart::transient),
+                worker_on(NodeChoice::named("node-1"), "b")},
+               5, janus::Strategy::one_for_all);
+    std::size_t const host = site.host_of("a");
+    site.tell(site.child("a"), Worker::pause);
+    site.world.drain(host);
+    site.world.run_for(janus::milliseconds(500));
+    site.tell(site.child("b"), Worker::crash);
+    site.world.run_for(seconds(10));
+    REQUIRE(site.ask(site.child("a")) == "ok");
+    CHECK(site.host_of("a") != host);
+    site.check_end();
+}
+
 TEST_CASE("remote actors: a child ends with its supervisor's node", "[cluster]")
 {
     Site site(3);
