@@ -174,7 +174,7 @@ void ModelStore::written(ModelServer const& server, StoreWrite const& write, Nod
         return;
     }
     check_.on_write(server, write, writer, replication);
-    observers_.stored(write.write_id);
+    observers_.stored(write);
 }
 
 TableResult ModelStore::exchange(std::size_t node, TableRequest const& request)

@@ -29,8 +29,8 @@ public:
     };
     struct Observers {
         std::function<void(std::string)> violated;
-        std::function<void()> exchanged;                    ///< after a membership transaction
-        std::function<void(std::uint64_t write_id)> stored; ///< once it may be acknowledged
+        std::function<void()> exchanged;               ///< after a membership transaction
+        std::function<void(StoreWrite const&)> stored; ///< once it may be acknowledged
     };
     /// Says how long one session takes for a batch, which is the sum of these times. A batch holds
     /// the requests that were waiting when it began, but at most 256.

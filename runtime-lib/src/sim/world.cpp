@@ -66,7 +66,11 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
              {.violated =
                   [this](std::string what) { check_.verdict.record_violation(std::move(what)); },
               .exchanged = [this] { check_.on_heartbeat(); },
-              .stored = [this](std::uint64_t write_id) { check_.checks.commits.stored(write_id); }},
+              .stored =
+                  [this](StoreWrite const& write) {
+                      check_.checks.commits.stored(write.write_id);
+                      check_.checks.sessions.stored(write);
+                  }},
              replication_for(settings_, seed))
 {
     sockets_.stalls = settings_.faults.chosen_by(seed).has("net");

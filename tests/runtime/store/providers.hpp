@@ -43,7 +43,7 @@ struct ModelProvider : LosesAnswers {
                                     1,
                                     {.violated = [](std::string const& what) { FAIL_CHECK(what); },
                                      .exchanged = [] {},
-                                     .stored = [](std::uint64_t) {}}};
+                                     .stored = [](auto const&) {}}};
     std::size_t nodes = 0;
 
     std::unique_ptr<janus::Store> open()

@@ -1,5 +1,6 @@
 #include "sim/checks/session_check.hpp"
 
+#include "grain/schemas.hpp"
 #include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "node/cluster_member.hpp"
@@ -72,7 +73,8 @@ void SessionCheck::check_copies(std::string const& key, NodeId host, std::uint64
     bool is_kept = location.primary == host;
     for (std::size_t const number : world->living()) {
         ClusterMember& member = world->member(number);
-        if (member.member_id() == location.primary || member.member_id() == location.backup) {
+        NodeId const id = member.member_id(); // 0 while the node is joining, like a missing backup
+        if (id != 0 && (id == location.primary || id == location.backup)) {
             SessionService* const service = member.sessions().service();
             SessionCopy const* const copy =
                 service != nullptr ? service->copies().find(key, location.copy) : nullptr;
@@ -96,6 +98,23 @@ void SessionCheck::loses(std::string const& key, NodeId primary, NodeId backup)
     if (membership.is_live(primary) || membership.is_live(backup)) {
         verdict_.record_violation(history.grain +
                                   " has lost its session, although a member should have a copy");
+    }
+}
+
+// A node that erases the row of a lost session may end before it can call `loses`.
+void SessionCheck::stored(StoreWrite const& write)
+{
+    if (!is_enabled() || write.key.type != session_row_type) {
+        return;
+    }
+    History& history = histories_[write.key.key];
+    if (write.erase) {
+        MembershipView const& membership = world->store().membership();
+        history.is_lost = history.is_lost || (!membership.is_live(history.primary) &&
+                                              !membership.is_live(history.backup));
+    } else if (Option<CopyLocation> const location = decode<CopyLocation>(write.bytes)) {
+        history.primary = location->primary;
+        history.backup = location->backup;
     }
 }
 

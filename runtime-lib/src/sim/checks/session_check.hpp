@@ -6,6 +6,9 @@
 
 #include <map>
 
+#include <janus/store.hpp>
+
+#include "message/node_directory.hpp"
 #include "sim/checks/verdict.hpp"
 
 namespace janus::detail {
@@ -19,6 +22,7 @@ public:
     void restores(GrainActivation& grain, std::string_view bytes);
     void changes(GrainActivation& grain, std::string_view bytes);
     void loses(std::string const& key, NodeId primary, NodeId backup);
+    void stored(StoreWrite const& write);
 
     World* world = nullptr; ///< Nothing is checked until it is set.
 
@@ -32,6 +36,8 @@ private:
         std::uint64_t activations = 0;
         Duration used_at;
         bool is_lost = false;
+        NodeId primary = 0; // this node and the backup are those that the row names
+        NodeId backup = 0;
 
         bool includes(std::string_view bytes, std::uint64_t change) const;
     };

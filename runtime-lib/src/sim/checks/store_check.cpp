@@ -9,14 +9,17 @@ namespace janus::detail {
 void StoreCheck::on_write(ModelServer const& server, StoreWrite const& write, NodeId writer,
                           Replication replication)
 {
-    LastWrite const last = std::exchange(
-        last_writes_[write.key], {write.expect_etag + 1, write.epoch, writer, server.timeline});
+    LastWrite const last =
+        std::exchange(last_writes_[write.key], {write.expect_etag + 1, write.epoch, writer,
+                                                server.timeline, write.write_id});
     bool const cannot_be_lost =
         last.timeline == server.timeline || replication == Replication::synchronous;
     if (cannot_be_lost && write.epoch < last.epoch) {
         violated_("the epoch of a row has decreased");
     }
-    if (write.expect_etag < last.etag &&
+    // A writer that has never learned the outcome of a lost write sends that write again.
+    bool const is_repeated = !cannot_be_lost && write.write_id == last.write_id;
+    if (write.expect_etag < last.etag && !is_repeated &&
         (cannot_be_lost || server.table.membership.is_live(last.writer))) {
         violated_("an acknowledged write is overwritten");
     }

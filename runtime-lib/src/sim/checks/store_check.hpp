@@ -26,6 +26,7 @@ private:
         std::uint64_t epoch = 0;
         NodeId writer = 0;
         std::uint64_t timeline = 0;
+        std::uint64_t write_id = 0;
     };
 
     std::function<void(std::string)> const& violated_;
