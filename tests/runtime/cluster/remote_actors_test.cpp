@@ -326,6 +326,11 @@ TEST_CASE("remote actors: a transient child survives a group restart during a dr
     site.check_end();
 }
 
+TEST_CASE("remote actors: a drain's stale stop request does not end a child for good", "[cluster]")
+{
+    CHECK(run_remote_children(3446) == "");
+}
+
 TEST_CASE("remote actors: a child ends with its supervisor's node", "[cluster]")
 {
     Site site(3);
