@@ -8,7 +8,7 @@ namespace janus::detail {
 
 namespace {
 
-// Fewer requests are no overload, however slow they are.
+// Fewer requests do not count as overload, however slow they are.
 constexpr std::uint64_t min_store_backlog = 8;
 // A round covers at most one full batch of a database store, so that a change is noticed soon.
 constexpr std::uint64_t max_round_requests = 256;

@@ -29,7 +29,7 @@ void LinkLoad::update()
 
 bool LinkLoad::admit(ReplySlot const& request, std::size_t held_bytes)
 {
-    // Fewer bytes are no overload. If they wait for long, the link is down, and may soon be back.
+    // Fewer bytes do not count as overload. If they wait long, the link is down and may recover.
     constexpr std::size_t min_backlog = std::size_t{64} << 10;
     std::size_t const backlog = link_.unacked_bytes() + held_bytes;
     if (backlog < min_backlog || !predictor_.is_in_round()) {

@@ -253,7 +253,7 @@ private:
     // Returns why the rooms have not come to rest, or an empty string.
     std::string unrest() const
     {
-        // A grain that is deactivated between two messages may be placed anew at any time.
+        // A grain that is deactivated between two messages may be activated on any node.
         if (referee.has_fault("deactivate")) {
             return {};
         }
