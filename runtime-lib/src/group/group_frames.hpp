@@ -42,10 +42,12 @@ struct Publication {
 struct GroupCandidates {
     static constexpr FrameKind kind = FrameKind::group_candidates;
     List<NodeId> nodes{};
+    std::uint64_t version = 0; ///< of the sender's membership view
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("nodes", nodes);
+        archive& boost::serialization::make_nvp("version", version);
     }
 };
 

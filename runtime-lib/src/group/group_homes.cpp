@@ -9,8 +9,19 @@ void GroupHomes::set_view(GroupView view)
     GroupView const before = std::exchange(view_, std::move(view));
     if (view_.self != before.self) {
         announced_.clear();
+        former_.clear();
         homes_.clear();
+    } else if (view_.candidates != before.candidates) {
+        former_.push_back({before.candidates, before.version});
     }
+    std::erase_if(former_, [this](GroupCandidates const& former) {
+        auto const has_passed = [&](NodeId node) {
+            return announced_.contains(node) && announced_[node].version >= former.version;
+        };
+        // A failover of the store can make the versions start again from a lower one.
+        return former.version > view_.version ||
+               (!view_.active.empty() && std::ranges::all_of(view_.active, has_passed));
+    });
     std::erase_if(announced_, [this](auto const& one) { return !view_.is_live(one.first); });
     for (auto next = homes_.begin(); next != homes_.end();) {
         auto const home = next++;
@@ -29,9 +40,9 @@ void GroupHomes::set_view(GroupView view)
 
 // A node registers with its new homes before it announces them, so a home that all nodes have
 // announced knows all of its members.
-void GroupHomes::on_candidates(NodeId from, List<NodeId> candidates)
+void GroupHomes::on_candidates(NodeId from, GroupCandidates candidates)
 {
-    List<NodeId> const& announced = announced_[from] = std::move(candidates);
+    List<NodeId> const& announced = (announced_[from] = std::move(candidates)).nodes;
     for (auto next = homes_.begin(); next != homes_.end();) {
         auto const home = next++;
         if (choose_home(announced, home->first) == view_.self) {
@@ -44,17 +55,28 @@ void GroupHomes::on_candidates(NodeId from, List<NodeId> candidates)
     }
 }
 
+// A delayed announcement does not count if the group has had another home since then, because the
+// publications that follow it may be older than some that the other home has forwarded.
+bool GroupHomes::agrees(GroupCandidates const& announced, String const& group) const
+{
+    auto const chooses_this_node = [&](GroupCandidates const& one) {
+        return one.nodes == view_.candidates || choose_home(one.nodes, group) == view_.self;
+    };
+    return chooses_this_node(announced) &&
+           std::ranges::all_of(former_, [&](GroupCandidates const& former) {
+               return former.version <= announced.version || chooses_this_node(former);
+           });
+}
+
 // A home that already runs need not wait for a node that has just become active. That node's first
 // announcement precedes its first publication, and pauses the home if the two disagree.
 void GroupHomes::resume_if_agreed(Homes::iterator home)
 {
     auto const has_announced = [this](NodeId node) { return announced_.contains(node); };
-    auto const agrees = [&](auto const& one) {
-        return one.second == view_.candidates || choose_home(one.second, home->first) == view_.self;
-    };
+    auto const is_agreed = [&](auto const& one) { return agrees(one.second, home->first); };
     if (home->second.is_paused() && choose_home(view_.candidates, home->first) == view_.self &&
         std::ranges::all_of(view_.active, has_announced) &&
-        std::ranges::all_of(announced_, agrees)) {
+        std::ranges::all_of(announced_, is_agreed)) {
         home->second.resume();
     }
 }

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "group/group_home.hpp"
 
@@ -15,7 +16,7 @@ public:
     explicit GroupHomes(GroupSender& sender) : sender_(sender) {}
 
     void set_view(GroupView view);
-    void on_candidates(NodeId from, List<NodeId> candidates);
+    void on_candidates(NodeId from, GroupCandidates candidates);
     /// Passes a frame to the home of its group, and creates that home if necessary.
     template <class F> void on_frame(NodeId from, F frame)
     {
@@ -34,12 +35,14 @@ public:
 private:
     using Homes = std::map<String, GroupHome>;
 
+    bool agrees(GroupCandidates const& announced, String const& group) const;
     void resume_if_agreed(Homes::iterator home);
     void after_change(Homes::iterator home);
 
     GroupSender& sender_;
     GroupView view_;
-    std::map<NodeId, List<NodeId>> announced_; // the last candidates of each node
+    std::map<NodeId, GroupCandidates> announced_; // the last announcement of each node
+    std::vector<GroupCandidates> former_; // this node's own, until all nodes have passed them
     Homes homes_;
     std::set<String> with_relay_behind_;
 };

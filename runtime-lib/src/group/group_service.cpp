@@ -123,14 +123,16 @@ void GroupService::set_view(GroupView view)
     GroupView const before = std::exchange(view_, std::move(view));
     bool const has_rejoined = view_.self != before.self;
     homes_.set_view(view_);
-    if (!has_rejoined && view_.active == before.active && view_.candidates == before.candidates) {
+    // Every version is announced, because this node may have skipped one with other candidates.
+    if (!has_rejoined && view_.version == before.version && view_.active == before.active &&
+        view_.candidates == before.candidates) {
         return;
     }
     sender_.set_view(view_);
     relays_.follow_homes(has_rejoined);
     queries_.follow_homes(has_rejoined);
     for (NodeId const node : view_.active) {
-        sender_.send(node, GroupCandidates{view_.candidates});
+        sender_.send(node, GroupCandidates{view_.candidates, view_.version});
     }
 }
 
@@ -138,7 +140,7 @@ void GroupService::on_frame(NodeId from, GroupFrame frame)
 {
     auto const dispatch = [&]<class F>(F& content) {
         if constexpr (std::is_same_v<F, GroupCandidates>) {
-            homes_.on_candidates(from, std::move(content.nodes));
+            homes_.on_candidates(from, std::move(content));
         } else if constexpr (std::is_same_v<F, GroupList>) {
             queries_.on_frame(std::move(content));
         } else if constexpr (std::is_same_v<F, GroupMessage>) {

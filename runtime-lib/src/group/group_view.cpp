@@ -23,7 +23,7 @@ std::uint64_t rendezvous_score(std::uint64_t group_hash, NodeId node)
 
 GroupView GroupView::of(MembershipView const& membership, NodeId self)
 {
-    GroupView view{.self = self};
+    GroupView view{.self = self, .version = membership.view};
     bool const is_active = membership.is_active(self);
     List<NodeId> draining;
     for (Member const& member : membership.members) {

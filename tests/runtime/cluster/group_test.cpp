@@ -124,6 +124,11 @@ TEST_CASE("groups keep their promises under all faults", "[world]")
     }
 }
 
+TEST_CASE("groups: a home that returns ignores publications from before it left", "[world]")
+{
+    CHECK(world_test::run_groups(5408) == "");
+}
+
 #if JANUS_PLANTED_BUGS && !JANUS_SANITIZED
 TEST_CASE("planted bugs of groups are found", "[world]")
 {
