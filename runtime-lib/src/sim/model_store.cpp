@@ -173,7 +173,10 @@ void ModelStore::written(ModelServer const& server, StoreWrite const& write, Nod
         missing_standby_->unreplicated.emplace_back(write, writer);
         return;
     }
-    check_.on_write(server, write, writer, replication);
+    // What a removed member writes to the former primary replaces nothing on the current one.
+    if (&server == &primary_ || primary_.table.membership.is_live(writer)) {
+        check_.on_write(server, write, writer, replication);
+    }
     observers_.stored(write);
 }
 

@@ -164,8 +164,9 @@ private:
         case Case::Timeout:
         case Case::Overloaded:
             return true; // the allowance has been checked
-        case Case::NodeLost:
-            return may_have_lost_messages_since(call.begun);
+        case Case::NodeLost: // a draining node does not wait for a call whose deadline has passed
+            return may_have_lost_messages_since(call.begun) ||
+                   availability_.now() >= call.begun + call.timeout;
         case Case::StorageFailed: // a node refuses new asks until its store works again
             return !was_promised || faults.has("refuse") || faults.has("outage");
         default:

@@ -169,6 +169,7 @@ public:
             journal_.expect(now() < janus::seconds(300), "the nodes have not come together again");
         }
         is_over_ = true;
+        world_.heal(); // cancels a suspension that still waits for the node's next heartbeat
         for (Membership& member : members_) {
             member.pause = Duration();
         }

@@ -87,7 +87,8 @@ public:
         for (std::size_t node = 0; node < teams_.size(); ++node) {
             check_team(node);
         }
-        if (world_.member(0).member_id() == first_id && !has_lost_node()) {
+        if (world_.member(0).member_id() == first_id && !has_lost_node() &&
+            !may_have_exceeded_shutdown()) {
             for (std::int64_t const number : sent_by_first_) {
                 expect(record.handled.contains(number), "a message to a child was lost");
             }
@@ -130,6 +131,12 @@ private:
         return world_.settings().faults.has("failover") ||
                world_.store().membership().count(janus::detail::Member::dead) != 0 ||
                sim_.log.has("which is lost");
+    }
+    // A child on a draining node has only --shutdown for its messages, even while it is suspended.
+    bool may_have_exceeded_shutdown() const
+    {
+        auto const& faults = world_.settings().faults;
+        return faults.has("drain") && (faults.has("partition") || faults.has("lock"));
     }
 
     // The first child must run on another node. The others may run anywhere.
