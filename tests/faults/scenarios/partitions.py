@@ -55,8 +55,12 @@ def node_without_store(lab):
     """A node loses the store and keeps its peers."""
     lab.network.cut("b", ["primary"])
     wait_until(lambda: not lab.is_ready("b"), "the node reports that it is not ready", 8)
+    # The others read the heartbeats once a second, so they see both the last one and the end of
+    # the three seconds up to a second later than the node itself.
+    sleep(2.5)
     for number in range(20):
-        lab.expect(lab.succeeds("a", f"/append/new{number}/1"), "a new grain has failed")
+        reply = lab.call("a", f"/append/new{number}/1")
+        lab.expect(reply.startswith("ok"), f"new grain {number} has failed: {reply}")
     lab.expect_recovery("a node loses only the store", within=17, through="ac")
     lab.heal()
     lab.expect_recovery("it reaches the store again", within=12)
