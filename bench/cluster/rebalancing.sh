@@ -65,11 +65,14 @@ balance() {
         "migrations in the next 12 s" $((total - settled))
 }
 
+# A room that happens to lie on one node runs many times as fast as the others, and can then make
+# up most of the total. The median room does not depend on such luck.
 throughput() {
     start_rooms unpaced
-    sleep 20
+    sleep 55
     record 5 on
-    compare "after 20 s: messages per second in chatty rooms" 1
+    compare "after 60 s: messages per second in chatty rooms" 1
+    compare "after 60 s: rounds per second in the median room" 5
 }
 
 # A node samples only if it is not alone, and notices a pause within two seconds. The fastest
