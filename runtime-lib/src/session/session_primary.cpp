@@ -122,6 +122,10 @@ PolledTask<bool> SessionPrimary::claim_row()
             co_await context_.sleep(key_, lease_check_interval);
         }
         if (!is_opening() && row_.owner() != self_ && !context_.is_lost(row_.owner())) {
+            // The owner may have missed the handover, because it had just read the row.
+            if (row_.location().primary == self_) {
+                request_adoption(row_.owner());
+            }
             drop_unnamed_copies();
             co_return false;
         }
@@ -239,14 +243,19 @@ PolledTask<bool> SessionPrimary::maintain()
         // If the outcome is unknown, this node finds out when it checks its copy.
         PolledTask<bool> giving = row_.claim_for(backup);
         co_await giving;
-        SessionFrame frame;
-        frame.operation = SessionFrame::adopt;
-        frame.key = Bytes(key_);
-        context_.send(backup, frame);
+        request_adoption(backup);
         continues = false;
     }
     maintenance_.reset();
     co_return continues;
+}
+
+void SessionPrimary::request_adoption(NodeId owner)
+{
+    SessionFrame frame;
+    frame.operation = SessionFrame::adopt;
+    frame.key = Bytes(key_);
+    context_.send(owner, frame);
 }
 
 bool SessionPrimary::needs_maintenance() const

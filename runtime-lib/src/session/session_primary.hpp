@@ -56,6 +56,7 @@ private:
     PolledTask<bool> check_ownership();
     PolledTask<bool> replicate_change();
     PolledTask<bool> maintain();
+    void request_adoption(NodeId owner);
     void drop_unnamed_copies();
     void end_user();
 

@@ -49,12 +49,11 @@ PolledTask<Result> SessionRow::call_with_retries(Request request)
     for (Duration delay = min_row_backoff;; delay = std::min(delay * 2, max_row_backoff)) {
         PolledTask<Result> calling = call<Result>(request);
         Result result = co_await calling;
-        if (result.status == StoreStatus::done) {
+        // A conflict is not an error, because any member may take a session's row over.
+        if (result.status == StoreStatus::done || result.status == StoreStatus::conflict) {
             co_return result;
         }
-        if (result.status != StoreStatus::conflict) {
-            context_.runtime().metrics.store_errors.increment("session");
-        }
+        context_.runtime().metrics.store_errors.increment("session");
         if (!is_transient(result)) {
             context_.placement.host.outage().report_permanent("a session", result.failure);
             co_return result;

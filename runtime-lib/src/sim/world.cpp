@@ -129,7 +129,8 @@ World::~World()
     }
 }
 
-std::size_t World::start_another(List<String> offers, ProgramTypes const* types)
+std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
+                                 std::string const& zone)
 {
     std::size_t const number = nodes_.size();
     Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
@@ -143,6 +144,7 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types)
             options.cluster.offers = std::move(offers);
         }
         options.cluster.name = "sim";
+        options.cluster.zone = zone;
         options.cluster.node = options.cluster.listen = name_of(number);
     }
     made.sockets = sockets_.open(number);

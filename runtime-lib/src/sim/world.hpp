@@ -84,7 +84,8 @@ public:
     // Starts another node and returns its number. If `offers` is empty, the node offers what
     // the settings say, which by default is every capability.
     // If `types` is set, the node runs that version of the program instead of `Settings::types`.
-    std::size_t start_another(List<String> offers = {}, ProgramTypes const* types = nullptr);
+    std::size_t start_another(List<String> offers = {}, ProgramTypes const* types = nullptr,
+                              std::string const& zone = {});
     // Suspends the node for the given time, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
     ExpiringSet<std::size_t> const& frozen() const noexcept { return frozen_; }

@@ -151,6 +151,17 @@ TEST_CASE("a draining node leaves only after the sessions of inactive grains hav
     }
 }
 
+TEST_CASE("a session's backup is in another zone if there is one", "[cluster]")
+{
+    OneBasket sim(1, 4);
+    std::size_t const distant = sim.world.start_another({}, nullptr, "other");
+    REQUIRE(sim.world.run_until_stable());
+    for (std::int64_t key = 2; key < 10; ++key) {
+        REQUIRE(sim.ask(key, sim.add) == "1");
+        CHECK(std::ranges::count(sim.holders(key), distant) == 1);
+    }
+}
+
 TEST_CASE("a reply waits for a slow backup, which is kept", "[cluster]")
 {
     OneBasket sim(4, 4);
@@ -334,6 +345,11 @@ TEST_CASE("sessions keep their invariants under all faults", "[cluster]")
 }
 
 #if !JANUS_SANITIZED
+TEST_CASE("a draining node repeats a handover that the backup has missed", "[cluster]")
+{
+    CHECK(run_sessions(160) == "");
+}
+
 TEST_CASE("planted bugs of sessions are found", "[cluster]")
 {
     if (!janus::detail::has_planted_bugs) {
