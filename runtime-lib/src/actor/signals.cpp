@@ -48,7 +48,10 @@ Turn stop_by_request(Cell& cell, Signal& signal)
     std::int64_t const due = now_milliseconds(cell) + cell.runtime->shutdown_milliseconds();
     disarm(cold_state.stop_limit);
     arm(cold_state.stop_limit, cell, due);
-    begin_stop_grace(cell, due);
+    // A child that leaves a draining node is not ending for good, so its waits are not cut short.
+    if (cold_state.grain != nullptr || which(signal.reason) != ExitReason::Case::migrated) {
+        begin_stop_grace(cell, due);
+    }
     return Turn::continues;
 }
 

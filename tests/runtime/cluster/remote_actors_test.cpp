@@ -326,6 +326,18 @@ TEST_CASE("remote actors: a transient child survives a group restart during a dr
     site.check_end();
 }
 
+TEST_CASE("remote actors: a drain does not cancel a child's wait for a reply", "[cluster]")
+{
+    Site site(3);
+    site.start({worker_on(NodeChoice::other(), "a")});
+    site.tell(site.child("a"), Worker::wait);
+    site.world.run_for(janus::milliseconds(100));
+    site.world.drain(site.host_of("a"));
+    site.world.run_for(seconds(5));
+    CHECK(std::ranges::count(record.events, "a Timeout") == 1);
+    site.check_end();
+}
+
 TEST_CASE("remote actors: a drain's stale stop request does not end a child for good", "[cluster]")
 {
     CHECK(run_remote_children(3446) == "");

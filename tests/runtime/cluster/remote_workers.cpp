@@ -47,6 +47,11 @@ janus::Behaviour Worker::run(janus::Mailbox<PortMsg>& inbox)
         if (count.by == pause) {
             auto sleeping = janus::sleep(janus::seconds(1));
             co_await sleeping;
+        } else if (count.by == wait) {
+            auto const unanswered = janus::Reply<std::int64_t>::create();
+            auto waiting = unanswered.wait(janus::seconds(1));
+            janus::Result<std::int64_t> const reply = co_await waiting;
+            record.events.push_back(fmt::format("{} {}", name_, reply.error().name().view()));
         } else if (++record.handled[count.by] > 1 || std::exchange(last_, count.by) >= count.by) {
             record.problem = fmt::format("{} got {} twice or out of order", name_, count.by);
         }

@@ -36,6 +36,7 @@ class Worker {
 public:
     static constexpr std::int64_t crash = -1;
     static constexpr std::int64_t pause = -2; // takes one second
+    static constexpr std::int64_t wait = -3;  // waits one second for a reply
 
     explicit Worker(janus::String const& name);
     ~Worker() { record.alive.erase(this); }
