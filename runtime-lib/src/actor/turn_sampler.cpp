@@ -11,8 +11,8 @@ namespace janus::detail {
 namespace {
 
 // A sample costs about 1.5 µs and each of its receivers about 30 ns, so these two intervals keep
-// the cost of sampling below 1 %.
-constexpr Duration sample_interval = microseconds(300);
+// the cost of sampling below 1 % of a core.
+constexpr Duration sample_interval = microseconds(500);
 constexpr Duration interval_per_receiver = microseconds(5);
 // When turns suddenly become slow, the next sample is taken after this time instead of the gap. The
 // sampler looks at the clock once in `max_step` turns.
