@@ -103,15 +103,19 @@ void prepare_commits(Pipeline& server)
     server.prepare("replace", replace.c_str());
     server.prepare("restore", restore.c_str());
     server.prepare("append", append.c_str());
+    // In a FROM clause, `unnest` would copy each array into a tuple store first. An array of
+    // numbers needs no `unnest`, because it is indexed in constant time.
     server.prepare("replace_all", R"(
         WITH written AS (
-            UPDATE janus_grains g SET etag = g.etag + 1, write_id = w.id, revision = w.revision,
-                stored_at = w.at, checksum = w.checksum, bytes = w.bytes, next_reminder = w.reminder
-            FROM unnest($1::text[], $2::bytea[], $4::int8[], $5::int8[], $6::int8[], $7::int8[],
-                        $8::int8[], $9::int8[], $10::bytea[], $11::int8[]) WITH ORDINALITY
-                AS w(type, key, etag, epoch, id, revision, at, checksum, bytes, reminder, place)
+            UPDATE janus_grains g SET etag = g.etag + 1, write_id = ($6::int8[])[place],
+                revision = ($7::int8[])[place], stored_at = ($8::int8[])[place],
+                checksum = ($9::int8[])[place], bytes = w.bytes,
+                next_reminder = ($11::int8[])[place]
+            FROM (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($10::bytea[]),
+                         generate_series(1, cardinality($1))) AS w(type, key, bytes, place)
             WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.owner = $3
-                AND g.etag = w.etag AND g.epoch = w.epoch RETURNING g.type, g.key, w.place),
+                AND g.etag = ($4::int8[])[place] AND g.epoch = ($5::int8[])[place]
+            RETURNING g.type, g.key, w.place),
         dropped AS (DELETE FROM janus_changes c USING written w
                     WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key)
         SELECT place FROM written)");
