@@ -22,10 +22,17 @@ Duration time_left(ReplySlot const& request, Duration now) noexcept
 void DelayPredictor::begin_round(Duration now) noexcept
 {
     if (now - last_round_ended_ > memory) {
+        on_drained(now);
+    }
+    round_began_ = now;
+}
+
+void DelayPredictor::on_drained(Duration now) noexcept
+{
+    if (!has_refused_within(memory_after_refusal, now)) {
         recent_round_time_ = {};
         recent_nanoseconds_ = recent_items_ = 0;
     }
-    round_began_ = now;
 }
 
 // One short round does not erase the history, because cheap and expensive batches may alternate.
@@ -58,7 +65,8 @@ Duration DelayPredictor::time_for(std::uint64_t items) const noexcept
 // Refusals keep the queue short. The wait that they prevent therefore counts too.
 Duration DelayPredictor::slow_time(Duration now) const noexcept
 {
-    Duration const prevented = has_refused_lately(now) ? last_refusal_->time_left : Duration();
+    Duration const prevented =
+        has_refused_within(memory_after_refusal, now) ? last_refusal_->time_left : Duration();
     return std::max(recent_round_time_ + round_age(now), prevented);
 }
 
@@ -68,12 +76,27 @@ Duration DelayPredictor::predict(std::uint64_t items, Duration now, Duration wai
     return std::max({std::min(time_for(items), limit), round_age(now), waited});
 }
 
+Duration DelayPredictor::predict_from_progress(std::uint64_t items, std::uint64_t gone,
+                                               Duration now) const noexcept
+{
+    JANUS_ASSERT(gone > 0);
+    double const time = static_cast<double>(round_age(now).nanoseconds()) *
+                        static_cast<double>(items) / static_cast<double>(gone);
+    return nanoseconds(static_cast<std::int64_t>(
+        std::min(time, static_cast<double>(max_predicted_time.nanoseconds()))));
+}
+
 bool DelayPredictor::admit(Duration delay, Duration time_left, Duration now) noexcept
 {
-    if (delay < min_refused_delay || delay * (has_refused_lately(now) ? 2 : 1) <= time_left) {
+    Duration const refused_time =
+        has_refused_within(memory, now) ? last_refusal_->time_left : Duration();
+    bool const needs_margin = time_left <= refused_time * 2;
+    if (delay < min_refused_delay || delay * (needs_margin ? 2 : 1) <= time_left) {
         return true;
     }
-    last_refusal_ = Refusal{now, time_left};
+    if (time_left * 2 >= refused_time) {
+        last_refusal_ = Refusal{now, time_left};
+    }
     return false;
 }
 
@@ -83,9 +106,9 @@ Duration DelayPredictor::round_age(Duration now) const noexcept
     return round_began_ ? std::max(now - *round_began_, Duration()) : Duration();
 }
 
-bool DelayPredictor::has_refused_lately(Duration now) const noexcept
+bool DelayPredictor::has_refused_within(Duration time, Duration now) const noexcept
 {
-    return last_refusal_ && now - last_refusal_->at < memory;
+    return last_refusal_ && now - last_refusal_->at < time;
 }
 
 } // namespace janus::detail

@@ -29,6 +29,8 @@ class DelayPredictor {
 public:
     /// Measurements and refusals that are older than this are forgotten.
     static constexpr Duration memory = seconds(1);
+    /// Measurements are kept this long after a refusal, because overload may come in bursts.
+    static constexpr Duration memory_after_refusal = seconds(3);
     /// A prediction is at most this many times `slow_time`. A short queue says little about a long
     /// one, because batches get cheaper and a single stall may not recur.
     static constexpr std::int64_t max_extrapolation = 4;
@@ -39,6 +41,8 @@ public:
     void begin_round(Duration now) noexcept;
     /// Ends the round, in which `items` have left the queue.
     void end_round(std::uint64_t items, Duration now) noexcept;
+    /// Forgets the measurements because the queue has run empty, unless it has refused lately.
+    void on_drained(Duration now) noexcept;
     bool is_in_round() const noexcept { return round_began_.has_value(); }
 
     /// Returns the recent time for `items`, or zero if no round has ended lately.
@@ -49,8 +53,12 @@ public:
     /// Returns the delay behind `items`. It is at least the age of the current round, and at least
     /// `waited`, which is how long the oldest item has waited if the owner knows that.
     Duration predict(std::uint64_t items, Duration now, Duration waited = {}) const noexcept;
+    /// Returns the delay behind `items` if at least `gone` have left in the current round.
+    Duration predict_from_progress(std::uint64_t items, std::uint64_t gone,
+                                   Duration now) const noexcept;
     /// Returns whether an ask may enter the queue, and remembers a refusal. For a second after a
-    /// refusal, the delay must fit into half of the time, which leaves a margin for errors.
+    /// refusal, the delay must fit into half of the time, which leaves a margin for errors. That
+    /// does not apply to an ask with more than twice the time of the refused one.
     bool admit(Duration delay, Duration time_left, Duration now) noexcept;
 
 private:
@@ -60,7 +68,7 @@ private:
     };
 
     Duration round_age(Duration now) const noexcept;
-    bool has_refused_lately(Duration now) const noexcept;
+    bool has_refused_within(Duration time, Duration now) const noexcept;
 
     std::optional<Duration> round_began_;
     Duration last_round_ended_;
@@ -68,7 +76,7 @@ private:
     // These two are decaying sums over the rounds.
     double recent_nanoseconds_ = 0;
     double recent_items_ = 0;
-    std::optional<Refusal> last_refusal_;
+    std::optional<Refusal> last_refusal_; // an ask with much less time does not replace it
 };
 
 } // namespace janus::detail

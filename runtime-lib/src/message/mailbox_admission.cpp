@@ -1,5 +1,6 @@
 #include "message/mailbox_admission.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -96,10 +97,20 @@ std::optional<Duration> MailboxAdmission::find_excessive_delay(Address to, Reply
         request.is_probe = true;
         former_probe = std::exchange(mailbox.probe, share(request));
         mailbox.messages = messages;
+        if (messages <= messages_of(min_checked_level)) {
+            predictor.on_drained(now);
+        }
         predictor.begin_round(now);
-    } else if (Duration const delay = predictor.predict(messages, now);
-               !predictor.admit(delay, left, now)) {
-        return delay;
+    } else {
+        Duration delay = predictor.predict(messages, now);
+        // A mailbox that is shrinking has not stopped, so the age of its round overstates the wait.
+        if (messages < mailbox.messages) {
+            delay = std::min(
+                delay, predictor.predict_from_progress(messages, mailbox.messages - messages, now));
+        }
+        if (!predictor.admit(delay, left, now)) {
+            return delay;
+        }
     }
     if (predictor.slow_time(now) * DelayPredictor::max_extrapolation * 2 <= left) {
         quick_[number_of(*to.cell) % quick_.size()].store(stamp_of(*to.cell, request.deadline),
@@ -117,7 +128,7 @@ MailboxAdmission::Mailboxes MailboxAdmission::take_unused(Shard& shard, Duration
         for (auto next = shard.mailboxes.begin(); next != shard.mailboxes.end();) {
             auto const entry = next++;
             if (!is_waiting(entry->second.probe) &&
-                now - entry->second.last_used > DelayPredictor::memory) {
+                now - entry->second.last_used > DelayPredictor::memory_after_refusal) {
                 unused.insert(shard.mailboxes.extract(entry));
             }
         }
