@@ -90,6 +90,15 @@ void wake_when_first_ask_is_abandoned(Cell& cell)
     }
 }
 
+StoreGate::Reason reason_for_permit(Cell& cell, bool is_urgent)
+{
+    if (is_urgent) {
+        return StoreGate::Reason::subscription;
+    }
+    return has_message(cell) && is_ask(*cell.queue) ? StoreGate::Reason::ask
+                                                    : StoreGate::Reason::send;
+}
+
 } // namespace
 
 void refuse_new_asks(Cell& cell)
@@ -155,7 +164,8 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64
         refuse_late_activations(grain, {requests, !is_urgent});
     }
     if (before != StorePermit::held &&
-        !grain.host().store_gate().try_acquire(permit, grain.cell(), is_urgent)) {
+        !grain.host().store_gate().try_acquire(permit, grain.cell(),
+                                               reason_for_permit(grain.cell(), is_urgent))) {
         wake_when_first_ask_is_abandoned(grain.cell());
         return false;
     }

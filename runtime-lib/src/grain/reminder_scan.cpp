@@ -20,6 +20,8 @@ constexpr Duration scan_interval = seconds(1);
 constexpr Duration scan_margin = milliseconds(200);
 // One page is read in each interval, which spreads the backlog of a long downtime.
 constexpr std::size_t scan_page_size = 4'096;
+// While the store is congested, the pages are small, so that reminders are slowed down like sends.
+constexpr std::size_t congested_page_size = 32;
 
 using GrainTypes = std::vector<GrainType const*>;
 
@@ -74,17 +76,16 @@ private:
         std::erase_if(types, [this](GrainType const* type) {
             return host_.routes != nullptr && !host_.routes->scans_reminders_of(*type);
         });
-        // The overdue rows stay in the store, so a later scan finds them.
-        bool const is_store_congested = host_.runtime().congested_store.load() != nullptr;
-        if (types.empty() || is_store_congested ||
-            host_.runtime().should_inject(PlantedBug::forgets_reminder)) {
+        if (types.empty() || host_.runtime().should_inject(PlantedBug::forgets_reminder)) {
             co_return;
         }
         std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
-        auto listing = call_store<ListResult>(
-            [&](auto done) { store.due(cursor_, until, scan_page_size, done); });
+        bool const is_store_congested = host_.runtime().congested_store.load() != nullptr;
+        std::size_t const page_size = is_store_congested ? congested_page_size : scan_page_size;
+        auto listing =
+            call_store<ListResult>([&](auto done) { store.due(cursor_, until, page_size, done); });
         ListResult const page = co_await listing;
-        cursor_ = page.keys.size() < scan_page_size ? 0 : std::max(page.last_due, cursor_ + 1);
+        cursor_ = page.keys.size() < page_size ? 0 : std::max(page.last_due, cursor_ + 1);
         for (StoreKey const& row : page.keys) {
             for (GrainType const* const type : types) {
                 Task<bool> checking = is_state_of(store, row, *type);

@@ -29,8 +29,10 @@ std::size_t StoreGate::max_holders() const noexcept
     return static_cast<std::size_t>(std::clamp(permits, min_permits, max_permits));
 }
 
-bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, bool is_urgent)
+bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
 {
+    bool const is_urgent = reason == Reason::subscription;
+    bool const is_for_send = reason == Reason::send;
     JANUS_ASSERT(permit != StorePermit::held);
     LockGuard const guard(lock_);
     if (permit == StorePermit::wanted) {
@@ -45,7 +47,9 @@ bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, bool is_urgent)
         permit = StorePermit::held;
     } else {
         Line& line = is_urgent ? urgent_line_ : line_;
-        places_.emplace(&permit, line.insert(line.end(), {&permit, &cell, now(), is_urgent}));
+        places_.emplace(&permit,
+                        line.insert(line.end(), {&permit, &cell, now(), is_urgent, is_for_send}));
+        waiting_sends_ += is_for_send ? 1 : 0;
         waiting_count_.store(places_.size(), std::memory_order_relaxed);
         permit = StorePermit::wanted;
         update_congestion();
@@ -79,6 +83,7 @@ void StoreGate::release(StorePermit& permit) noexcept
 void StoreGate::leave_line(Line::iterator place) noexcept
 {
     places_.erase(place->permit);
+    waiting_sends_ -= place->is_for_send ? 1 : 0;
     (place->is_urgent ? urgent_line_ : line_).erase(place);
     waiting_count_.store(places_.size(), std::memory_order_relaxed);
 }
@@ -87,6 +92,7 @@ void StoreGate::close() noexcept
 {
     LockGuard const guard(lock_);
     holders_ += places_.size();
+    waiting_sends_ = 0;
     places_.clear();
     line_.clear();
     urgent_line_.clear();
@@ -100,19 +106,21 @@ StoreLoad::Need StoreGate::behind_line(std::uint64_t requests, Duration time) co
             line_.empty() ? Duration() : time - line_.front().since};
 }
 
-// Senders continue only when half of the line is gone, as they do for a full mailbox. An empty line
-// always ends the congestion, so no sender waits forever. The caller holds the lock.
+// Only the work of sends counts, because admitted asks can keep the line long forever. Senders
+// continue when half of that work is gone, as they do for a full mailbox. The caller holds the
+// lock.
 void StoreGate::update_congestion()
 {
     constexpr Duration max_delay_for_sends = seconds(1);
     constexpr std::uint64_t requests_per_send = 2; // a load or a claim, and a commit
     bool const was_congested = runtime_.congested_store.load() != nullptr;
     std::size_t const factor = was_congested ? 2 : 1;
-    Duration const time = now();
-    Duration const delay = load_.predict(behind_line(requests_per_send, time), time);
+    Duration const delay = std::max(
+        load_.time_per_request() * static_cast<std::int64_t>(requests_per_send * waiting_sends_),
+        load_.predict({requests_per_send}, now()));
     bool const is_congested =
-        !places_.empty() && (places_.size() * factor >= max_waiting_grains ||
-                             delay * static_cast<std::int64_t>(factor) > max_delay_for_sends);
+        waiting_sends_ != 0 && (places_.size() * factor >= max_waiting_grains ||
+                                delay * static_cast<std::int64_t>(factor) > max_delay_for_sends);
     if (is_congested && !was_congested) {
         if (store_cell_ == nullptr) {
             store_cell_ = &runtime_.allocate_unused_cell(0);

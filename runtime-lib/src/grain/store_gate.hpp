@@ -1,8 +1,8 @@
 #pragma once
 // StoreGate limits how many lookups and activations use the store at once. The others wait in line
-// here, where they can still be cancelled, and where they do not delay commits. While the line is
-// slow, the gate also pauses the actors that send to inactive grains. Any thread may use it, but
-// each permit belongs to the turns of one grain.
+// here, where they can still be cancelled, and where they do not delay commits. While sends have
+// put too much work into the line, the gate also pauses the actors that send to inactive grains.
+// Any thread may use it, but each permit belongs to the turns of one grain.
 
 #include <atomic>
 #include <list>
@@ -25,13 +25,20 @@ public:
         bool joins_line = false;    ///< the grain must first get a permit
     };
 
+    /// Says why a grain needs the store.
+    enum class Reason : std::uint8_t {
+        ask,
+        send,        ///< or a reminder, or anything else that admission control cannot refuse
+        subscription ///< another node has begun the work, so the grain passes the others in line
+    };
+
     explicit StoreGate(Runtime& runtime) : runtime_(runtime), load_(runtime) {}
 
     StoreLoad& load() noexcept { return load_; }
 
     /// Returns true once the permit is held. Otherwise the grain is in line, and `cell` is woken
-    /// when it should ask again. An urgent grain passes those that are not.
-    bool try_acquire(StorePermit& permit, Cell& cell, bool is_urgent);
+    /// when it should ask again.
+    bool try_acquire(StorePermit& permit, Cell& cell, Reason reason);
     /// Returns the permit or leaves the line. The permit may be in any state.
     void release(StorePermit& permit) noexcept;
     /// Empties the line without waking a grain. Call it before the grains are destroyed.
@@ -53,6 +60,7 @@ private:
         Cell* cell;
         Duration since;
         bool is_urgent;
+        bool is_for_send;
     };
     using Line = std::list<Waiting>;
 
@@ -68,6 +76,7 @@ private:
 
     Lock lock_;
     std::size_t holders_ = 0;
+    std::size_t waiting_sends_ = 0; // the grains in line that have joined it for a send
     Line line_;
     Line urgent_line_;
     std::unordered_map<StorePermit const*, Line::iterator> places_;

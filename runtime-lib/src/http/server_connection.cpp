@@ -8,6 +8,7 @@
 #include "actor/cold_state.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "message/backpressure.hpp"
 #include "net/socket_body.hpp"
 
 namespace janus::detail {
@@ -111,8 +112,15 @@ private:
                 check(response = *std::move(result));
             } else if (result.error().name().view() == "Overloaded") {
                 response = overloaded_response();
+            } else if (result.error().name().view() == "MailboxFull") {
+                runtime_.warn("http: a request gets status 503, because a mailbox is full");
+                response = overloaded_response();
             } else {
                 throw EscapedError(result.error(), result.where());
+            }
+            if (current_cell().cold_state->full_target.cell != nullptr) {
+                auto pausing = wait_for_capacity();
+                co_await pausing;
             }
         } catch (BadMessage const& bad) {
             if (bad.status == 400 && had_no_length) {
@@ -138,6 +146,17 @@ private:
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
         }
+    }
+
+    // Delays the response of a handler that has overfilled a receiver, so that backpressure reaches
+    // the client. The messages have been accepted, so the response is sent even after the timeout.
+    Task<> wait_for_capacity() const
+    {
+        Cell& cell = current_cell();
+        Address const full = std::exchange(cell.cold_state->full_target, {});
+        WaitUntil pausing(deadline_in(server_.limits.timeout.millis()),
+                          [&] { return capacity_or_wait(cell, full); });
+        co_await pausing;
     }
 
     // Logs the exception that is being handled, which fails only the current request. Throws

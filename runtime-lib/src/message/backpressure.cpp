@@ -30,6 +30,21 @@ bool is_half_empty(Cell const& cell) noexcept
     return is_low(taken) && is_low(taken + inbox_level(cell.inbox.load(std::memory_order_acquire)));
 }
 
+// Returns the present address of the receiver if it makes senders wait, or else an empty address.
+Address if_full(Address to) noexcept
+{
+    if (is_elsewhere(to)) {
+        return has_capacity(to) ? Address{} : to;
+    }
+    if (to.is_grain() && to.cell->generation.load(std::memory_order_acquire) != to.generation) {
+        to = present_address(to);
+    }
+    bool const is_full =
+        to.cell != nullptr && !has_capacity(to) &&
+        to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::suspend;
+    return is_full ? to : Address{};
+}
+
 } // namespace
 
 bool has_capacity(Address address, Level more) noexcept
@@ -82,13 +97,21 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
     return has_capacity(target) || is_waited_for(sender);
 }
 
-// A grain does not wait, because its sends are held back until its commit.
 Address awaited_after_send(Address to, Delivery outcome) noexcept
 {
     if (outcome == Delivery::overfull) {
         return to;
     }
-    if (!to.is_grain() || to.cell == nullptr || this_thread().effects != nullptr) {
+    if (to.cell == nullptr) {
+        return {};
+    }
+    // A grain holds its message back until its commit, so the outcome says nothing about capacity.
+    if (this_thread().effects != nullptr) {
+        if (Address const full = if_full(to); full.cell != nullptr) {
+            return full;
+        }
+    }
+    if (!to.is_grain()) {
         return {};
     }
     Cell const* const store = to.cell->runtime->congested_store.load();

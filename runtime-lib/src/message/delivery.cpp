@@ -334,7 +334,13 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
     bool const ends = ends_loop(sender, full);
-    if (awaited.cell != nullptr && pauses_for(sender, awaited)) {
+    if (awaited.cell == nullptr) {
+        return ends;
+    }
+    // A grain finishes its handler first, because its messages leave only after its commit.
+    if (this_thread().effects != nullptr) {
+        pause_before_next_message(awaited);
+    } else if (pauses_for(sender, awaited)) {
         full = awaited;
         return true;
     }

@@ -15,7 +15,8 @@
 namespace world_test {
 
 // A grain whose turns have a service time. `Count` takes `by` milliseconds and then writes. On
-// `Meet` it asks the given actor to count for 20 ms. Every other message does nothing.
+// `Meet` it asks the given actor to count for 20 ms, or only sends it that message if
+// `sends_on_meet` is set. Every other message does nothing.
 class Meter {
 public:
     explicit Meter(std::int64_t) {}
@@ -24,7 +25,10 @@ public:
     {
         for (;;) {
             PortMsg& message = co_await inbox.next();
-            if (janus::which(message) == PortMsg::Case::Meet) {
+            if (janus::which(message) == PortMsg::Case::Meet && sends_on_meet) {
+                janus::as<PortMsg::Meet>(message).one.send(PortMsg::Count{20, {}});
+                ++nested_outcomes["sent"];
+            } else if (janus::which(message) == PortMsg::Case::Meet) {
                 auto asking = janus::as<PortMsg::Meet>(message).one.ask(PortMsg::Count{20, {}});
                 janus::Result<std::int64_t> const reply = co_await asking;
                 ++nested_outcomes[reply.is_ok() ? "" : reply.error().name().to_std()];
@@ -49,6 +53,7 @@ public:
 
     static inline std::int64_t turns = 0; // the `Count` handlers that any meter has begun
     static inline std::map<std::string, int> nested_outcomes; // of `Meet`, by error
+    static inline bool sends_on_meet = false;
 
 private:
     std::int64_t count_ = 0;
@@ -131,6 +136,7 @@ public:
         : Cluster(seed, with_model_store(nodes))
     {
         Meter::turns = 0;
+        Meter::sends_on_meet = false;
         Meter::nested_outcomes.clear();
     }
     ~LoadGenerator() { world.stop(); } // the clients refer to this object

@@ -290,11 +290,97 @@ TEST_CASE("sends to inactive grains pause their sender while the store is behind
 }
 
 janus::Behaviour ask_and_count(janus::ActorRef<PortMsg> actor, Duration timeout,
-                               std::map<std::string, int>& outcomes)
+                               std::map<std::string, int>& outcomes, std::int64_t by = 1)
 {
-    auto asking = actor.ask(PortMsg::Count{1, {}}, timeout);
+    auto asking = actor.ask(PortMsg::Count{by, {}}, timeout);
     janus::Result<std::int64_t> const reply = co_await asking;
     ++outcomes[reply.is_ok() ? "" : reply.error().name().to_std()];
+}
+
+TEST_CASE("asks that overload the store do not pause a sender", "[overload]")
+{
+    std::int64_t sent = 0;
+    LoadGenerator sim(1);
+    sim.world.store().service_times = {.per_write = milliseconds(5)};
+    sim.offer({sim.new_keys(), seconds(8)}, 600, seconds(12));
+    sim.run_for(seconds(10));
+    sim.start(send_to_new_grains(5, sent));
+    sim.run_for(seconds(2));
+    CHECK(sent == 5);
+}
+
+TEST_CASE("a grain that sends to a full mailbox pauses before its next message", "[overload]")
+{
+    constexpr int default_capacity = 10'000;
+    LoadGenerator sim(1);
+    Meter::sends_on_meet = true;
+    auto const slow = sim.world.node(0).grain<Meter>(-1);
+    slow.tell(PortMsg::Count{2'000, {}});
+    sim.run_for(milliseconds(100));
+    for (int i = 0; i < default_capacity; ++i) {
+        slow.tell(PortMsg::Answer{});
+    }
+    for (int i = 0; i < 10; ++i) {
+        sim.world.node(0).grain<Meter>(1).tell(PortMsg::Meet{slow, {}});
+    }
+    sim.run_for(seconds(1));
+    CHECK(Meter::nested_outcomes["sent"] == 1);
+    sim.run_for(seconds(3));
+    CHECK(Meter::nested_outcomes["sent"] == 10);
+}
+
+// An active grain whose mailbox the test fills.
+struct Queue : LoadGenerator {
+    Queue() : LoadGenerator(1)
+    {
+        ask(1, seconds(1));
+        run_for(seconds(2));
+        outcomes.clear();
+    }
+    void ask(int count, Duration timeout, std::int64_t service_time_ms = 1)
+    {
+        for (; count > 0; --count) {
+            start(ask_and_count(meter, timeout, outcomes, service_time_ms));
+        }
+    }
+
+    std::map<std::string, int> outcomes;
+    janus::ActorRef<PortMsg> const meter = world.node(0).grain<Meter>(-1);
+};
+
+TEST_CASE_METHOD(Queue, "a mailbox that is emptying admits an ask that will finish", "[overload]")
+{
+    for (int i = 0; i < 200; ++i) {
+        meter.tell(PortMsg::Count{20, {}});
+    }
+    ask(1, seconds(10));
+    run_for(milliseconds(3'500));
+    ask(1, seconds(2));
+    run_for(seconds(3));
+    CHECK(outcomes[""] == 2);
+}
+
+TEST_CASE_METHOD(Queue, "an impatient caller does not cause refusals for others", "[overload]")
+{
+    ask(50, seconds(5), 20);
+    run_for(milliseconds(900));
+    ask(2, milliseconds(20)); // the first may be admitted as a probe
+    run_for(milliseconds(10));
+    ask(170, seconds(5), 20);
+    run_for(seconds(6));
+    CHECK(outcomes["Overloaded"] >= 1);
+    CHECK(outcomes[""] == 220);
+}
+
+TEST_CASE_METHOD(Queue, "one slow message is forgotten when the mailbox is empty", "[overload]")
+{
+    ask(1, seconds(5), 1'500);
+    run_for(milliseconds(10));
+    ask(3, seconds(5));
+    run_for(seconds(2));
+    ask(200, seconds(5), 0);
+    run_for(seconds(2));
+    CHECK(outcomes[""] == 204);
 }
 
 TEST_CASE("asks that grains make are refused too", "[overload]")
