@@ -62,9 +62,11 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
         if ((is_full && !evict_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
             return;
         }
-        made = Connection::open(
-            net_, certificates_ ? secure(std::move(stream), certificates_->new_session(false))
-                                : std::move(stream));
+        made = Connection::open(net_,
+                                certificates_
+                                    ? secure(std::move(stream), certificates_->new_session(false))
+                                    : std::move(stream),
+                                network_.runtime);
         connections_.push_back(made);
     }
     enqueue(std::move(made));

@@ -3,7 +3,7 @@
 namespace janus::detail {
 
 std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
-                                             std::unique_ptr<Stream> stream)
+                                             std::unique_ptr<Stream> stream, Scheduler& scheduler)
 {
     auto const made = std::make_shared<Connection>();
     made->net_ = std::move(net);
@@ -14,6 +14,7 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
             still->wake_reader();
         }
     });
+    made->stream_->read_through(scheduler.poller());
     made->stream_->read([known = std::weak_ptr(made)](std::string_view piece) {
         if (auto const still = known.lock()) {
             still->on_received(piece);

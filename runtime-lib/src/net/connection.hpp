@@ -14,8 +14,9 @@ public:
     // A connection that makes no progress for this long counts as idle and may be evicted.
     static constexpr std::int64_t stall_timeout_ms = 2'000;
 
+    // The workers of `scheduler` read the stream.
     static std::shared_ptr<Connection> open(std::shared_ptr<Net> net,
-                                            std::unique_ptr<Stream> stream);
+                                            std::unique_ptr<Stream> stream, Scheduler& scheduler);
 
     Stream& stream() const { return *stream_; }
     String const& address() const { return address_; }

@@ -153,6 +153,7 @@ bool Link::resume(LinkConnection&& connection, Hello const& hello)
         return false;
     }
     connection.reader.allow(FrameReader::max_member_frame);
+    connection.stream->read_through(context_.runtime.poller());
     state_ = Up{std::move(connection)};
     has_unread_ = true;
     if (hello.types != message_type_digest(context_.runtime.types) &&
@@ -331,6 +332,7 @@ void Link::flush()
     }
     if (reliable_.unwritten() != 0 || is_ack_due || reliable_.bytes_to_ack() >= large_write) {
         reliable_.flush(*working);
+        ack_timer_.stop(); // the acknowledgement has left with this write
     } else if (reliable_.bytes_to_ack() != 0) {
         ack_timer_.start(ack_delay);
     }

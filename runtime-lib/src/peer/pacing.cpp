@@ -1,5 +1,7 @@
 #include "peer/pacing.hpp"
 
+#include <utility>
+
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
@@ -13,29 +15,31 @@ bool Pacing::try_yield(Cell& cell)
     return worker != nullptr;
 }
 
-bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten)
+bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten, bool is_awaited)
 {
+    constexpr std::size_t max_unwritten = std::size_t{128} << 10;
+    constexpr Duration max_wait = microseconds(300);
     Worker* const worker = this_thread().worker;
-    std::int64_t const now = cell.runtime->elapsed_nanoseconds();
-    if (worker == nullptr || worker->is_empty() || unwritten >= std::size_t{128} << 10 ||
-        now - written_ > 300'000) {
-        written_ = now;
+    Duration const now = nanoseconds(cell.runtime->elapsed_nanoseconds());
+    std::size_t const before = std::exchange(last_unwritten_, unwritten);
+    // A stream of sends counts its wait from the last write, so a single send leaves at once.
+    if (is_awaited && before == 0) {
+        waiting_since_ = now;
+    }
+    if (worker == nullptr || worker->is_empty() || unwritten >= max_unwritten ||
+        now - waiting_since_ > max_wait || (is_awaited && unwritten == before)) {
+        waiting_since_ = now;
+        last_unwritten_ = 0;
         return false;
     }
     return try_yield(cell);
 }
 
-void Pacing::poll(Cell& cell, Stream* stream)
+void Pacing::expect_input()
 {
-    Runtime& runtime = *cell.runtime;
-    Worker* const worker = this_thread().worker;
-    if (stream == nullptr || worker == nullptr || !worker->is_empty()) {
-        return;
+    if (Worker* const worker = this_thread().worker) {
+        worker->expects_input = true;
     }
-    polling_.with([&](auto has_time) {
-        return stream->poll(
-            [&] { return has_time() && cell.signals.load() == nullptr && !runtime.has_shared(); });
-    });
 }
 
 } // namespace janus::detail

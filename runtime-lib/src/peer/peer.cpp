@@ -127,8 +127,11 @@ Turn Peer::work()
         sender_.forget_head();
     }
 
-    if (link_.unwritten() != 0 && !calls_.is_awaited() &&
-        pacing_.waits_for_more(cell(), link_.unwritten())) {
+    // A single call leaves at once, because nothing suggests that others will follow.
+    bool const is_single_call =
+        calls_.is_awaited() && calls_.outgoing_count() + calls_.incoming_count() < 2;
+    if (link_.unwritten() != 0 && !is_single_call &&
+        pacing_.waits_for_more(cell(), link_.unwritten(), calls_.is_awaited())) {
         return Turn::over;
     }
     link_.flush();
@@ -139,7 +142,7 @@ Turn Peer::work()
     }
     if (calls_.is_awaited()) {
         calls_.clear_awaited();
-        pacing_.poll(cell(), link_.stream());
+        Pacing::expect_input();
     }
     return Turn::continues;
 }

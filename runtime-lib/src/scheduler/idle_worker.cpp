@@ -2,6 +2,8 @@
 // thousand messages, so a message between actors wakes no worker. Instead, one idle worker at a
 // time watches the busy workers between short naps. It steals half of a run queue that has been
 // non-empty for a millisecond, as long as stealing pays off; see StealTrial.
+//
+// One of the idle workers sleeps in the poller, and itself runs the actors that input wakes.
 
 #include <algorithm>
 #include <utility>
@@ -9,6 +11,7 @@
 #include "scheduler/scheduler.hpp"
 #include "scheduler/stack_guard.hpp"
 #include "scheduler/this_thread.hpp"
+#include "seams/poller.hpp"
 #include "seams/threads.hpp"
 
 namespace janus::detail {
@@ -19,6 +22,10 @@ constexpr std::int64_t min_nap = 50; // microseconds
 constexpr std::int64_t max_nap = 1'000;
 constexpr std::int64_t sustained = 1'000'000; // nanoseconds of waiting work before it is stolen
 constexpr std::int64_t eager_look = 20'000;   // nanoseconds of spinning in `steal_eagerly`
+// Turns that take this long on average cost much more than waking another worker.
+constexpr Duration long_turn = microseconds(50);
+// Polling at this interval costs a busy worker less than 1 % of its time.
+constexpr Duration poll_interval = microseconds(200);
 
 } // namespace
 
@@ -64,9 +71,14 @@ Runnable* Scheduler::find_work(Worker& worker)
         }
     }
     worker.running.store(nullptr, std::memory_order_relaxed);
+    bool const had_long_turns =
+        has_poller() &&
+        nanoseconds(elapsed_nanoseconds() - worker.busy_since_ns.load(std::memory_order_relaxed)) >
+            long_turn * static_cast<std::int64_t>(worker.picks.load(std::memory_order_relaxed) -
+                                                  worker.picks_when_idle);
     if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
         went_idle();
-        poll_shared(worker);
+        spin(worker);
     }
     Watch state;
     state.shared_empty = elapsed_nanoseconds();
@@ -78,25 +90,87 @@ Runnable* Scheduler::find_work(Worker& worker)
         watched_.store(false, std::memory_order_seq_cst);
     }
     active_.fetch_add(1, std::memory_order_seq_cst);
+    begin_busy_period(worker, had_long_turns);
     if (found != nullptr) {
         worker.running.store(found, std::memory_order_seq_cst);
         turn_watch_thread_->wake();
     }
-    worker.called_watcher = false;
     return found;
 }
 
-// The last active worker polls briefly, because pending work on another thread may be about to
-// finish.
-void Scheduler::poll_shared(Worker& worker) noexcept
+// No thread may be waiting for the sockets now. That delays input only briefly while turns are
+// short, so another worker is woken at once only if they are long. Otherwise TurnWatch wakes one
+// after a millisecond.
+void Scheduler::begin_busy_period(Worker& worker, bool had_long_turns) noexcept
 {
-    if (pending() == 0 || !worker.is_empty() || is_polled_.exchange(true)) {
+    worker.called_watcher = false;
+    if (!has_poller()) {
         return;
     }
-    polling_.until([this] { return has_shared(); });
+    worker.busy_since_ns.store(elapsed_nanoseconds(), std::memory_order_relaxed);
+    worker.picks_when_idle = worker.picks.load(std::memory_order_relaxed);
+    if (had_long_turns) {
+        call_watcher();
+    }
+}
+
+// The last active worker spins briefly if pending work on another thread may be about to finish, or
+// if another node may be about to respond.
+void Scheduler::spin(Worker& worker) noexcept
+{
+    bool const expects_work = std::exchange(worker.expects_input, false) || pending() != 0;
+    if (!expects_work || !worker.is_empty() || is_polled_.exchange(true)) {
+        return;
+    }
+    polling_.until([&] { return has_shared() || !worker.is_empty() || poll_input(); });
     is_polled_ = false;
+    // No worker was woken for the shared queue meanwhile, and this one takes only one runnable.
     if (shared_count_.load(std::memory_order_seq_cst) > 1) {
         work_.wake_one();
+    }
+}
+
+std::shared_ptr<Poller> Scheduler::poller()
+{
+    LockGuard const guard(poller_lock_);
+    if (poller_ == nullptr && executor_ == nullptr) {
+        poller_ = Poller::open();
+        open_poller_.store(poller_.get());
+        work_.wake_one(); // an idle worker must continue its sleep in the poller
+    }
+    return poller_;
+}
+
+// Returns whether a socket had input.
+bool Scheduler::poll_input() noexcept
+{
+    Poller::Claim const claim(open_poller_.load());
+    if (!claim) {
+        return false;
+    }
+    polled_at_ns_.store(elapsed_nanoseconds(), std::memory_order_relaxed);
+    return claim.poll() != 0;
+}
+
+void Scheduler::poll_if_due() noexcept
+{
+    Poller const* const poller = open_poller_.load();
+    if (poller != nullptr && !poller->is_claimed() &&
+        nanoseconds(elapsed_nanoseconds() - polled_at_ns_.load(std::memory_order_relaxed)) >=
+            poll_interval) {
+        poll_input();
+    }
+}
+
+void Scheduler::sleep(std::uint32_t epoch, std::optional<Duration> timeout)
+{
+    if (Poller::Claim const claim(open_poller_.load()); claim) {
+        claim.sleep(work_, epoch, timeout);
+        polled_at_ns_.store(elapsed_nanoseconds(), std::memory_order_relaxed);
+    } else if (timeout) {
+        work_.sleep_for(epoch, timeout->nanoseconds() / 1'000);
+    } else {
+        work_.sleep(epoch);
     }
 }
 
@@ -122,15 +196,18 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     Runnable* found = rests ? nullptr : pop_shared();
     if (found == nullptr && !stopping_.load(std::memory_order_seq_cst)) {
         if (state.watching || rests) {
-            work_.sleep_for(epoch, spares_processor() ? max_nap : state.nap);
+            sleep(epoch, microseconds(spares_processor() ? max_nap : state.nap));
         } else {
-            work_.sleep(epoch);
+            sleep(epoch, std::nullopt);
             state.nap = min_nap;
         }
     }
     sleepers_.fetch_sub(1, std::memory_order_seq_cst);
     if (found == nullptr) {
         found = rests ? pop_left_over(state) : pop_shared();
+    }
+    if (found == nullptr) {
+        found = worker.pick_own(); // input from a socket may have woken cells on this worker
     }
     if (found != nullptr || !state.watching) {
         return found;

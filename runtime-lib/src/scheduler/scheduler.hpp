@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -25,6 +26,8 @@
 #include "seams/threads.hpp"
 
 namespace janus::detail {
+
+class Poller;
 
 class Scheduler {
 public:
@@ -62,6 +65,15 @@ public:
     void call_watcher() noexcept;
     // Returns whether so much work is pending that the thread that does it needs its own CPU.
     bool awaits_many() const noexcept { return pending() >= 32; }
+
+    // -- input from sockets
+    // Returns the poller through which the workers read sockets, and opens it on the first call.
+    // Returns null in a simulation, and on a platform that has no poller.
+    std::shared_ptr<Poller> poller();
+    bool has_poller() const noexcept { return open_poller_.load() != nullptr; }
+    // Reads the sockets between two turns of a busy worker, unless an idle worker is waiting for
+    // them or they were read a moment ago.
+    void poll_if_due() noexcept;
 
     // -- threads
     // Stops and joins the threads. Only stuck turns may still be running afterwards.
@@ -142,7 +154,10 @@ private:
     void end_worker(Worker& worker) noexcept;
     Runnable* find_work(Worker& worker);
     bool spares_processor() const noexcept;
-    void poll_shared(Worker& worker) noexcept;
+    void begin_busy_period(Worker& worker, bool had_long_turns) noexcept;
+    void spin(Worker& worker) noexcept;
+    bool poll_input() noexcept;
+    void sleep(std::uint32_t epoch, std::optional<Duration> timeout);
     Runnable* watch(Worker& worker, struct Watch& state);
     Runnable* steal_on_trial(Worker& worker, struct Watch& state, StealTrial::Sample now) noexcept;
     Runnable* steal_eagerly(Worker& worker, std::int64_t until) noexcept;
@@ -179,6 +194,11 @@ private:
     BusyPoll polling_;
     std::atomic<bool> watched_{false};
     std::atomic<bool> stopping_{false};
+
+    Lock poller_lock_;
+    std::shared_ptr<Poller> poller_;
+    std::atomic<Poller*> open_poller_{nullptr}; // `poller_`, for readers without the lock
+    std::atomic<std::int64_t> polled_at_ns_{0}; // when the sockets were last read
 
     EventCount nudges_;
 };

@@ -28,6 +28,11 @@ std::int64_t TurnWatch::look()
     for (Worker* const worker : scheduler_.workers()) {
         bool const runs = worker->running.load(std::memory_order_acquire) != nullptr;
         busy = busy || runs;
+        // An idle worker must take over the sockets, because this worker may not return to them.
+        if (runs && scheduler_.has_poller() &&
+            now - worker->busy_since_ns.load(std::memory_order_relaxed) >= max_queue_wait) {
+            scheduler_.call_watcher();
+        }
         late = look_at(*worker, seen_[worker->id], now) || late;
     }
     calm_looks_ = busy ? 0 : std::min(calm_looks_ + 1, calm_looks_before_sleep);

@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-// A busy worker checks the shared queue first once in this many picks.
+// A busy worker checks the sockets and the shared queue first once in this many picks.
 constexpr std::uint32_t shared_queue_interval = 64;
 // A worker with deferred timers reads the clock once in this many picks.
 constexpr std::uint32_t clock_interval = 16;
@@ -75,6 +75,7 @@ Runnable* Worker::pick() noexcept
         }
         look_at_clock();
         if (count % shared_queue_interval == 0) {
+            scheduler->poll_if_due();
             if (Runnable* const runnable = scheduler->take_shared(*this)) {
                 return runnable;
             }
@@ -90,6 +91,10 @@ Runnable* Worker::pick() noexcept
     lifo_runs = 0;
     if (fair) [[unlikely]] {
         others_first.store(false, std::memory_order_relaxed);
+        scheduler->poll_if_due();
+        if (Runnable* const woken = take_lifo()) {
+            push_back(*woken);
+        }
         if (Runnable* const runnable = scheduler->pop_shared()) {
             return runnable;
         }

@@ -40,6 +40,7 @@ struct alignas(128) Worker {
     Runnable* free = nullptr; // the worker's free list of cells
     std::uint32_t free_count = 0;
     bool called_watcher = false;
+    bool expects_input = false; // a reply or the next request may arrive within microseconds
     // Actors that wait for a reply with a distant deadline and have no timer yet. Most get their
     // reply before this list is flushed. The others are woken and then arm their timers.
     std::atomic<std::uint32_t> deferred_count{0};
@@ -56,7 +57,9 @@ struct alignas(128) Worker {
     std::atomic<Health> health{Health::none};
     std::atomic<bool> ended{false}; // the thread runs no more turns
     Lock taking;
-    std::uint64_t dice = 0; // the state for fair choices in `select`
+    std::atomic<std::int64_t> busy_since_ns{0}; // when the worker last found work after being idle
+    std::uint64_t picks_when_idle = 0;          // the value of `picks` at that time
+    std::uint64_t dice = 0;                     // the state for fair choices in `select`
     TimerWheel timers;
     TimeSlice slice;
     pthread_t thread{}; // the thread that runs this worker; guarded by `taking`

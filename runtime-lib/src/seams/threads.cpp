@@ -8,6 +8,7 @@
 #include <sched.h>
 
 #include "platform/platform.hpp"
+#include "seams/poller.hpp"
 
 namespace janus::detail {
 
@@ -27,19 +28,19 @@ WakeBatch::~WakeBatch()
     wake_batch = outer_;
 }
 
-void WakeBatch::add(std::atomic<std::uint32_t>& word) noexcept
+void WakeBatch::add(EventCount& events) noexcept
 {
-    if (word_ != &word) {
+    if (events_ != &events) {
         flush();
     }
-    word_ = &word;
+    events_ = &events;
     ++count_;
 }
 
 void WakeBatch::flush() noexcept
 {
     if (count_ != 0) {
-        platform::wake(*word_, std::exchange(count_, 0));
+        events_->wake(std::exchange(count_, 0));
     }
 }
 
@@ -59,13 +60,24 @@ void EventCount::sleep_for(std::uint32_t seen, std::int64_t microseconds) noexce
 void EventCount::wake_one() noexcept
 {
     epoch_.fetch_add(1, std::memory_order_seq_cst);
-    wake_batch != nullptr ? wake_batch->add(epoch_) : platform::wake(epoch_, 1);
+    wake_batch != nullptr ? wake_batch->add(*this) : wake(1);
 }
 
 void EventCount::wake_all() noexcept
 {
     epoch_.fetch_add(1, std::memory_order_seq_cst);
-    platform::wake(epoch_, INT_MAX);
+    wake(INT_MAX);
+}
+
+void EventCount::wake(int count) noexcept
+{
+    if (Poller const* const poller = poller_.exchange(nullptr)) {
+        poller->interrupt();
+        --count;
+    }
+    if (count > 0) {
+        platform::wake(epoch_, count);
+    }
 }
 
 void yield_thread() noexcept

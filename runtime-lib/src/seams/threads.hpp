@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+class Poller;
+
 // An event count. A waker first changes the condition and then calls `wake_one` or `wake_all`. A
 // sleeper reads the epoch, checks the condition, and then sleeps unless the epoch has changed.
 class EventCount {
@@ -21,9 +23,17 @@ public:
     void sleep_for(std::uint32_t seen, std::int64_t microseconds) noexcept;
     void wake_one() noexcept;
     void wake_all() noexcept;
+    // Announces that one sleeper waits in `poller` instead, or with null that it no longer does.
+    // That sleeper is woken first. It must compare the epoch after this call.
+    void set_polling_sleeper(Poller* poller) noexcept { poller_.store(poller); }
 
 private:
+    friend class WakeBatch;
+
+    void wake(int count) noexcept;
+
     std::atomic<std::uint32_t> epoch_{0};
+    std::atomic<Poller*> poller_{nullptr};
 };
 
 // Defers this thread's calls of `wake_one` while it exists, because a system call for each of many
@@ -35,13 +45,13 @@ public:
     WakeBatch(WakeBatch const&) = delete;
     WakeBatch& operator=(WakeBatch const&) = delete;
 
-    void add(std::atomic<std::uint32_t>& word) noexcept;
+    void add(EventCount& events) noexcept;
 
 private:
     void flush() noexcept;
 
     WakeBatch* const outer_;
-    std::atomic<std::uint32_t>* word_ = nullptr;
+    EventCount* events_ = nullptr;
     int count_ = 0;
 };
 

@@ -20,6 +20,7 @@
 #include "platform/platform.hpp"
 #include "platform/socket_option.hpp"
 #include "seams/lock.hpp"
+#include "seams/poller.hpp"
 #include "seams/work_thread.hpp"
 
 namespace janus::detail {
@@ -45,7 +46,8 @@ std::string text_of(tcp::endpoint const& at)
 }
 
 // A stream and its pending operations share this object, and the last owner closes the socket.
-class TcpConnection : public std::enable_shared_from_this<TcpConnection> {
+class TcpConnection final : public Poller::Reader,
+                            public std::enable_shared_from_this<TcpConnection> {
 public:
     TcpConnection(tcp::socket socket, PeerKind peer_kind)
         : socket_(std::move(socket)), handle_(socket_.native_handle())
@@ -55,9 +57,18 @@ public:
         } else { // A client may read slowly, so only check that its machine is alive.
             platform::enable_keepalive(handle_, keepalive_idle, keepalive_interval);
         }
-        set(IPPROTO_TCP, TCP_NODELAY, 1);
+        platform::set_option(handle_, IPPROTO_TCP, TCP_NODELAY, 1);
         platform::allow_nonblocking_calls(handle_);
         ::fcntl(handle_, F_SETFD, FD_CLOEXEC);
+        error_code ignored;
+        other_end_ = socket_.remote_endpoint(ignored);
+    }
+
+    ~TcpConnection()
+    {
+        if (!socket_.is_open()) { // Asio has released the socket.
+            ::close(handle_);
+        }
     }
 
     void read(Stream::Received received)
@@ -78,17 +89,11 @@ public:
         unsent_ += bytes;
     }
 
-    // Busy-polls for input. The raised low-water mark keeps the network thread from waking
-    // meanwhile.
-    bool poll(std::function<bool()> const& should_continue)
+    // The socket moves to the poller after the network thread's next read.
+    void read_through(std::shared_ptr<Poller> poller)
     {
-        set(SOL_SOCKET, SO_RCVLOWAT, 4'096);
-        bool has_come = false;
-        while (!has_come && should_continue()) {
-            has_come = receive();
-        }
-        set(SOL_SOCKET, SO_RCVLOWAT, 1);
-        return receive() || has_come;
+        LockGuard const guard(lock_);
+        poller_ = std::move(poller);
     }
 
     // Ends the pending read.
@@ -97,13 +102,19 @@ public:
         is_closed_.store(true, std::memory_order_release);
         platform::limit_retransmission(handle_, retransmission_timeout);
         ::shutdown(handle_, SHUT_RD);
+        // The workers may have stopped, so the poller cannot be relied on to release this object.
+        if (LockGuard const guard(lock_); reading_ == Reading::by_poller) {
+            leave_poller();
+            post_to_network_thread(&TcpConnection::read_next);
+        }
     }
 
     void pause_reading(bool is_paused)
     {
         LockGuard const guard(lock_);
         is_paused_ = is_paused;
-        if (!is_paused && std::exchange(is_read_suspended_, false)) {
+        if (!is_paused && reading_ == Reading::suspended) {
+            reading_ = Reading::by_network_thread;
             post_to_network_thread(&TcpConnection::read_next);
         }
     }
@@ -131,20 +142,13 @@ public:
         post_to_network_thread(&TcpConnection::cancel_waits);
     }
 
-    std::string other_address()
-    {
-        error_code ignored;
-        return text_of(socket_.remote_endpoint(ignored));
-    }
+    std::string other_address() const { return text_of(other_end_); }
 
     std::function<void()> all_sent;
     std::atomic<int> error{0};
 
 private:
-    void set(int level, int option, int value)
-    {
-        platform::set_option(handle_, level, option, value);
-    }
+    enum class Reading : std::uint8_t { by_network_thread, by_poller, suspended };
 
     // The cancelled operations try to read or write once more, and so notice the reset.
     void cancel_waits()
@@ -162,28 +166,62 @@ private:
     {
         receive();
         LockGuard const guard(lock_);
-        is_read_suspended_ = is_paused_;
-        if (!is_read_suspended_ && !is_closed_.load(std::memory_order_acquire)) {
+        if (is_paused_ || is_closed_.load(std::memory_order_acquire)) {
+            reading_ = Reading::suspended;
+        } else if (poller_ != nullptr && poller_->add(handle_, shared_from_this())) {
+            reading_ = Reading::by_poller;
+            update_registration();
+        } else {
+            update_registration();
             socket_.async_wait(tcp::socket::wait_read,
                                [self = shared_from_this()](error_code) { self->read_next(); });
         }
     }
 
-    // Passes the available bytes or the end of the stream on. Returns false if there was neither.
-    bool receive()
+    void on_readable() override
+    {
+        receive();
+        LockGuard const guard(lock_);
+        if (reading_ == Reading::by_poller &&
+            (is_paused_ || is_closed_.load(std::memory_order_acquire))) {
+            leave_poller();
+        }
+    }
+
+    void leave_poller()
+    {
+        poller_->remove(handle_);
+        reading_ = Reading::suspended;
+    }
+
+    // Every packet for a socket that Asio knows wakes the network thread. Asio therefore has the
+    // socket only while that thread reads it or has bytes to send. Call this on that thread.
+    void update_registration()
+    {
+        bool const is_needed = reading_ == Reading::by_network_thread || !unsent_.empty();
+        if (error_code failure; is_needed && !socket_.is_open()) {
+            if (socket_.assign(other_end_.protocol(), handle_, failure); failure) {
+                fail(failure.value());
+            }
+        } else if (!is_needed && socket_.is_open()) {
+            socket_.release(failure);
+        }
+    }
+
+    // Passes the available bytes or the end of the stream on.
+    void receive()
     {
         LockGuard const guard(read_lock_);
         std::array<char, 131'072> buffer; // on the stack, because most connections are idle
         auto const got = ::recv(handle_, buffer.data(), buffer.size(), MSG_DONTWAIT);
         if ((got < 0 && (errno == EAGAIN || errno == EINTR)) ||
             (got > 0 ? is_closed_.load(std::memory_order_acquire) : is_closed_.exchange(true))) {
-            return false;
+            return;
         }
         if (got < 0) {
             error = errno;
         }
         received_({buffer.data(), got < 0 ? 0 : static_cast<std::size_t>(got)});
-        return true;
     }
 
     // Returns the number of bytes sent. After a failure all bytes count as sent, and the reader is
@@ -194,9 +232,14 @@ private:
         if (sent >= 0 || errno == EAGAIN || errno == EINTR) {
             return sent < 0 ? 0 : static_cast<std::size_t>(sent);
         }
-        error = errno;
-        ::shutdown(handle_, SHUT_RDWR);
+        fail(errno);
         return bytes.size();
+    }
+
+    void fail(int error_number)
+    {
+        error = error_number;
+        ::shutdown(handle_, SHUT_RDWR);
     }
 
     void write_rest()
@@ -213,6 +256,7 @@ private:
         if (sent_bytes_ >= unsent_.size() / 2) {
             unsent_.substr(std::exchange(sent_bytes_, 0)).swap(unsent_);
         }
+        update_registration();
         if (!unsent_.empty()) {
             socket_.async_wait(tcp::socket::wait_write,
                                [self = shared_from_this()](error_code) { self->write_rest(); });
@@ -224,6 +268,7 @@ private:
 
     tcp::socket socket_;
     int const handle_;
+    tcp::endpoint other_end_;
     std::atomic<bool> is_closed_{false};
     Lock read_lock_;
     Stream::Received received_;
@@ -232,7 +277,8 @@ private:
     std::string unsent_;
     std::size_t sent_bytes_ = 0; // length of the prefix of `unsent_` that has been sent
     bool is_paused_ = false;
-    bool is_read_suspended_ = false; // no read is pending
+    Reading reading_ = Reading::by_network_thread;
+    std::shared_ptr<Poller> poller_;
     bool finishes_ = false;
 };
 
@@ -244,9 +290,9 @@ public:
     ~TcpStream() override { connection_->close(); }
     void read(Received received) override { connection_->read(std::move(received)); }
     void write(std::string_view bytes) override { connection_->write(bytes); }
-    bool poll(std::function<bool()> const& should_continue) override
+    void read_through(std::shared_ptr<Poller> const& poller) override
     {
-        return connection_->poll(should_continue);
+        connection_->read_through(poller);
     }
     void pause_reading(bool is_paused) override { connection_->pause_reading(is_paused); }
     std::size_t unsent() override { return connection_->unsent(); }

@@ -118,9 +118,9 @@ public:
             });
     }
     void write(std::string_view bytes) override { session_->write(bytes); }
-    bool poll(std::function<bool()> const& should_continue) override
+    void read_through(std::shared_ptr<Poller> const& poller) override
     {
-        return plain().poll(should_continue);
+        plain().read_through(poller);
     }
     void pause_reading(bool is_paused) override { plain().pause_reading(is_paused); }
     std::size_t unsent() override { return session_->is_established ? plain().unsent() : 1; }

@@ -1,7 +1,7 @@
 #pragma once
 // The network seam, which provides byte streams to other nodes and to clients. Bytes arrive in
 // order, in pieces of any size. Any thread may call these functions, and they do not block.
-// Callbacks run one at a time on the network thread.
+// Callbacks run one at a time on the network thread, except after `Stream::read_through`.
 
 #include <cstdint>
 #include <functional>
@@ -12,6 +12,8 @@
 #include <janus/seams.hpp>
 
 namespace janus::detail {
+
+class Poller;
 
 class Stream {
 public:
@@ -27,9 +29,10 @@ public:
     // earlier. An empty piece marks the end of the stream.
     virtual void read(Received received) = 0;
     virtual void write(std::string_view bytes) = 0;
-    // Busy-polls while `keep_polling()` is true, to avoid a thread wake-up. If a piece arrives in
-    // that time, `received` runs on the calling thread.
-    virtual bool poll(std::function<bool()> const& /* goes_on */) { return false; }
+    // Lets the threads that use `poller` read the stream, which saves a hand-over between threads.
+    // `received` may then run on any of them, beside other callbacks and after `Net::stop`, but
+    // still for one piece at a time. A null poller changes nothing.
+    virtual void read_through(std::shared_ptr<Poller> const& /* poller */) {}
 
     // -- flow control
     // Pauses or resumes reading, so that the peer's writes back up. One more piece may still arrive
