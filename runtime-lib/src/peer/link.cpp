@@ -332,7 +332,6 @@ void Link::flush()
     }
     if (reliable_.unwritten() != 0 || is_ack_due || reliable_.bytes_to_ack() >= large_write) {
         reliable_.flush(*working);
-        ack_timer_.stop(); // the acknowledgement has left with this write
     } else if (reliable_.bytes_to_ack() != 0) {
         ack_timer_.start(ack_delay);
     }
