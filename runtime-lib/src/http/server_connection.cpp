@@ -8,7 +8,6 @@
 #include "actor/cold_state.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
-#include "message/backpressure.hpp"
 #include "net/socket_body.hpp"
 
 namespace janus::detail {
@@ -118,8 +117,12 @@ private:
             } else {
                 throw EscapedError(result.error(), result.where());
             }
-            if (current_cell().cold_state->full_target.cell != nullptr) {
-                auto pausing = wait_for_capacity();
+            // If the handler has overfilled a receiver, the response waits, so that backpressure
+            // reaches the client. It is sent even after the timeout, because the sends were
+            // accepted.
+            if (Address const full = std::exchange(current_cell().cold_state->full_target, {});
+                full.cell != nullptr) {
+                auto pausing = until_capacity(full, deadline_in(server_.limits.timeout.millis()));
                 co_await pausing;
             }
         } catch (BadMessage const& bad) {
@@ -146,17 +149,6 @@ private:
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
         }
-    }
-
-    // Delays the response of a handler that has overfilled a receiver, so that backpressure reaches
-    // the client. The messages have been accepted, so the response is sent even after the timeout.
-    Task<> wait_for_capacity() const
-    {
-        Cell& cell = current_cell();
-        Address const full = std::exchange(cell.cold_state->full_target, {});
-        WaitUntil pausing(deadline_in(server_.limits.timeout.millis()),
-                          [&] { return capacity_or_wait(cell, full); });
-        co_await pausing;
     }
 
     // Logs the exception that is being handled, which fails only the current request. Throws

@@ -6,6 +6,7 @@
 #include <janus/detail/message/timer.hpp>
 #include <janus/net.hpp>
 
+#include "message/backpressure.hpp"
 #include "message/runtime.hpp"
 #include "values/error_text.hpp"
 
@@ -64,6 +65,13 @@ private:
     mutable bool has_held_ = false;
     Timer timer_;
 };
+
+// Waits until an overfilled receiver has capacity again. Yields false at the deadline.
+inline auto until_capacity(Address full, Deadline deadline)
+{
+    return WaitUntil(deadline,
+                     [&sender = current_cell(), full] { return capacity_or_wait(sender, full); });
+}
 
 // A scope guard. Its deleter also runs when a suspended coroutine is destroyed.
 using AtExit = std::shared_ptr<void>;
