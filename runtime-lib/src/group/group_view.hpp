@@ -12,7 +12,7 @@ namespace janus::detail {
 
 struct GroupView {
     NodeId self = 0;
-    std::uint64_t version = 0; // of the membership view
+    std::uint64_t version = 0;  // of the membership view
     std::vector<NodeId> live{}; // the members that are joining or active
     /// This list and the next are empty unless this node is active itself.
     std::vector<NodeId> active{};

@@ -165,7 +165,7 @@ void Scheduler::poll_if_due() noexcept
 void Scheduler::sleep(std::uint32_t epoch, std::optional<Duration> timeout)
 {
     if (Poller::Claim const claim(open_poller_.load()); claim) {
-        claim.sleep(work_, epoch, timeout);
+        claim.wait(work_, epoch, timeout);
         polled_at_ns_.store(elapsed_nanoseconds(), std::memory_order_relaxed);
     } else if (timeout) {
         work_.sleep_for(epoch, timeout->nanoseconds() / 1'000);

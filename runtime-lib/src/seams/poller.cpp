@@ -27,8 +27,8 @@ std::size_t Poller::Claim::poll() const
         platform::wait_for_input(poller_->set_, poller_->ready_, Duration()));
 }
 
-std::size_t Poller::Claim::sleep(EventCount& events, std::uint32_t seen,
-                                 std::optional<Duration> timeout) const
+std::size_t Poller::Claim::wait(EventCount& events, std::uint32_t seen,
+                                std::optional<Duration> timeout) const
 {
     std::size_t ready_count = 0;
     events.set_polling_sleeper(poller_);

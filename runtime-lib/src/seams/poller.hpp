@@ -43,8 +43,8 @@ public:
         std::size_t poll() const;
         /// Sleeps like `events.sleep_for`, but also wakes for input, and then does what `poll`
         /// does. Without a timeout it sleeps like `events.sleep`.
-        std::size_t sleep(EventCount& events, std::uint32_t seen,
-                          std::optional<Duration> timeout) const;
+        std::size_t wait(EventCount& events, std::uint32_t seen,
+                         std::optional<Duration> timeout) const;
 
     private:
         Poller* const poller_;
@@ -61,7 +61,7 @@ public:
     /// refuses.
     bool add(int socket, std::shared_ptr<Reader> reader);
     void remove(int socket);
-    /// Ends the current `sleep`, or else the next one.
+    /// Ends the current `wait`, or else the next one.
     void interrupt() const noexcept { platform::interrupt_wait(set_); }
     bool is_claimed() const noexcept { return is_claimed_.load(std::memory_order_relaxed); }
 

@@ -163,7 +163,7 @@ private:
         switch (janus::which(error)) {
         case Case::Timeout:
         case Case::Overloaded:
-            return true; // the allowance has been checked
+            return true;     // the allowance has been checked
         case Case::NodeLost: // a draining node does not wait for a call whose deadline has passed
             return may_have_lost_messages_since(call.begun) ||
                    availability_.now() >= call.begun + call.timeout;

@@ -44,11 +44,11 @@ struct PolledStream {
         reached->get_future().get();
     }
     std::size_t poll() { return Poller::Claim(poller.get()).poll(); }
-    void sleep(std::uint32_t seen) { Poller::Claim(poller.get()).sleep(events, seen, {}); }
+    void wait(std::uint32_t seen) { Poller::Claim(poller.get()).wait(events, seen, {}); }
     template <class Condition> void poll_until(Condition holds)
     {
         while (!holds()) {
-            sleep(events.epoch());
+            wait(events.epoch());
         }
     }
     // Makes the client read until the end, which yields the number of bytes that it has received.
@@ -101,8 +101,8 @@ TEST_CASE_METHOD(PolledStream, "a stream can be read through a poller", "[platfo
     {
         std::uint32_t const seen = events.epoch();
         std::jthread const waker([&] { events.wake_one(); });
-        sleep(seen);
-        sleep(seen - 1);
+        wait(seen);
+        wait(seen - 1);
     }
     SECTION("a paused stream leaves the poller, and returns without losing a byte")
     {
