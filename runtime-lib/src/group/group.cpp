@@ -119,14 +119,11 @@ Address publish_to_group(GroupName const& group, Envelope* message)
     GroupPublish frame{group_id(group), to_publication(message, sender.runtime(), sender.peers())};
     Address const queue = sender.queue_for(frame.group);
     if (EffectBuffer* const effects = current().effects) {
-        // If the grain migrates, its next publication must not overtake this one. The queue is
-        // recorded after the commit, because the group's home may change until then.
-        effects->hold_sending(*new AfterCommit([&sender, frame, receivers = effects->receivers] {
-            Address const used = sender.publish(frame);
-            if (receivers != nullptr && used.cell != nullptr) {
-                receivers->add(used);
-            }
-        }));
+        // If the grain migrates, its next publication must not overtake this one.
+        if (effects->receivers != nullptr) {
+            effects->receivers->add(queue);
+        }
+        effects->hold_sending(*new AfterCommit([&sender, frame] { sender.publish(frame); }));
     } else {
         sender.publish(std::move(frame));
     }

@@ -23,11 +23,7 @@ NodeId GroupSender::home_of(String const& group) const
 Address GroupSender::queue_for(String const& group) const
 {
     LockGuard const guard(lock_);
-    return queue_to_locked(choose_home(candidates_, group));
-}
-
-Address GroupSender::queue_to_locked(NodeId home) const
-{
+    NodeId const home = choose_home(candidates_, group);
     if (home == 0) {
         return {};
     }
@@ -82,7 +78,7 @@ bool GroupSender::is_behind_locked(NodeId node) const
                max_queued_bytes;
 }
 
-Address GroupSender::publish(GroupPublish frame)
+void GroupSender::publish(GroupPublish frame)
 {
     LockGuard const guard(lock_);
     NodeId const home = choose_home(candidates_, frame.group);
@@ -90,13 +86,12 @@ Address GroupSender::publish(GroupPublish frame)
         if (owed_markers_.insert(std::move(frame.group)).second) {
             wake(*local_.address.cell); // the service then calls `send_markers` regularly
         }
-        return {};
+        return;
     }
     if (owed_markers_.erase(frame.group) != 0) {
         send_locked(home, GroupPublish{frame.group, Publication::dropped()});
     }
     send_locked(home, std::move(frame));
-    return queue_to_locked(home);
 }
 
 bool GroupSender::owes_markers() const

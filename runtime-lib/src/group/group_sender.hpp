@@ -49,16 +49,14 @@ public:
     bool is_behind(NodeId node) const;
 
     /// Sends a publication to the group's home. If there is no home, or it is behind, drops the
-    /// publication and owes the home a marker. Returns the queue that it has used, as `queue_for`
-    /// does, or a null address.
-    Address publish(GroupPublish frame);
+    /// publication and owes the home a marker.
+    void publish(GroupPublish frame);
     bool owes_markers() const;
     /// Sends the markers that are owed to homes which have caught up.
     void send_markers();
 
 private:
     void send_locked(NodeId node, GroupFrame frame);
-    Address queue_to_locked(NodeId home) const;
     bool is_behind_locked(NodeId node) const;
 
     Runtime& runtime_;
