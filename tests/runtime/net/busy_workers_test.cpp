@@ -53,7 +53,7 @@ private:
     int const socket_ = ::socket(AF_INET, SOCK_STREAM, 0);
 };
 
-// Its handler for /block occupies a worker until a request for /release has been handled.
+// This server blocks a worker in a request for /block until it has handled a request for /release.
 class Server {
 public:
     explicit Server(unsigned workers) : system(options_for(workers))
