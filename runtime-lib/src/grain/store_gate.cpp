@@ -129,9 +129,23 @@ void StoreGate::update_congestion()
             store_cell_->signals.store(no_signals, std::memory_order_relaxed);
         }
         runtime_.congested_store.store(store_cell_);
+        report_congestion();
     } else if (was_congested && !is_congested) {
         runtime_.congested_store.store(nullptr);
         runtime_.release_waiting_senders(*store_cell_);
+    }
+}
+
+// A steady sender pauses and continues every second, which counts as one period of congestion.
+void StoreGate::report_congestion()
+{
+    constexpr Duration time_between_periods = minutes(1);
+    std::optional<Duration> const last = std::exchange(last_congestion_, now());
+    if (!last || *last_congestion_ - *last >= time_between_periods) {
+        runtime_.log().write(LogLevel::warning,
+                             fmt::format("backpressure: actors that send to inactive grains are "
+                                         "paused, because {} grains are waiting for the store",
+                                         places_.size()));
     }
 }
 

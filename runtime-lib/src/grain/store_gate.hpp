@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <list>
+#include <optional>
 #include <unordered_map>
 
 #include "grain/grain_context.hpp"
@@ -69,6 +70,7 @@ private:
     StoreLoad::Need behind_line(std::uint64_t requests, Duration time) const noexcept;
     void leave_line(Line::iterator place) noexcept;
     void update_congestion();
+    void report_congestion();
 
     Runtime& runtime_;
     StoreLoad load_;
@@ -81,6 +83,7 @@ private:
     Line urgent_line_;
     std::unordered_map<StorePermit const*, Line::iterator> places_;
     Cell* store_cell_ = nullptr; // see Runtime::congested_store; allocated on first use
+    std::optional<Duration> last_congestion_; // when senders last began to pause
 };
 
 } // namespace janus::detail

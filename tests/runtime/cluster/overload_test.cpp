@@ -287,6 +287,7 @@ TEST_CASE("sends to inactive grains pause their sender while the store is behind
     sim.run_for(seconds(12));
     CHECK(Meter::turns == 1'000);
     CHECK(sim.logged("overload:") == 0);
+    CHECK(sim.logged("backpressure: actors that send to inactive grains are paused") == 1);
 }
 
 janus::Behaviour ask_and_count(janus::ActorRef<PortMsg> actor, Duration timeout,
