@@ -6,6 +6,7 @@
 #include <janus/encoding.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
 #include "net/socket_body.hpp"
@@ -109,13 +110,8 @@ private:
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_ok()) {
                 check(response = *std::move(result));
-            } else if (result.error().name().view() == "Overloaded") {
-                response = overloaded_response();
-            } else if (result.error().name().view() == "MailboxFull") {
-                runtime_.warn("http: a request gets status 503, because a mailbox is full");
-                response = overloaded_response();
             } else {
-                throw EscapedError(result.error(), result.where());
+                response = response_for(EscapedError(result.error(), result.where()));
             }
             // If the handler has overfilled a receiver, the response waits, so that backpressure
             // reaches the client. It is sent even after the timeout, because the sends were
@@ -149,6 +145,20 @@ private:
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
         }
+    }
+
+    // Under overload every request can fail in the same way, so these log lines are rate-limited.
+    HttpResponse response_for(EscapedError const& failure) const
+    {
+        std::string_view const name = failure.error().name().view();
+        if (name != "Overloaded") { // which admission control has already logged
+            runtime_.warn(fmt::format("http: the handler of {} {} failed: {}", method_.view(),
+                                      path_.view(),
+                                      describe_failure(std::make_exception_ptr(failure)).text));
+        }
+        return name == "Overloaded" || name == "MailboxFull"
+                   ? overloaded_response()
+                   : http_response(500, "", "text/plain; charset=utf-8");
     }
 
     // Logs the exception that is being handled, which fails only the current request. Throws

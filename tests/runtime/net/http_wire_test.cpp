@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include <atomic>
 #include <deque>
 #include <string>
 #include <string_view>
@@ -26,8 +27,17 @@ janus::Options without_store()
     return options;
 }
 
-janus::Task<janus::HttpResponse> tell_size(janus::HttpRequest request)
+class CountingLog final : public janus::Log {
+public:
+    void write(janus::LogLevel, std::string_view) noexcept override { ++lines; }
+    std::atomic<int> lines{0};
+};
+
+janus::Task<janus::Result<janus::HttpResponse, janus::Error>> tell_size(janus::HttpRequest request)
 {
+    if (request.path == "/timeout") {
+        co_return janus::Error(janus::String("Timeout"));
+    }
     std::string const text = request.method.to_std() + ' ' + request.path.to_std() + ' ' +
                              std::to_string(request.body.len());
     co_return janus::http_response(200, text, "text/plain");
@@ -58,9 +68,11 @@ public:
     }
 
     std::int64_t port() const { return server_.port(); }
+    int logged_lines() const { return log_.lines; }
 
 private:
-    janus::ActorSystem system_{without_store()};
+    CountingLog log_;
+    janus::ActorSystem system_{without_store(), {.log = &log_}};
     janus::HttpServer server_;
     std::thread thread_;
 };
@@ -232,6 +244,17 @@ TEST_CASE("pipelined requests get their responses in order", "[http]")
     CHECK(answers.find("\r\n\r\nPOST /a 2HTTP/1.1 200 OK\r\n") != std::string::npos);
     CHECK(answers.find("Content-Length: 9\r\n\r\nHTTP/1.0 200 OK\r\n") != std::string::npos);
     CHECK(answers.ends_with("\r\n\r\nGET /c 0"));
+}
+
+TEST_CASE("requests that keep failing do not flood the log", "[http]")
+{
+    constexpr int requests = 1'000;
+    Server const server;
+    for (int i = 0; i < requests; ++i) {
+        REQUIRE(RawClient(server).reaction("GET /timeout HTTP/1.0\r\n\r\n") == "HTTP/1.0 500");
+    }
+    CHECK(server.logged_lines() > 0);
+    CHECK(server.logged_lines() < requests);
 }
 
 TEST_CASE("the client waits for the final response after interim ones", "[http]")
