@@ -30,6 +30,10 @@ refused "it already has a node named 'a'" shop --node a
 refused "is used by the cluster 'shop'" shop --cluster other --tls other
 refused "still sends heartbeats" janusc cluster evict a
 refused "there is no node 'b'" janusc cluster drain b
+janusc cluster pause-rebalancing
+expect '"rebalancing_paused":true' janusc cluster status --json
+janusc cluster resume-rebalancing
+expect '"rebalancing_paused":false' janusc cluster status --json
 
 echo "hello there" >"/dev/tcp/${address/://}"
 await has_said a "a connection is refused: TLS"

@@ -109,6 +109,15 @@ void ModelStore::delete_the_dead()
     ++table.version;
 }
 
+void ModelStore::set_rebalancing_paused(bool is_paused)
+{
+    ModelServer::Table& table = primary_.table;
+    table.membership.settings.is_rebalancing_paused = is_paused;
+    ++table.membership.view;
+    table.document = table.membership.document();
+    ++table.version;
+}
+
 void ModelStore::heal()
 {
     cut_.clear();

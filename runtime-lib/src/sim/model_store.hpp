@@ -76,6 +76,8 @@ public:
     void lose_standby(Duration time, bool takes_over);
     /// Deletes former members from the table, as an operator might.
     void delete_the_dead();
+    /// Does what `janusc cluster pause-rebalancing` and `resume-rebalancing` do.
+    void set_rebalancing_paused(bool is_paused);
     void delete_heartbeats() { primary_.table.heartbeats.clear(); }
     /// Ends all faults that last for some time.
     void heal();

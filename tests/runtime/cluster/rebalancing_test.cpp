@@ -98,6 +98,21 @@ TEST_CASE("grains are rebalanced only if their load is not negligible", "[cluste
     }
 }
 
+TEST_CASE("no grain migrates while rebalancing is paused", "[cluster]")
+{
+    LopsidedCluster sim(81, 2'000);
+    sim.world.store().set_rebalancing_paused(true);
+    sim.pass(janus::seconds(2)); // so that every node has read the setting
+    std::uint64_t const epochs = sum_of_epochs(sim.world);
+    sim.world.start_another();
+    call_steadily(sim, 0, 7, janus::seconds(10));
+    CHECK(sum_of_epochs(sim.world) == epochs);
+    sim.world.store().set_rebalancing_paused(false);
+    call_steadily(sim, 0, 7, janus::seconds(10));
+    CHECK(sim.hosted(3) != 0);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a grain that was migrated on request is not rebalanced for a minute", "[cluster]")
 {
     LopsidedCluster sim(4, 2'000);
