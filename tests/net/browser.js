@@ -41,6 +41,18 @@ async function open(port, query = "") {
 
 const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: `${__dirname}/../../examples/${name}` });
 
+// Returns the first of several consecutive free ports. They are below the range from which the
+// kernel chooses, so other tests cannot take them in the meantime.
+async function freePorts(count) {
+  const isFree = (port) => new Promise((done) => {
+    const server = net.createServer().on("error", () => done(false)).listen(port, () => server.close(() => done(true)));
+  });
+  for (let first = 20000 + process.pid % 10000; ; first += count) {
+    const free = await Promise.all(Array.from({ length: count }, (_, index) => isFree(first + index)));
+    if (free.every(Boolean)) return first;
+  }
+}
+
 async function play(first, second) {
   const left = await open(first.ports[0]);
   await left.shows("note", "Waiting");
@@ -161,6 +173,19 @@ tests({
     }
     for (const node of nodes) await node.end();
     assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash|starts from its defaults/);
+  },
+  async "the demo kills the node of a match, and the match continues"() {
+    const first = await freePorts(3), ports = [first, first + 1, first + 2];
+    const demo = await start(`exec bash ${__dirname}/../../examples/game_server/demo.sh "$(command -v game_server)" 3 ${first}`, { detached: true });
+    process.on("exit", () => { try { process.kill(-demo.pid, "SIGKILL"); } catch { /* All nodes have ended. */ } });
+    let printed = "";
+    demo.stdout.on("data", (text) => { printed += text; });
+    const windows = [await open(ports[0], `?ports=${ports}`), await open(ports[1], `?ports=${ports}`)];
+    while (!printed.includes("is back")) await once(demo.stdout, "data");
+    const [, killed] = printed.match(/runs on node (\d+)\. Killing that node/);
+    for (const window of windows) await window.until(`/^\\d+$/.test(host.innerText) && host.innerText !== '${killed}' && socket.readyState === WebSocket.OPEN`);
+    for (const window of windows) await window.close();
+    await demo.end();
   },
   async "two windows play"() {
     const game = await example("game_server", "0");
