@@ -43,11 +43,15 @@ struct GroupCandidates {
     static constexpr FrameKind kind = FrameKind::group_candidates;
     List<NodeId> nodes{};
     std::uint64_t version = 0; ///< of the sender's membership view
+    /// Whether the sender has published under a former member id. It may have gone on doing so
+    /// after the others had declared it down.
+    bool may_have_lost_publications = false;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("nodes", nodes);
         archive& boost::serialization::make_nvp("version", version);
+        archive& boost::serialization::make_nvp("lost", may_have_lost_publications);
     }
 };
 

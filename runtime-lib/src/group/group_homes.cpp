@@ -42,10 +42,14 @@ void GroupHomes::set_view(GroupView view)
 // announced knows all of its members.
 void GroupHomes::on_candidates(NodeId from, GroupCandidates candidates)
 {
+    bool const needs_marker = candidates.may_have_lost_publications && !announced_.contains(from);
     List<NodeId> const& announced = (announced_[from] = std::move(candidates)).nodes;
     for (auto next = homes_.begin(); next != homes_.end();) {
         auto const home = next++;
         if (choose_home(announced, home->first) == view_.self) {
+            if (needs_marker && !home->second.is_paused()) { // resuming causes a gap anyway
+                home->second.on_frame(from, GroupPublish{home->first, Publication::dropped()});
+            }
             resume_if_agreed(home);
         } else {
             home->second.pause();

@@ -91,7 +91,16 @@ void GroupSender::publish(GroupPublish frame)
     if (owed_markers_.erase(frame.group) != 0) {
         send_locked(home, GroupPublish{frame.group, Publication::dropped()});
     }
+    if (first_publisher_ == 0) {
+        first_publisher_ = self_;
+    }
     send_locked(home, std::move(frame));
+}
+
+bool GroupSender::has_published_as_former_member() const
+{
+    LockGuard const guard(lock_);
+    return first_publisher_ != 0 && first_publisher_ != self_;
 }
 
 bool GroupSender::owes_markers() const

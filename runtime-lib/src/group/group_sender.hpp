@@ -51,6 +51,7 @@ public:
     /// Sends a publication to the group's home. If there is no home, or it is behind, drops the
     /// publication and owes the home a marker.
     void publish(GroupPublish frame);
+    bool has_published_as_former_member() const;
     bool owes_markers() const;
     /// Sends the markers that are owed to homes which have caught up.
     void send_markers();
@@ -64,6 +65,7 @@ private:
     Local const local_;
     mutable Lock lock_;
     NodeId self_ = 0;
+    NodeId first_publisher_ = 0; // this node's id when it first sent a publication
     List<NodeId> candidates_;
     std::set<String> owed_markers_; // the groups for which a publication has been dropped
 };

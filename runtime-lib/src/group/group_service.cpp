@@ -132,7 +132,8 @@ void GroupService::set_view(GroupView view)
     relays_.follow_homes(has_rejoined);
     queries_.follow_homes(has_rejoined);
     for (NodeId const node : view_.active) {
-        sender_.send(node, GroupCandidates{view_.candidates, view_.version});
+        sender_.send(node, GroupCandidates{view_.candidates, view_.version,
+                                           sender_.has_published_as_former_member()});
     }
 }
 

@@ -227,6 +227,25 @@ TEST_CASE("when the home dies or drains, members get a gap and no survivor seems
     CHECK(room.sim.finish() == "");
 }
 
+TEST_CASE("what an evicted node has published becomes a gap when it rejoins", "[world]")
+{
+    Newsroom room(3, 0);
+    Inbox const& member = room.join(0);
+    janus::detail::NodeId const former = room.id_of(1);
+    room.cut_link(0, 1);
+    room.publish(1); // which the home never hears of
+    room.world.freeze(1, janus::seconds(40));
+    room.world.run_for(janus::seconds(41));
+    room.world.heal();
+    REQUIRE(room.world.run_until_stable());
+    REQUIRE(room.id_of(1) != former);
+    room.settle();
+    room.publish(1);
+    room.settle();
+    CHECK(member.serials == Serials{gap, 2});
+    CHECK(room.sim.finish() == "");
+}
+
 TEST_CASE("a node that falls behind misses messages and holds up no other node", "[world]")
 {
     Newsroom room(3, 0);

@@ -142,6 +142,7 @@ struct Membership final : ReaderLog {
 
 struct Published {
     std::int64_t group;
+    std::size_t node;
     NodeId publisher;
     std::int64_t serial;
     std::int64_t at;
@@ -165,14 +166,16 @@ public:
         std::uint64_t const first_view = world_.store().membership().view;
         while (is_sound() && (now() < end_ || !has_recovered())) {
             start_programs();
+            // A slow member can stay busy forever, and a simulated drain has no time limit.
+            if (now() > end_ + janus::seconds(200)) {
+                speed_up_members();
+            }
             world_.run_for(janus::milliseconds(100));
             journal_.expect(now() < janus::seconds(300), "the nodes have not come together again");
         }
         is_over_ = true;
         world_.heal(); // cancels a suspension that still waits for the node's next heartbeat
-        for (Membership& member : members_) {
-            member.pause = Duration();
-        }
+        speed_up_members();
         world_.run_for(janus::seconds(3));
         bool const was_calm = world_.store().membership().view == first_view &&
                               !world_.settings().faults.has("failover");
@@ -235,6 +238,13 @@ private:
         }
     }
 
+    void speed_up_members()
+    {
+        for (Membership& member : members_) {
+            member.pause = Duration();
+        }
+    }
+
     // -- on the nodes
 
     janus::Behaviour join_and_leave(std::size_t node)
@@ -292,7 +302,7 @@ private:
             NodeId const self = world_.peers(node).self();
             for (std::int64_t burst = below(4); burst >= 0; --burst) {
                 std::int64_t const serial = ++serials_[{self, group}];
-                published_.push_back({group, self, serial, ++journal_.clock});
+                published_.push_back({group, node, self, serial, ++journal_.clock});
                 numbered_group(group).publish(
                     NewsMsg::Item{static_cast<std::int64_t>(self), serial, {}});
             }
@@ -323,7 +333,7 @@ private:
                             "presence differs from the living members");
             journal_.expect(member->last_gap == 0 || member->is_slow || !was_calm,
                             "a member has got a gap without a reason");
-            check_messages_of(*member);
+            check_messages_of(*member, nodes);
         }
         janus::ActorSystem& node = world_.node(nodes[random_.below(nodes.size())]);
         auto const listed = node.run([group] { return numbered_group(group).members(); });
@@ -333,12 +343,13 @@ private:
                         "the home's list differs from the living members");
     }
 
-    void check_messages_of(Membership const& member)
+    // Only the messages of a node that has ended may be lost without a gap.
+    void check_messages_of(Membership const& member, std::vector<std::size_t> const& living)
     {
         for (Published const& one : published_) {
             bool const is_owed = one.group == member.group &&
                                  one.at > std::max(*member.since, member.last_gap) &&
-                                 world_.store().membership().is_active(one.publisher);
+                                 std::ranges::count(living, one.node) != 0;
             journal_.expect(!is_owed || member.received.contains(
                                             {static_cast<std::int64_t>(one.publisher), one.serial}),
                             "a member has received neither a message nor a later gap");
