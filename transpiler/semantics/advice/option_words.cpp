@@ -33,8 +33,11 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value)
         std::string_view name;
         std::uint64_t milliseconds;
     };
-    constexpr std::array<Unit, 4> units{
-        {{"millis", 1}, {"seconds", 1000}, {"minutes", 60'000}, {"hours", 3'600'000}}};
+    constexpr std::array<Unit, 5> units{{{"millis", 1},
+                                         {"seconds", 1000},
+                                         {"minutes", 60'000},
+                                         {"hours", 3'600'000},
+                                         {"days", 86'400'000}}};
     std::uint64_t factor = 1;
     if (auto const* member = ast::get_if<ast::Member>(value)) {
         auto const unit = std::find_if(units.begin(), units.end(), [member](Unit const& one) {
