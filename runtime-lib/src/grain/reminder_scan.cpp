@@ -8,6 +8,7 @@
 #include "actor/lifecycle.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/reminder_alarm.hpp"
+#include "grain/scan_cursor.hpp"
 #include "grain/store_call.hpp"
 #include "message/runtime.hpp"
 
@@ -68,8 +69,6 @@ private:
         }
     }
 
-    // The scan keeps a cursor, because some rows stay overdue forever, such as those of a type
-    // that the program no longer has.
     Task<> scan_page(Store& store)
     {
         GrainTypes types = types_;
@@ -82,11 +81,12 @@ private:
         std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
         bool const is_store_congested = host_.runtime().congested_store.load() != nullptr;
         std::size_t const page_size = is_store_congested ? congested_page_size : scan_page_size;
-        auto listing =
-            call_store<ListResult>([&](auto done) { store.due(cursor_, until, page_size, done); });
+        ScanCursor::Query const query = cursor_.next_query(until, page_size);
+        auto listing = call_store<ListResult>(
+            [&](auto done) { store.due(query.from, query.until, query.limit, done); });
         ListResult const page = co_await listing;
-        cursor_ = page.keys.size() < page_size ? 0 : std::max(page.last_due, cursor_ + 1);
-        for (StoreKey const& row : page.keys) {
+        std::vector<StoreKey> const rows = cursor_.advance(page, page_size);
+        for (StoreKey const& row : rows) {
             for (GrainType const* const type : types) {
                 Task<bool> checking = is_state_of(store, row, *type);
                 bool const is_state = co_await checking;
@@ -111,7 +111,7 @@ private:
 
     GrainHost& host_;
     GrainTypes const types_;
-    std::int64_t cursor_ = 0; // the due time at which the next page begins
+    ScanCursor cursor_;
     bool has_failed_to_open_ = false;
 };
 
