@@ -28,6 +28,7 @@ include(JanusSqliteTarget)
 janus_require(PostgreSQL 14 PACKAGES libpq-dev libpq-devel postgresql-libs)
 janus_require(OpenSSL 3 PACKAGES libssl-dev openssl-devel openssl)
 janus_require(ZLIB PACKAGES zlib1g-dev zlib-devel zlib)
+janus_require(absl CONFIG PACKAGES libabsl-dev abseil-cpp-devel abseil-cpp)
 janus_require(fmt 9 CONFIG PACKAGES libfmt-dev fmt-devel fmt)
 janus_require(CLI11 2.1 CONFIG PACKAGES libcli11-dev cli11-devel cli11)
 janus_require(tomlplusplus 3.3 CONFIG

@@ -9,6 +9,7 @@
 #   system     an additional folder of headers
 #   flag       a flag for compiling and linking
 #   link       an argument for the linker, in order; the runtime is the first file
+#   embed      like `link`, but an optimised build prefers the archive next to this library
 #   static     like `link`, but only for `janusc build --static`
 
 # clang keeps instantiated templates in a precompiled header, g++ does not (decision 72).
@@ -53,6 +54,7 @@ function(janus_write_toolchain path include archive)
   foreach(library IN LISTS libraries)
     string(APPEND text "\nlink $<TARGET_LINKER_FILE:${library}>")
   endforeach()
+  string(APPEND text "\nembed $<TARGET_LINKER_FILE:absl::time_zone>")
   janus_static_dependencies(archives)
   foreach(archive IN LISTS archives)
     string(APPEND text "\nstatic ${archive}")

@@ -28,7 +28,8 @@ set_source_files_properties(${message_path} PROPERTIES UNITY_GROUP message_path)
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(actors src/values src/codec src/seams src/observe src/memory src/scheduler
     src/message src/actor src/task)
-  janus_compile_as_one(grains src/encoding src/json src/store src/grain src/supervision src/files)
+  janus_compile_as_one(grains src/encoding src/json src/calendar src/store src/grain
+    src/supervision src/files)
   janus_compile_as_one(sockets src/net src/http src/transport)
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
     src/session src/node src/remote src/sim)
@@ -64,7 +65,7 @@ target_include_directories(janus_runtime SYSTEM PRIVATE ${PostgreSQL_INCLUDE_DIR
 janus_contain_toml(janus_runtime "${CMAKE_CURRENT_SOURCE_DIR}/src/program/config_file.cpp")
 target_link_libraries(janus_runtime
   PUBLIC Boost::headers Threads::Threads
-  PRIVATE ${libraries} ${JANUS_BACKTRACE_LIBRARY} ${CMAKE_DL_LIBS}
+  PRIVATE ${libraries} absl::time_zone ${JANUS_BACKTRACE_LIBRARY} ${CMAKE_DL_LIBS}
     $<BUILD_INTERFACE:CLI11::CLI11>)
 if(JANUS_BACKTRACE_LIBRARY)
   target_include_directories(janus_runtime PRIVATE "${JANUS_BACKTRACE_INCLUDE}")

@@ -69,13 +69,13 @@ if(TARGET janus_compiler)
 endif()
 if(TARGET janus_runtime)
   janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite3::SQLite3
-    OpenSSL::SSL)
+    OpenSSL::SSL absl::time_zone)
 endif()
 if(TARGET runtime_tests)
   janus_compile_as_one(actors runtime/actor runtime/message runtime/scheduler runtime/task
     runtime/supervision runtime/observe)
   janus_compile_as_one(values runtime/values runtime/codec runtime/encoding runtime/json
-    runtime/files)
+    runtime/files runtime/calendar)
   janus_compile_as_one(grains runtime/grain runtime/store runtime/node runtime/program)
   janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/wire runtime/net)
   target_include_directories(runtime_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")

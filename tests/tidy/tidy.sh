@@ -168,6 +168,7 @@ actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 encoding: values scheduler message
 json: values encoding
+calendar: values
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
@@ -197,6 +198,7 @@ codec: codec input_archive output_archive
 wire: boost_archives serialized
 json: json json_decode
 encoding: encoding
+calendar: calendar
 seams: seams
 observe: log
 message: actor_ref mailbox reply task tracing

@@ -19,6 +19,7 @@ struct Header {
 
 // tests/cmake/headers.sh checks that these are the right ones, and that core.hpp has the others.
 constexpr std::array headers{
+    Header{"calendar.hpp", " calendar_next "},
     Header{"cancel_token.hpp", " CancelToken CancellationError "},
     Header{"channel.hpp", " Channel ChannelError channel_closed "},
     Header{"cluster.hpp", " cluster ClusterEvent "},

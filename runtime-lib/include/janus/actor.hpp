@@ -5,6 +5,7 @@
 
 #include <janus/core.hpp>
 
+#include <janus/calendar.hpp>
 #include <janus/cancel_token.hpp>
 #include <janus/channel.hpp>
 #include <janus/cluster.hpp>

@@ -45,14 +45,18 @@ std::string library_name(fs::path const& library)
     return name.substr(0, name.find('.')).substr(name.starts_with("lib") ? 3 : 0);
 }
 
+fs::path archive_next_to(fs::path const& library)
+{
+    return library.parent_path() / fmt::format("lib{}.a", library_name(library));
+}
+
 /// Returns how to get a library that the toolchain names.
 std::string hint_for(fs::path const& library)
 {
-    std::map<std::string, std::string> const packages{{"ssl", "libssl-dev"},
-                                                      {"crypto", "libssl-dev"},
-                                                      {"sqlite3", "libsqlite3-dev"},
-                                                      {"z", "zlib1g-dev"},
-                                                      {"zstd", "libzstd-dev"}};
+    std::map<std::string, std::string> const packages{
+        {"ssl", "libssl-dev"},    {"absl_time_zone", "libabsl-dev"},
+        {"crypto", "libssl-dev"}, {"sqlite3", "libsqlite3-dev"},
+        {"z", "zlib1g-dev"},      {"zstd", "libzstd-dev"}};
     auto const package = packages.find(library_name(library));
     return package == packages.end()
                ? "build the runtime first (target janus_runtime)"
@@ -171,6 +175,12 @@ private:
             }
         } else if (key == "link") {
             add_link_item(value);
+        } else if (key == "embed") {
+            // An archive is not position-independent, so it cannot go into a shared library.
+            fs::path const archive = archive_next_to(absolute(value));
+            std::error_code error;
+            bool const embeds = is_optimised(toolchain.mode) && fs::exists(archive, error);
+            add_link_item(embeds ? archive.string() : value);
         } else if (key == "static") {
             if (toolchain.mode == BuildMode::release_static) {
                 add_link_item(value);
@@ -189,7 +199,7 @@ private:
         }
         fs::path library = absolute(value);
         if (toolchain.mode == BuildMode::release_static) {
-            library.replace_filename(fmt::format("lib{}.a", library_name(library)));
+            library = archive_next_to(library);
         }
         toolchain.libraries.push_back(library);
         toolchain.link_flags.push_back(library.string());

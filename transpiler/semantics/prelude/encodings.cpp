@@ -66,6 +66,8 @@ extern func time.to_iso(time: Timestamp) -> String = "janus::date_to_iso"
 extern func time.to_http(time: Timestamp) -> String = "janus::date_to_http"
 extern func time.format(time: Timestamp, pattern: String) -> String = "janus::date_format"
 extern func time.parse(text: String) -> Timestamp ! DecodeError = "janus::date_parse"
+extern func time.next_cron(after: Timestamp, cron: String,
+                           zone: String = "UTC") -> Timestamp ! DecodeError = "janus::calendar_next"
 )JANUS";
 }
 
