@@ -110,6 +110,8 @@ int get(Command const& command)
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
             parse(R"(["@reminders", ["list", ["tuple", "String", "i64", "i64"]]])"));
+        schema.facts.at("state").as_array().push_back(parse(
+            R"(["@schedules", ["list", ["tuple", "String", "i64", "String", "String", "i64"]]])"));
     }
     json::value const state = json_of_record(schema.state(), row.bytes);
     if (command.as_json) {

@@ -2,6 +2,7 @@
 
 #include "driver/building/warning_flags.hpp"
 #include "driver/store_arguments.hpp"
+#include "driver/time_zones.hpp"
 #include "driver/tool_options.hpp"
 
 #include <CLI/CLI.hpp>
@@ -30,6 +31,7 @@ struct OptionWords {
 void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
 {
     semantics::AnalyzeOptions& analyze = line.options.analyze;
+    analyze.is_unknown_time_zone = &is_unknown_time_zone;
     std::string const group = "Language";
     app.add_option("--profile", analyze.profile, "Profile: core, service or cluster")
         ->group(group)

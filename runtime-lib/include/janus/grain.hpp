@@ -5,6 +5,7 @@
 // from `main`. Other threads use `ActorSystem::grain`.
 
 #include <cstdint>
+#include <source_location>
 #include <string>
 #include <utility>
 
@@ -151,6 +152,14 @@ void state_unchanged();
 /// `every` unless that is zero. Both count as at least one second. A hook that fails is called
 /// again after a backoff. Call it from the grain's own turn.
 void grain_remind(String const& name, Duration after, Duration every = {});
+/// Implements `self.remind(…, at: …)`. Like the overload with a delay, but the first call is due at
+/// `at`, or at once if that time has passed. `at` is limited to the years 1970 to 9999.
+void grain_remind(String const& name, Timestamp at, Duration every = {});
+/// Implements `self.remind(…, cron: …)`. `on_reminder` is called at each time that `calendar_next`
+/// returns, and once for all times that were missed. Does nothing if the reminder already has this
+/// schedule. Panics if the expression or the zone is invalid. Call it from the grain's own turn.
+void grain_remind_cron(String const& name, String const& cron, String const& zone = "UTC",
+                       std::source_location where = std::source_location::current());
 /// Cancels the reminder `name`, if there is one. Call it from the grain's own turn.
 void grain_forget(String const& name);
 

@@ -175,6 +175,19 @@ void grain_remind(String const& name, Duration after, Duration every)
     grain.reminders.remind(grain.incarnation().state(), name, after, every);
 }
 
+void grain_remind(String const& name, Timestamp at, Duration every)
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.reminders.remind_at(grain.incarnation().state(), name, at, every);
+}
+
+void grain_remind_cron(String const& name, String const& cron, String const& zone,
+                       std::source_location where)
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.reminders.remind_cron(grain.incarnation().state(), name, {cron, zone}, where);
+}
+
 void grain_forget(String const& name)
 {
     detail::GrainState& state = detail::own_activation().incarnation().state();

@@ -4,6 +4,10 @@
 
 #include <fmt/format.h>
 
+#include <janus/error.hpp>
+#include <janus/values/panic.hpp>
+
+#include "calendar/schedule.hpp"
 #include "grain/committer.hpp"
 #include "grain/grain_host.hpp"
 #include "message/runtime.hpp"
@@ -15,6 +19,23 @@ namespace {
 
 // Every firing costs a commit, so anything more frequent is a job for `send_after`.
 constexpr Duration min_reminder_time = seconds(1);
+// A row has no reminder if its due time is 0. The upper limit is the end of the year 9999.
+constexpr std::int64_t min_due_time = 1;
+constexpr std::int64_t max_due_time = 253'402'300'799'999;
+
+std::int64_t period_of(Duration every)
+{
+    return every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
+}
+
+// Takes the place of the hook, so that the reminder stays stored and backs off.
+Behaviour fail_to_fire(String name, DecodeError error)
+{
+    throw EscapedError(Error(
+        "InvalidSchedule",
+        String(fmt::format("reminder '{}' cannot fire: {}", name.view(), error.message().view()))));
+    co_return;
+}
 
 } // namespace
 
@@ -40,6 +61,7 @@ void GrainReminders::restore(GrainState& state)
     if (alarm_ && grain_.type().persist == Persist::never) {
         state.reminders = alarm_->stored;
     } else if (alarm_ || (!state.reminders.is_empty() && ensure_alarm() != nullptr)) {
+        state.reminders_changed |= state.reminders.apply_current_zone_rules();
         alarm_->stored = state.reminders;
     }
 }
@@ -48,9 +70,35 @@ void GrainReminders::remind(GrainState& state, String const& name, Duration afte
 {
     std::int64_t const now = wall_milliseconds(grain_.cell());
     std::int64_t const due = now + std::max(after, min_reminder_time).millis();
-    std::int64_t const period =
-        every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
-    state.reminders.set({name, due, period}, now);
+    set(state, {name, due, period_of(every)}, now);
+}
+
+void GrainReminders::remind_at(GrainState& state, String const& name, Timestamp at, Duration every)
+{
+    std::int64_t const due = std::clamp(at.millis(), min_due_time, max_due_time);
+    set(state, {name, due, period_of(every)}, wall_milliseconds(grain_.cell()));
+}
+
+void GrainReminders::remind_cron(GrainState& state, String const& name, CronRule const& rule,
+                                 std::source_location where)
+{
+    if (state.reminders.has_rule(name, rule)) {
+        return;
+    }
+    std::int64_t const now = wall_milliseconds(grain_.cell());
+    Result<Reminder, DecodeError> const reminder = next_cron_reminder(name, rule, now);
+    if (reminder.is_error()) {
+        panic("",
+              fmt::format("reminder '{}' cannot be set: {}", name.view(),
+                          reminder.error().message().view()),
+              where);
+    }
+    set(state, *reminder, now);
+}
+
+void GrainReminders::set(GrainState& state, Reminder const& reminder, std::int64_t now)
+{
+    state.reminders.set(reminder, now);
     state.reminders_changed = true;
     ensure_alarm();
 }
@@ -99,6 +147,14 @@ Behaviour GrainReminders::fire(GrainState& state)
     }
     grain_.runtime().metrics.reminder_delay.observe(
         milliseconds(wall_milliseconds(grain_.cell()) - reminder.due));
+    // Without its zone the reminder could not be advanced, and the hook would run again and again.
+    if (reminder.rule) {
+        auto const schedule =
+            Schedule::parse(reminder.rule->cron.view(), reminder.rule->zone.view());
+        if (schedule.is_error()) {
+            return fail_to_fire(reminder.name, schedule.error());
+        }
+    }
     return state.object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
 }
 

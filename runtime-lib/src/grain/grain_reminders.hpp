@@ -4,6 +4,7 @@
 // 100). Only the turns of the grain's cell may use it.
 
 #include <memory>
+#include <source_location>
 
 #include "actor/activation.hpp"
 #include "grain/grain_context.hpp"
@@ -39,6 +40,10 @@ public:
     void restore(GrainState& state);
     /// Sets a reminder, which fires only once if `every` is zero.
     void remind(GrainState& state, String const& name, Duration after, Duration every);
+    void remind_at(GrainState& state, String const& name, Timestamp at, Duration every);
+    /// Sets a cron reminder, or panics at `where` if the rule is invalid.
+    void remind_cron(GrainState& state, String const& name, CronRule const& rule,
+                     std::source_location where);
     /// Reports that a commit of the state, or of its erasure, has started.
     void note_written(GrainState const& state, bool is_erasure);
     /// Decides between two messages whether a reminder fires. The grain must have an alarm.
@@ -52,6 +57,7 @@ public:
 
 private:
     ReminderAlarm* ensure_alarm();
+    void set(GrainState& state, Reminder const& reminder, std::int64_t now);
 
     GrainContext const& grain_;
     std::unique_ptr<ReminderAlarm> alarm_;

@@ -10,9 +10,7 @@ std::string GrainState::encoded()
 {
     StateWriter writer(&unknown);
     object->encode(writer);
-    if (!reminders.is_empty()) {
-        writer.write_field(Reminders::tag, reminders.stored);
-    }
+    reminders.write(writer);
     if (writer.failed()) {
         throw EscapedError(Error("StorageFailed", "the state nests too deep to be stored"));
     }
@@ -22,9 +20,7 @@ std::string GrainState::encoded()
 void GrainState::show(StateParts& parts)
 {
     object->show(parts);
-    // The reminders get no journal, because it would count the runtime's accesses between messages
-    // as changes.
-    parts.show_whole(Reminders::tag, reminders.stored);
+    reminders.show(parts);
 }
 
 bool GrainState::has_changed(Moment moment)
@@ -59,7 +55,7 @@ void GrainState::reload()
     StateReader reader{std::string_view(row.contents.rewind())};
     erased_.reset();
     reminders = {};
-    reader.read_field(Reminders::tag, reminders.stored);
+    reminders.read(reader);
     object->decode(reader);
     unknown = reader.take_unknown();
 }

@@ -14,6 +14,8 @@ namespace {
 // A transient failure is retried soon, and a permanent one costs one log entry per minute.
 constexpr Duration min_retry_delay = seconds(1);
 constexpr Duration max_retry_delay = seconds(60);
+// A longer wait is armed in parts, so that it cannot overflow the runtime's clock.
+constexpr Duration max_alarm_delay = days(36'500);
 
 } // namespace
 
@@ -99,7 +101,8 @@ void ReminderAlarm::wake_at(std::int64_t time)
         return;
     }
     disarm(timer_);
-    std::int64_t const left = std::max<std::int64_t>(time - wall_milliseconds(cell_), 1);
+    std::int64_t const left =
+        std::clamp<std::int64_t>(time - wall_milliseconds(cell_), 1, max_alarm_delay.millis());
     arm(timer_, cell_, now_milliseconds(cell_) + left);
 }
 

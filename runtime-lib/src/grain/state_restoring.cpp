@@ -55,7 +55,7 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
 bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
 {
     OldState old(row.bytes);
-    old.read("@reminders", state.reminders.stored);
+    state.reminders.read(old);
     bool has_stepped = false;
     state.object->adopt(old);
     for (std::uint32_t revision = row.revision; revision < type.revision;) {
@@ -108,7 +108,7 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     }
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type.unknown);
-    reader.read_field(Reminders::tag, state.reminders.stored);
+    state.reminders.read(reader);
     state.object->decode(reader);
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     if (std::string const problem = decoding_problem(reader, loaded, type); !problem.empty()) {

@@ -30,7 +30,7 @@ std::unique_ptr<TransferredState> reminders_to_transfer(GrainActivation const& g
         return nullptr;
     }
     StateWriter writer;
-    writer.write_field(Reminders::tag, reminders->stored);
+    reminders->write(writer);
     return std::make_unique<TransferredState>(
         TransferredState{writer.take(), grain.type().revision});
 }

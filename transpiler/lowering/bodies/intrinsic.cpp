@@ -55,9 +55,10 @@ bool prints(Intrinsic which)
 cpp::Expr as_time(Expr const& given, cpp::Expr spelled, std::string_view unit)
 {
     TypeRef const type = given.type;
-    bool const duration =
-        type->kind == TypeKind::structure && type->structure->cpp_name == "janus::Duration";
-    return duration ? spelled : cpp::call("janus::" + std::string(unit), {std::move(spelled)});
+    bool const is_time =
+        type->kind == TypeKind::structure && (type->structure->cpp_name == "janus::Duration" ||
+                                              type->structure->cpp_name == "janus::Timestamp");
+    return is_time ? spelled : cpp::call("janus::" + std::string(unit), {std::move(spelled)});
 }
 
 cpp::Expr Intrinsics::milliseconds(Expr& expression)
@@ -172,6 +173,8 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
     }
     case Intrinsic::flags_has:
         return cpp::call("janus::flags_has", operands(wanted, OperandOrder::unspecified));
+    case Intrinsic::remind_cron:
+        return cpp::call("janus::grain_remind_cron", operands(wanted, OperandOrder::unspecified));
     case Intrinsic::remind:
     case Intrinsic::forget: {
         auto parts = operands(wanted, OperandOrder::unspecified);

@@ -26,9 +26,11 @@ public:
         if (slot->kind == ExprKind::function_reference) {
             used.insert(as<FunctionRef>(*slot).function->name);
         }
-        if (slot->kind == ExprKind::intrinsic && !reminder &&
-            as<IntrinsicCall>(*slot).intrinsic == Intrinsic::remind) {
-            reminder = slot->span;
+        if (slot->kind == ExprKind::intrinsic && !reminder) {
+            Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
+            if (which == Intrinsic::remind || which == Intrinsic::remind_cron) {
+                reminder = slot->span;
+            }
         }
         for_each_child(*slot, *this);
     }

@@ -48,7 +48,8 @@ public:
             break;
         case ExprKind::intrinsic: {
             Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
-            changes = changes || which == Intrinsic::remind || which == Intrinsic::forget;
+            changes = changes || which == Intrinsic::remind || which == Intrinsic::remind_cron ||
+                      which == Intrinsic::forget;
             break;
         }
         default:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace janus::semantics {
 
@@ -16,6 +17,8 @@ struct AnalyzeOptions {
     bool implicit_interpolation = false;
     bool separate_modules = false; // other runs of janusc translate the imported modules
     bool tests = false;            // check the `test` blocks of the files on the command line
+    /// Returns true if a literal names no time zone. If this is null, every name is accepted.
+    bool (*is_unknown_time_zone)(std::string_view name) = nullptr;
 };
 
 } // namespace janus::semantics

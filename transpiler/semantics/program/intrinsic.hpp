@@ -49,7 +49,8 @@ enum class Intrinsic : std::uint8_t {
     deactivate, // a reference to a grain
     hash,
     await_task,      // a task; suspends
-    remind,          // name, milliseconds, period in milliseconds or null
+    remind,          // name, milliseconds or a timestamp, period in milliseconds or null
+    remind_cron,     // name, cron expression, time zone or null
     forget,          // name
     old_field,       // none; reads the field `text` in a schema migration
     old_has,         // the name of a field, in a schema migration

@@ -98,6 +98,7 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::hash: return "hash";
     case Intrinsic::await_task: return "await_task";
     case Intrinsic::remind: return "remind";
+    case Intrinsic::remind_cron: return "remind_cron";
     case Intrinsic::forget: return "forget";
     case Intrinsic::old_field: return "old_field";
     case Intrinsic::old_has: return "old_has";

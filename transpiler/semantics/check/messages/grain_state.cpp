@@ -3,6 +3,7 @@
 
 #include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/messages/cron_literal.hpp"
 
 #include <fmt/format.h>
 #include <optional>
@@ -21,8 +22,35 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
     return parts_.expressions.check_time(argument.value);
 }
 
-/// Checks `self.remind("name", after: ms)`, which may also have `every: ms`, or
-/// `self.forget("name")`.
+Expr* OwnActor::cron_expression(ast::Argument const& argument)
+{
+    if (auto const* literal = ast::get_if<ast::StringLiteral>(argument.value)) {
+        if (std::optional<CronProblem> const problem = find_cron_problem(literal->value)) {
+            report(Diagnostic{Code::S2001, argument.value->span,
+                              fmt::format("'{}' is not a valid cron expression: {}", literal->value,
+                                          problem->reason)}
+                       .suggest(problem->hint));
+        }
+    }
+    return check_as(argument.value, environment_.string());
+}
+
+Expr* OwnActor::time_zone(ast::Argument const& argument)
+{
+    auto const* literal = ast::get_if<ast::StringLiteral>(argument.value);
+    auto const is_unknown = environment_.options.is_unknown_time_zone;
+    if (literal && is_unknown && is_unknown(literal->value)) {
+        report(
+            Diagnostic{Code::S2001, argument.value->span,
+                       fmt::format("there is no time zone '{}'", literal->value)}
+                .suggest("write a name such as \"Europe/Berlin\" or \"UTC\"; if the zone is new, "
+                         "update the package tzdata"));
+    }
+    return check_as(argument.value, environment_.string());
+}
+
+/// Checks `self.forget("name")` or `self.remind("name", …)`. The latter takes `after` or `at` with
+/// an optional `every`, or else `cron` with an optional `zone`.
 Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
 {
     if (!body_.actor->grain) {
@@ -32,8 +60,10 @@ Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
     }
     bool const reminds = name.text == "remind";
     Expr* what = nullptr;
-    Expr* after = nullptr;
+    Expr* first = nullptr; // `after` or `at`
     Expr* every = nullptr;
+    Expr* cron = nullptr;
+    Expr* zone = nullptr;
     bool fits = true;
     for (ast::Argument const& argument : arguments.written) {
         std::string_view const word = argument.name.text;
@@ -41,25 +71,40 @@ Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
             fits = false;
         } else if (word.empty() && !what) {
             what = check_as(argument.value, environment_.string());
-        } else if (reminds && word == "after" && !after) {
-            after = reminder_time(argument);
+        } else if (reminds && word == "after" && !first) {
+            first = reminder_time(argument);
+        } else if (reminds && word == "at" && !first) {
+            first = check_as(argument.value,
+                             environment_.types.structure(environment_.builtins.timestamp));
+        } else if (reminds && word == "cron" && !cron) {
+            cron = cron_expression(argument);
+        } else if (reminds && word == "zone" && !zone) {
+            zone = time_zone(argument);
         } else if (reminds && word == "every" && !every) {
             every = reminder_time(argument);
         } else {
             fits = false;
         }
     }
-    if (!fits || !what || (reminds && !after)) {
+    bool const has_one_form = cron ? !first && !every : first && !zone;
+    if (!fits || !what || (reminds && !has_one_form)) {
         return fail(Diagnostic{Code::S2001, arguments.span,
                                fmt::format("invalid arguments for `{}`", name.text)}
-                        .suggest(reminds ? "write `self.remind(\"name\", after: 5000)`, and add "
-                                           "`every: 60000` to repeat it"
-                                         : "write `self.forget(\"name\")`"));
+                        .suggest(reminds
+                                     ? "write `self.remind(\"name\", after: 5000)` or `at: time`, "
+                                       "and add `every: 60000` to repeat it; or write `cron: \"0 2 "
+                                       "* * *\"`, and add "
+                                       "`zone: \"Europe/Berlin\"` for local time"
+                                     : "write `self.forget(\"name\")`"));
     }
     if (!reminds) {
         return intrinsic(Intrinsic::forget, {what}, scalar(TypeKind::void_), arguments.span);
     }
-    return intrinsic(Intrinsic::remind, {what, after, every}, scalar(TypeKind::void_),
+    if (cron) {
+        return intrinsic(Intrinsic::remind_cron, {what, cron, zone}, scalar(TypeKind::void_),
+                         arguments.span);
+    }
+    return intrinsic(Intrinsic::remind, {what, first, every}, scalar(TypeKind::void_),
                      arguments.span);
 }
 

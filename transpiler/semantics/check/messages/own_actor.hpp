@@ -36,6 +36,8 @@ public:
 
 private:
     Expr* reminder_time(ast::Argument const& argument);
+    Expr* cron_expression(ast::Argument const& argument);
+    Expr* time_zone(ast::Argument const& argument);
     Expr* reminder(ast::Name name, CallArguments const& arguments);
 };
 
