@@ -232,6 +232,9 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts += fmt::format("static constexpr std::int64_t idle_timeout_ms = {};\n",
                              actor.idle_timeout_ms);
     }
+    if (!actor.expiry_ms.empty()) {
+        facts += fmt::format("static constexpr std::int64_t expiry_ms = {};\n", actor.expiry_ms);
+    }
     std::string const head = actor.template_head.empty() ? "template <>" : actor.template_head;
     return render("actor_traits.hpp.in", {{"template", head},
                                           {"type", actor.qualified + actor.template_arguments},

@@ -136,6 +136,7 @@ struct Actor {
     std::vector<std::string> reentrant;        // messages: "PeerMsg.Get"
     std::vector<std::string> writing_messages; // those that may change a grain's stored state
     std::string idle_timeout_ms;
+    std::string expiry_ms;
     std::string revision;
     std::string persist; // empty for the default, which persists after every turn
     std::string persist_interval_ms;

@@ -218,10 +218,11 @@ template <> struct janus::type_info<janus::DeactivationReason> {
     /// The name of the type.
     static constexpr std::string_view name = "DeactivationReason";
     /// The values and their names.
-    static constexpr std::array<janus::EnumCase<janus::DeactivationReason>, 5> cases{
+    static constexpr std::array<janus::EnumCase<janus::DeactivationReason>, 6> cases{
         {{janus::DeactivationReason::idle, "idle"},
          {janus::DeactivationReason::memory, "memory"},
          {janus::DeactivationReason::requested, "requested"},
          {janus::DeactivationReason::shutdown, "shutdown"},
-         {janus::DeactivationReason::migrating, "migrating"}}};
+         {janus::DeactivationReason::migrating, "migrating"},
+         {janus::DeactivationReason::expired, "expired"}}};
 };

@@ -76,7 +76,7 @@ struct StoreWrite {
     std::uint64_t write_id = 0;    ///< A random number by which the writer recognises this write.
     std::int64_t stored_at = 0;    ///< The current time, in milliseconds since 1970.
     std::uint32_t revision = 1;    ///< The `@revision` of the state.
-    /// The earliest reminder, in milliseconds since 1970, or 0 for none.
+    /// The earliest reminder or else the expiry time, in milliseconds since 1970, or 0 for none.
     std::int64_t next_reminder = 0;
     bool erase = false; ///< Erases the state instead of writing `bytes`.
     /// Appends `bytes` to a row that has state, instead of replacing its bytes.

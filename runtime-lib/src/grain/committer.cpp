@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actor/failure.hpp"
+#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_reminders.hpp"
 #include "message/runtime.hpp"
@@ -31,6 +32,9 @@ void Committer::begin_message(bool is_send)
 
 void Committer::end_message(Moment moment)
 {
+    if (expires(grain_.type()) && handling_ != Handling::nothing) {
+        renew_expiry(grain_, state_);
+    }
     if (grain_.type().persist != Persist::never || state_.session != nullptr) {
         commit(moment, take_due_save());
     }
@@ -158,6 +162,9 @@ void Committer::complete_row_write(StoreWrite& write)
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();
     write.stored_at = wall_milliseconds(grain_.cell());
+    if (!write.erase && write.next_reminder == 0) {
+        write.next_reminder = expiry_time(grain_, write.stored_at);
+    }
     write.revision = std::max(grain_.type().revision, state_.newer_revision);
     state_.row.stored_at =
         write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);

@@ -233,6 +233,7 @@ ExitReason GrainActivation::exit_reason() const
     switch (incarnation_->idle().reason()) {
     case DeactivationReason::idle:
     case DeactivationReason::memory:
+    case DeactivationReason::expired:
         return ExitReason{ExitReason::idle{}};
     case DeactivationReason::migrating:
         return ExitReason{ExitReason::migrated{}};
@@ -259,6 +260,11 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     release_store_permit();
     AskError const error = error_for_callers();
     if (incarnation_) {
+        // A grain handles no message until it has expired, so a failing hook is tried only once.
+        is_repeating_expiry_ = incarnation_->idle().reason() == DeactivationReason::expired &&
+                               incarnation_->state().row.stored_at.is_some() &&
+                               which(error) == AskError::Case::ActorCrashed;
+        is_activation_requested_ = is_activation_requested_ || is_repeating_expiry_;
         incarnation_->end(phase);
         former_commits_ = incarnation_->committer().queue();
         incarnation_.reset();

@@ -74,6 +74,8 @@ public:
     void release_store_permit() noexcept;
 
     bool is_active() const { return incarnation_ != nullptr; }
+    /// Returns true if the previous incarnation has expired, but failed before erasing the state.
+    bool is_repeating_expiry() const { return is_repeating_expiry_; }
     /// Returns true while a reminder is being delayed after a failure.
     bool delays_reminders() const { return reminders.is_backing_off(); }
     /// The grain must be active.
@@ -94,6 +96,7 @@ private:
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
+    bool is_repeating_expiry_ = false;
     StorePermit store_permit_ = StorePermit::none;
 };
 

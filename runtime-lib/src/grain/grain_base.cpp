@@ -102,8 +102,10 @@ void Grain::complete_reminder()
 
 DeactivationReason Grain::deactivation_reason() const
 {
-    return activation_->host().is_stopping() ? DeactivationReason::shutdown
-                                             : activation_->incarnation().idle().reason();
+    DeactivationReason const reason = activation_->incarnation().idle().reason();
+    bool const is_shutdown =
+        activation_->host().is_stopping() && reason != DeactivationReason::expired;
+    return is_shutdown ? DeactivationReason::shutdown : reason;
 }
 
 Option<String> Grain::destination() const
@@ -113,6 +115,9 @@ Option<String> Grain::destination() const
 
 Saving Grain::save_last()
 {
+    if (deactivation_reason() == DeactivationReason::expired) {
+        activation_->incarnation().state().erase(true);
+    }
     if (activation_->type().persist != Persist::manual) {
         activation_->incarnation().committer().request_save();
     }
@@ -126,6 +131,19 @@ void Grain::finish_deactivation()
     }
     // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
     current().effects = nullptr;
+}
+
+bool Grain::has_expiry_hook_failed() const
+{
+    return activation_->is_repeating_expiry() &&
+           deactivation_reason() == DeactivationReason::expired;
+}
+
+Behaviour Grain::deactivate_without_hooks()
+{
+    Saving saving = save_last();
+    co_await saving;
+    finish_deactivation();
 }
 
 } // namespace janus::detail

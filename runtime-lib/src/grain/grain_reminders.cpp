@@ -9,6 +9,7 @@
 
 #include "calendar/schedule.hpp"
 #include "grain/committer.hpp"
+#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
@@ -48,8 +49,12 @@ ReminderAlarm* GrainReminders::ensure_alarm()
     return alarm_.get();
 }
 
+// A type without the hook has an alarm only until the activation that checks its expiry.
 void GrainReminders::note_overdue_row()
 {
+    if (!alarm_ && expires(grain_.type())) {
+        alarm_ = std::make_unique<ReminderAlarm>(grain_.cell());
+    }
     if (ensure_alarm() != nullptr) {
         alarm_->note_overdue_row();
     }
@@ -58,7 +63,9 @@ void GrainReminders::note_overdue_row()
 // A grain that stores nothing has its reminders only in the alarm.
 void GrainReminders::restore(GrainState& state)
 {
-    if (alarm_ && grain_.type().persist == Persist::never) {
+    if (!grain_.type().has_reminder_hook) {
+        alarm_.reset();
+    } else if (alarm_ && grain_.type().persist == Persist::never) {
         state.reminders = alarm_->stored;
     } else if (alarm_ || (!state.reminders.is_empty() && ensure_alarm() != nullptr)) {
         state.reminders_changed |= state.reminders.apply_current_zone_rules();

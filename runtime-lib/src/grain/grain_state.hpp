@@ -52,7 +52,9 @@ public:
     /// The revision of a state that a newer program has written, or 0. Writes keep it, because that
     /// program would otherwise migrate the state a second time.
     std::uint32_t newer_revision = 0;
-    bool reminders_changed = false; ///< since the last write, including during `on_activate`
+    /// True if the reminders or the expiry time have changed since the last write, including during
+    /// `on_activate`.
+    bool reminders_changed = false;
     /// True if the message being handled changes no field, which saves encoding and comparing them.
     bool is_untouched = false;
 

@@ -50,7 +50,10 @@ void IdleTracker::end_message()
 void IdleTracker::request_deactivation(DeactivationReason reason)
 {
     is_deactivation_requested_ = true;
-    reason_ = reason;
+    // `on_deactivate` may already have acted on the expiry, so the erasure must follow.
+    if (reason_ != DeactivationReason::expired) {
+        reason_ = reason;
+    }
 }
 
 // The clock is read only after the timer has fired.

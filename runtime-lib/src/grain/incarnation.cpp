@@ -9,6 +9,7 @@
 #include "actor/failure.hpp"
 #include "actor/turn.hpp"
 #include "grain/admission.hpp"
+#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/state_restoring.hpp"
 #include "message/admitted_mark.hpp"
@@ -77,6 +78,7 @@ try {
 void Incarnation::restore()
 try {
     restore_state(grain_, std::get<LoadedRow>(*load_), state_);
+    reconcile_expiry(grain_, std::get<LoadedRow>(*load_).result.row, state_);
     if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
         restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
                                   std::get<LoadedRow>(*load_), state_);
@@ -293,6 +295,10 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
         if (Step const step = reminders_.step(state_, is_committing); step != Step::proceed) {
             return step;
         }
+    }
+    if (expires(grain_.type()) && !is_committing && may_leave() && has_expired(grain_, state_)) {
+        idle_.set_reason(DeactivationReason::expired);
+        return Step::sleep;
     }
     refuse_late_writes(grain_, is_committing);
     if (is_committing) {

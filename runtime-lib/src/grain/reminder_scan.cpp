@@ -6,6 +6,7 @@
 #include <janus/spawn.hpp>
 
 #include "actor/lifecycle.hpp"
+#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/reminder_alarm.hpp"
 #include "grain/scan_cursor.hpp"
@@ -30,7 +31,7 @@ GrainTypes types_with_stored_reminders(GrainHost const& host)
 {
     GrainTypes types = host.types();
     std::erase_if(types, [](GrainType const* type) {
-        return !type->has_reminder_hook || type->persist == Persist::never;
+        return !(type->has_reminder_hook || expires(*type)) || type->persist == Persist::never;
     });
     return types;
 }
@@ -44,7 +45,7 @@ public:
     {
         while (!host_.is_stopping()) {
             if (Store* const store = try_to_open_store()) {
-                if (host_.routes == nullptr && !store->is_shared()) {
+                if (host_.routes == nullptr && !store->is_shared() && !has_expiring_types(host_)) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
                 Task<> scanned = scan_page(*store);
@@ -116,6 +117,11 @@ private:
 };
 
 } // namespace
+
+bool has_expiring_types(GrainHost const& host)
+{
+    return std::ranges::any_of(host.types(), [](GrainType const* type) { return expires(*type); });
+}
 
 void start_reminder_scan(GrainHost& host)
 {

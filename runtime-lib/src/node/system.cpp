@@ -106,9 +106,9 @@ ActorSystem::ActorSystem(Options options, Seams seams)
         end_on_signals();
     }
     node_->open_admin_port();
-    // A simulated node without a cluster starts with an empty store, so it has no reminders to
-    // scan.
-    if (seams.executor == nullptr) {
+    // A simulated node without a cluster starts with an empty store, so it needs the scan only
+    // for expiry.
+    if (seams.executor == nullptr || detail::has_expiring_types(node_->grains())) {
         detail::start_reminder_scan(node_->grains());
     }
 }

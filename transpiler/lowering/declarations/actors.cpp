@@ -353,6 +353,9 @@ private:
         if (actor_.options.idle_timeout_ms) {
             made_.idle_timeout_ms = std::to_string(*actor_.options.idle_timeout_ms);
         }
+        if (actor_.options.expiry_ms) {
+            made_.expiry_ms = std::to_string(*actor_.options.expiry_ms);
+        }
         made_.schema = schema_of(actor_);
         // Reminders are stored with the state, even if there is no other state.
         made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder);

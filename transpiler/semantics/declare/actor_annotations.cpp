@@ -36,10 +36,13 @@ public:
     {}
 
     void read(ast::Annotation const& annotation);
+    /// Reports annotations that contradict each other. Call it after reading all of them.
+    void check_combination();
 
 private:
     void of_grain(ast::Annotation const& annotation);
     void lifecycle(ast::Annotation const& annotation);
+    void expiry(ast::Expr const* value, Span span);
     void mailbox(ast::Annotation const& annotation);
     void persist(ast::Annotation const& annotation);
     void pledge(ast::Annotation const& annotation);
@@ -51,6 +54,7 @@ private:
 
     Environment& environment_;
     Actor& actor_;
+    Span expiry_span_;
 };
 
 constexpr std::uint64_t max_annotation_count = 0xffff'ffff;
@@ -108,13 +112,44 @@ void AnnotationReader::lifecycle(ast::Annotation const& annotation)
             choose(argument.value, annotation.span, {"on_first_message"});
             continue;
         }
+        if (argument.name.text == "expiry") {
+            expiry(argument.value, annotation.span);
+            continue;
+        }
         auto const* call = ast::get_if<ast::Call>(argument.value);
         bool const known = argument.name.text == "deactivation" && call &&
                            call->arguments.size() == 1 && first_word(call) == "idle_timeout";
         if (!known) {
-            return wrong(annotation, "write `@lifecycle(deactivation: .idle_timeout(30000))`");
+            return wrong(annotation, "write `@lifecycle(deactivation: .idle_timeout(30000))` or "
+                                     "`@lifecycle(expiry: 30.days)`");
         }
         actor_.options.idle_timeout_ms = positive_time(call->arguments[0].value, annotation.span);
+    }
+}
+
+void AnnotationReader::expiry(ast::Expr const* value, Span span)
+{
+    // The scan for expired rows runs once a second. A smaller number probably lacks its unit.
+    constexpr std::int64_t min_expiry_ms = 1000;
+    expiry_span_ = span;
+    actor_.options.expiry_ms = positive_time(value, span);
+    if (actor_.options.expiry_ms && *actor_.options.expiry_ms < min_expiry_ms) {
+        environment_.report(
+            Diagnostic{Code::S2001, value->span, "the expiry must be at least 1000 milliseconds"}
+                .suggest("write the time with its unit, as in `30.days`"));
+    }
+}
+
+void AnnotationReader::check_combination()
+{
+    Persist const policy = actor_.options.persist;
+    if (actor_.options.expiry_ms && (policy == Persist::manual || policy == Persist::never)) {
+        environment_.report(
+            Diagnostic{Code::S2001, expiry_span_,
+                       fmt::format("a grain with `@persist({})` cannot expire",
+                                   policy == Persist::manual ? ".manual" : ".none")}
+                .suggest("remove `expiry` or `@persist`; expiry needs a state that the runtime "
+                         "stores by itself"));
     }
 }
 
@@ -418,6 +453,7 @@ void read_actor_annotations(Environment& environment, Actor& actor,
     for (ast::Annotation const& annotation : annotations) {
         reader.read(annotation);
     }
+    reader.check_combination();
 }
 
 } // namespace janus::semantics

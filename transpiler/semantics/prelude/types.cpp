@@ -43,7 +43,7 @@ message ClusterEvent {
 union ExitReason {
     normal, shutdown, killed, error(String), panic(String), noproc, pledge, idle, migrated
 }
-enum DeactivationReason { idle, memory, requested, shutdown, migrating }
+enum DeactivationReason { idle, memory, requested, shutdown, migrating, expired }
 
 @cpp("janus::DelayedMessage")
 struct Timer {

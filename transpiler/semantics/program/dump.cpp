@@ -264,6 +264,9 @@ void ProgramDump::grain_options(ActorOptions const& options)
     if (options.idle_timeout_ms) {
         line("idle timeout " + std::to_string(*options.idle_timeout_ms));
     }
+    if (options.expiry_ms) {
+        line("expiry " + std::to_string(*options.expiry_ms));
+    }
     for (std::string_view capability : options.capabilities) {
         line("requires ." + std::string{capability});
     }

@@ -250,6 +250,7 @@ enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
 /// The annotations of an actor or grain.
 struct ActorOptions {
     std::optional<std::int64_t> idle_timeout_ms;
+    std::optional<std::int64_t> expiry_ms;
     std::vector<std::string_view> capabilities;
     std::string stored_name;                    // "module.Type" or @name("…")
     std::vector<std::string_view> former_names; // @was("…")

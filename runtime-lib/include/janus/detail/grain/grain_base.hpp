@@ -22,7 +22,14 @@ class StateWriter;
 enum class Unknown : std::uint8_t;
 
 /// Tells `on_deactivate` why the grain is being deactivated.
-enum class DeactivationReason : std::uint8_t { idle, memory, requested, shutdown, migrating };
+enum class DeactivationReason : std::uint8_t {
+    idle,
+    memory,
+    requested,
+    shutdown,
+    migrating,
+    expired
+};
 
 /// Selects when the state of a grain is stored (`@persist`).
 enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
@@ -53,8 +60,9 @@ struct GrainType {
     bool is_movable;          // `@placement(.movable)`
     bool hibernates;          // between messages, all of its state is in its object
     bool has_reminder_hook;
-    bool is_pinned;   // `@placement(.pinned)`
-    bool has_session; // some field is tagged `Session.Replicated`
+    bool is_pinned;       // `@placement(.pinned)`
+    bool has_session;     // some field is tagged `Session.Replicated`
+    Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.
@@ -137,6 +145,9 @@ protected:
     Option<String> destination() const;
     Saving save_last();
     void finish_deactivation();
+    // Returns true if the grain is expiring, and its hooks have failed at the previous attempt.
+    bool has_expiry_hook_failed() const;
+    Behaviour deactivate_without_hooks();
 
 private:
     virtual void open_mailbox(Cell& cell) = 0;

@@ -77,7 +77,11 @@ public:
     Behaviour run_interleaved() override { return interleaved_.begin(inbox_.cell(), *actor_); }
     void end_interleaved() noexcept override { interleaved_.end(); }
     Behaviour on_start() override { return activate(); }
-    Behaviour on_stop(ExitReason const&) override { return deactivate(deactivation_reason()); }
+    Behaviour on_stop(ExitReason const&) override
+    {
+        return has_expiry_hook_failed() ? deactivate_without_hooks()
+                                        : deactivate(deactivation_reason());
+    }
     Behaviour on_down([[maybe_unused]] Pid pid, [[maybe_unused]] ExitReason const& reason) override
     {
         if constexpr (requires { actor_->on_down(pid, reason); }) {
@@ -278,6 +282,16 @@ template <class T> constexpr Duration idle_timeout_of()
     }
 }
 
+template <class T> constexpr Duration expiry_of()
+{
+    if constexpr (requires { actor_traits<T>::expiry_ms; }) {
+        static_assert(persist_of<T>() != Persist::manual, "expiry needs automatic commits");
+        return is_durable<T>() ? bounded_time(actor_traits<T>::expiry_ms) : Duration();
+    } else {
+        return {};
+    }
+}
+
 template <class T> constexpr std::uint32_t revision_of()
 {
     if constexpr (requires { actor_traits<T>::revision; }) {
@@ -363,7 +377,8 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          Hibernates<T>,
                                          HasReminderHook<T>,
                                          IsPinned<T>,
-                                         HasSession<T>};
+                                         HasSession<T>,
+                                         expiry_of<T>()};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.
