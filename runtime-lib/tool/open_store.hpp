@@ -29,6 +29,9 @@ public:
     // Writes changed copies of rows that `own` has returned.
     void write(Keys keys, std::span<StoreRow const> rows);
 
+    // Makes all later reads see the store as it was at one moment. Nothing may be written then.
+    void read_from_snapshot() { store_->read_from_snapshot(); }
+
     detail::TableResult exchange(detail::TableRequest request);
     // Describes the other clients that keep a part of the store locked.
     std::vector<std::string> find_lock_holders() { return store_->find_lock_holders(); }

@@ -197,6 +197,9 @@ public:
     /// Makes the store log what delays requests without failing them, such as a lock that another
     /// client holds. `log` must outlive the store and its table of members.
     virtual void set_log(Log& /* log */) {}
+    /// Makes all later reads see the rows as they were at one moment. Call it only in a process
+    /// that never writes, such as a backup. A store that is not shared ignores it.
+    virtual void read_from_snapshot() {}
     /// Describes each other client that has kept a part of the store locked for a second. It may
     /// block for that second. Throws StoreError.
     virtual std::vector<std::string> find_lock_holders() { return {}; }

@@ -32,6 +32,7 @@ public:
     void renew_owner() override { store_->renew_owner(); }
     void stay_on(std::uint64_t timeline) override { store_->stay_on(timeline); }
     void set_log(Log& log) override { store_->set_log(log); }
+    void read_from_snapshot() override { store_->read_from_snapshot(); }
     std::vector<std::string> find_lock_holders() override { return store_->find_lock_holders(); }
     std::unique_ptr<MemberTable> open_members() override { return store_->open_members(); }
 

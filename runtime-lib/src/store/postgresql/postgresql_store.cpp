@@ -103,6 +103,7 @@ public:
     void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
     void set_log(Log& log) override { group_->log = &log; }
+    void read_from_snapshot() override { wants_snapshot_ = true; }
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
 private:
@@ -111,6 +112,9 @@ private:
 
     void run(Requests requests) override
     {
+        if (wants_snapshot_) {
+            return run_in_snapshot(requests);
+        }
         if (!session_.is_usable() || owner_ != renewed_owner_) {
             reopen_session();
         }
@@ -122,6 +126,27 @@ private:
             wake_at(time_since_boot() + reopen_interval);
         } else if (auto const due = locked_.next_retry()) {
             wake_at(*due);
+        }
+    }
+
+    // The snapshot is a transaction that stays open until the store is closed. Any error ends it,
+    // so the session is then not opened again.
+    void run_in_snapshot(Requests requests)
+    {
+        if (!session_.is_open()) {
+            return fail(requests, {session_failure_}, false);
+        }
+        try {
+            if (!std::exchange(has_begun_snapshot_, true)) {
+                session_.server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+                session_.server().run();
+            }
+            StoredKeys keys;
+            keys.look_up(session_.server(), requests);
+            Batch(session_.server(), owner_, keys).run(requests);
+        } catch (PostgresError const& error) {
+            close_session(error);
+            fail(requests, {session_failure_}, false);
         }
     }
 
@@ -255,6 +280,8 @@ private:
     std::uint64_t owner_ = 0;     // the owner number that the session holds
     std::atomic<std::uint64_t> renewed_owner_{0};
     std::atomic<std::uint64_t> wanted_timeline_{0};
+    std::atomic<bool> wants_snapshot_{false};
+    bool has_begun_snapshot_ = false;
     LockedRows locked_;
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { on_alarm(); }};
 };

@@ -10,6 +10,7 @@
 #include "store/sqlite/error_text.hpp"
 #include "store/sqlite/gathered_writes.hpp"
 #include "store/sqlite/stored_types.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -48,6 +49,9 @@ void SqliteStore::run(Requests requests)
     if (requests.empty()) {
         return;
     }
+    if (wants_snapshot_) {
+        return run_in_snapshot(requests);
+    }
     Stage stage = Stage::begin;
     std::size_t reached = 0;
     std::optional<SqliteError> error;
@@ -77,6 +81,27 @@ void SqliteStore::run(Requests requests)
     run(requests.first(reached));
     run(requests.subspan(reached, 1));
     run(requests.subspan(reached + 1));
+}
+
+// The snapshot is a transaction that stays open until the store is closed. A damaged row fails only
+// its own request, unless SQLite has ended the transaction because of it.
+void SqliteStore::run_in_snapshot(Requests requests)
+{
+    for (Request& request : requests) {
+        JANUS_ASSERT(request.only_reads());
+        try {
+            if (!std::exchange(has_begun_snapshot_, true)) {
+                begin_reading_.run();
+            }
+            if (!file_.connection().in_transaction()) {
+                throw SqliteError(SQLITE_ABORT, "the snapshot has ended after an error");
+            }
+            run_one(request);
+        } catch (SqliteError const& error) {
+            rows_.reset();
+            fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)}, false);
+        }
+    }
 }
 
 // Retries the requests one by one after a failed COMMIT. If that COMMIT took effect anyway, each

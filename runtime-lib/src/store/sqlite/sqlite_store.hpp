@@ -15,12 +15,14 @@ public:
     std::vector<StoredType> types(StoreUser const& user) override;
     std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
     void renew_owner() override { file_.renew_number(); }
+    void read_from_snapshot() override { wants_snapshot_ = true; }
     std::unique_ptr<MemberTable> open_members() override;
 
 private:
     enum class Stage : std::uint8_t { begin, requests, commit }; // how far a transaction got
 
     void run(Requests requests) override;
+    void run_in_snapshot(Requests requests);
     void run_each(Requests requests, bool was_outcome_unknown);
     void begin(Requests requests);
     void run_one(Request& request);
@@ -34,6 +36,8 @@ private:
     SqliteStatement commit_{file_.connection(), "COMMIT"};
     std::string log_buffer_;
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
+    std::atomic<bool> wants_snapshot_{false};
+    bool has_begun_snapshot_ = false;
 };
 
 } // namespace janus::detail
