@@ -16,6 +16,12 @@ int get(Command const& command);
 int set(Command const& command);
 int remove(Command const& command);
 
+// These take `ls`, or another action with TYPE KEY... NUMBER.
+int manage_outbox(Command const& command);
+int manage_dead_letters(Command const& command);
+// Reduces a row to its posts and marks, which `rm` must keep. Returns false if it has none.
+bool keep_only_posts(StoreRow& row);
+
 int verify(Command const& command);
 int dump(Command const& command);
 int restore(Command const& command);

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "codec/change_log.hpp"
+#include "grain/posts/stored_posts.hpp"
 #include "grain/schemas.hpp"
 #include "seams/real_world.hpp"
 #include "state_json.hpp"
@@ -113,7 +114,8 @@ int get(Command const& command)
         schema.facts.at("state").as_array().push_back(parse(
             R"(["@schedules", ["list", ["tuple", "String", "i64", "String", "String", "i64"]]])"));
     }
-    json::value const state = json_of_record(schema.state(), row.bytes);
+    json::value state = json_of_record(schema.state(), row.bytes);
+    state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
     if (command.as_json) {
         std::cout << text_of({{"revision", row.revision},
                               {"etag", row.etag},
@@ -169,7 +171,7 @@ int remove(Command const& command)
 {
     StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
     StoreRow row = with_state(command.store.own({&key, 1})[0]);
-    row.has_state = false;
+    row.has_state = keep_only_posts(row);
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }

@@ -53,6 +53,8 @@ constexpr Action actions[] = {
     {"get TYPE KEY...", 1, SIZE_MAX, &get},
     {"set TYPE KEY... FIELD JSON", 3, SIZE_MAX, &set},
     {"rm TYPE KEY...", 1, SIZE_MAX, &remove},
+    {"outbox ls [TYPE] | outbox return TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_outbox},
+    {"dead ls [TYPE] | dead retry|drop TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_dead_letters},
     {"verify", 0, 0, &verify},
     {"dump > FILE", 0, 0, &dump},
     {"restore FILE", 1, 1, &restore},

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include "../runtime/cluster/group_workload.hpp"
+#include "../runtime/cluster/post_workload.hpp"
 #include "../runtime/cluster/remote_workers.hpp"
 #include "../runtime/cluster/rooms.hpp"
 #include "../runtime/cluster/session_workload.hpp"
@@ -24,6 +25,8 @@ constexpr std::uint64_t groups_every = 4;
 constexpr std::uint64_t remote_children_every = 5;
 // Each of these seeds also runs grains with replicated sessions.
 constexpr std::uint64_t sessions_every = 4;
+// Each of these seeds also runs grains that post to each other.
+constexpr std::uint64_t posts_every = 4;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
@@ -49,6 +52,11 @@ std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug
         if (std::string const problem = world_test::run_sessions(seed, planted, log);
             !problem.empty()) {
             return "with sessions, " + problem;
+        }
+    }
+    if (seed % posts_every == 2) {
+        if (std::string const found = world_test::run_posts(seed, planted, log); !found.empty()) {
+            return "with posts, " + found;
         }
     }
     std::string const problem = world_test::run_workload(seed, planted, log);

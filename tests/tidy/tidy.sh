@@ -172,7 +172,7 @@ calendar: values
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
-grain: values codec json calendar seams memory scheduler message actor task store
+grain: values codec json calendar seams memory scheduler message actor task store wire
 transport: platform seams
 membership: values codec seams message task store peer
 placement: values seams message actor task grain peer membership
@@ -205,7 +205,7 @@ message: actor_ref mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
 store: store
-grain: grain
+grain: grain grain_ref
 group: group
 supervision: os_process supervisor
 files: files

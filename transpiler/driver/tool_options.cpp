@@ -44,15 +44,19 @@ void add_store(CLI::App& command, CommandLine& line)
 
 void add_state(CLI::App& app, CommandLine& line, std::string& format)
 {
-    CLI::App& command =
-        add_tool(app, "state", "Inspect or change the stored state of grains",
-                 {"ls", "get", "set", "rm", "verify", "dump", "restore"}, line, format);
+    CLI::App& command = add_tool(
+        app, "state", "Inspect or change the stored state of grains",
+        {"ls", "get", "set", "rm", "outbox", "dead", "verify", "dump", "restore"}, line, format);
     add_store(command, line);
     command.footer(
         "  ls [TYPE]                   lists the grain types, or the keys of one type\n"
         "  get TYPE KEY...             prints the state of a grain\n"
         "  set TYPE KEY... FIELD JSON  changes one field, unless a program owns the grain\n"
         "  rm TYPE KEY...              erases a state, unless a program owns the grain\n"
+        "  outbox ls [TYPE]            lists the posts that wait for their receivers\n"
+        "  outbox return TYPE KEY... NUMBER     makes the receiver return a post\n"
+        "  dead ls [TYPE]              lists the returned posts that no hook has taken\n"
+        "  dead retry|drop TYPE KEY... NUMBER   posts such a dead letter again, or deletes it\n"
         "  verify                      reads all states and compares their checksums\n"
         "  dump > FILE                 writes a backup, even while programs run\n"
         "  restore FILE                adds the states that the store lacks\n\n"

@@ -115,6 +115,19 @@ std::string signature_traits(cpp::Actor const& actor)
                        actor.parameter_types, signature);
 }
 
+std::string post_traits(cpp::Actor const& actor)
+{
+    std::string facts = actor.posts ? "static constexpr bool posts = true;\n" : "";
+    if (!actor.returned.empty()) {
+        facts += fmt::format("using returned = {};\n", actor.returned);
+    }
+    if (!actor.max_post_attempts.empty()) {
+        facts += fmt::format("static constexpr std::uint32_t max_post_attempts = {};\n",
+                             actor.max_post_attempts);
+    }
+    return facts;
+}
+
 std::string block(std::string text)
 {
     return text.empty() ? text : std::move(text) + "\n";
@@ -196,7 +209,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
             facts += "static constexpr bool durable = false;\n";
         }
     }
-    facts += signature_traits(actor);
+    facts += post_traits(actor) + signature_traits(actor);
     if (!actor.mailbox.empty()) {
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);

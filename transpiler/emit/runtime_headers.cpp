@@ -40,6 +40,7 @@ constexpr std::array headers{
     Header{"grain.hpp",
            " Cache DeactivationReason OldState Persist Unknown activate deactivate grain "
            "GrainSchema grain_* key_in_namespace state_unchanged "},
+    Header{"grain_ref.hpp", " GrainRef post_id "},
     Header{"group.hpp", " Group GroupEvent "},
     Header{"http.hpp", " Handling Http* http_* "},
     Header{"json.hpp", " Json* json_parse json_pretty json_stringify to_json "},

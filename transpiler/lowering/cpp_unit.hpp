@@ -135,6 +135,9 @@ struct Actor {
     std::vector<std::string> pledges;          // "janus::Pledge::net_connect"
     std::vector<std::string> reentrant;        // messages: "PeerMsg.Get"
     std::vector<std::string> writing_messages; // those that may change a grain's stored state
+    bool posts = false;
+    std::string returned; // the type of the message in `on_returned`; empty without that hook
+    std::string max_post_attempts;
     std::string idle_timeout_ms;
     std::string expiry_ms;
     std::string revision;

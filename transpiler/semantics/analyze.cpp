@@ -11,6 +11,7 @@
 #include "semantics/analyse/lost_writes.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
+#include "semantics/analyse/posted_messages.hpp"
 #include "semantics/analyse/recursive_types.hpp"
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/shared_variables.hpp"
@@ -393,6 +394,7 @@ std::unique_ptr<Program> Analysis::run()
     order_globals(environment_);
     find_recursive_types(*program_, environment_.diagnostics);
     check_sent_values(*program_, environment_.diagnostics);
+    check_posted_messages(*program_, environment_.diagnostics);
     check_outside_actors(*program_, environment_.diagnostics);
     check_c_functions(*program_, environment_.diagnostics);
     check_imported_methods(*program_, environment_.diagnostics);

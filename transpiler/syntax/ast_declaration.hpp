@@ -140,6 +140,7 @@ enum class HookKind : std::uint8_t {
     on_migrate,
     on_down,
     on_reminder,
+    on_returned,
 };
 /// Returns the keyword of a hook.
 inline std::string_view to_string(HookKind kind)
@@ -163,6 +164,8 @@ inline std::string_view to_string(HookKind kind)
         return "on_down";
     case HookKind::on_reminder:
         return "on_reminder";
+    case HookKind::on_returned:
+        return "on_returned";
     }
     return {};
 }

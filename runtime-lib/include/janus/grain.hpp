@@ -14,6 +14,7 @@
 #include <janus/detail/grain/grain_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/message/address.hpp>
+#include <janus/grain_ref.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/option.hpp>
 #include <janus/process.hpp>

@@ -32,7 +32,7 @@ Envelope* take_envelope(Cell& cell) noexcept;
 // not ask for one.
 ReplySlot* share_acknowledgement(Cell& cell) noexcept;
 // The slow path of `has_message`, for a queue that begins with a request. Drops the leading
-// requests that their callers have abandoned.
+// requests that their callers have abandoned, and passes on those that are for the runtime.
 bool has_wanted_message(Cell& cell) noexcept;
 // Returns the instant `time` from now, in milliseconds since the system started, rounded up.
 std::int64_t due_after(Cell const& cell, Duration time) noexcept;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <exception>
+#include <string_view>
 
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -14,6 +15,9 @@ namespace janus::detail {
 
 class GrainActivation;
 
+/// The name of the error with which a grain ends if it crashes while it handles a post.
+inline constexpr std::string_view post_failed = "PostFailed";
+
 class Activation {
 public:
     // What the turn must do next.
@@ -23,6 +27,8 @@ public:
         wait_for_message, // park until the cell is woken or a message arrives
         failed,
         fire_reminder,
+        begin_post,
+        yield, // let other actors run first
         hibernate,
         sleep
     };
@@ -54,6 +60,11 @@ public:
     virtual ExitReason exit_reason() const = 0;
     /// After the step `fire_reminder`, returns the hook to run before the next message.
     virtual Behaviour fire_reminder() = 0;
+    /// After the step `begin_post`, returns the hook to run before the next message. If the result
+    /// is empty, the grain must be resumed at once to take a post from its mailbox.
+    virtual Behaviour begin_post() = 0;
+    /// Returns true if a crash now is the fault of a post, which will be retried or returned.
+    virtual bool is_handling_post() const = 0;
     // These bracket a message that is handled in the middle of another message. In between, change
     // tracking covers only the inner message. Pass the result of the first to the second.
     virtual bool begin_interleaved() noexcept = 0;

@@ -389,7 +389,10 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
                 LogLevel::error, "on_crash: " + describe_failure(std::current_exception()).text);
         }
     }
-    return end_incarnation(cell, described.reason);
+    Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
+    bool const blames_post = grain != nullptr && grain->is_handling_post();
+    return end_incarnation(cell, blames_post ? ExitReason{ExitReason::error{String(post_failed)}}
+                                             : described.reason);
 }
 
 Turn end_incarnation(Cell& cell, ExitReason const& reason)

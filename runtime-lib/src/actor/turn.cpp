@@ -101,6 +101,25 @@ Turn park_or_continue(Cell& cell, bool receives) noexcept
     return park(cell, receives ? receiving : waiting) ? Turn::over : Turn::continues;
 }
 
+Turn resume(Cell& cell)
+{
+    std::exchange(cell.next, {}).resume();
+    if (!cell.next && cell.root.done()) [[unlikely]] {
+        return root_ended(cell);
+    }
+    return Turn::continues;
+}
+
+Turn begin_post(Cell& cell, Activation& grain)
+{
+    if (Behaviour hook = grain.begin_post()) {
+        run_between_messages(cell, std::move(hook));
+        return Turn::continues;
+    }
+    cell.waiter = nullptr;
+    return resume(cell);
+}
+
 // Consults a grain's activation before each wait. Returns false if the step ends with `outcome`.
 bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
 {
@@ -126,6 +145,13 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
         return false;
     case Activation::Step::fire_reminder:
         run_between_messages(cell, cold_state.grain->fire_reminder());
+        return false;
+    case Activation::Step::begin_post:
+        outcome = begin_post(cell, *cold_state.grain);
+        return false;
+    case Activation::Step::yield:
+        requeue(cell);
+        outcome = Turn::over;
         return false;
     case Activation::Step::hibernate:
         outcome = cold_state.grain->hibernate() ? Turn::over : Turn::continues;
@@ -193,15 +219,6 @@ Turn yield_turn(Cell& cell)
         return end_incarnation(cell, cell.cold_state->exit_reason);
     }
     cell.waiter = nullptr;
-    return Turn::continues;
-}
-
-Turn resume(Cell& cell)
-{
-    std::exchange(cell.next, {}).resume();
-    if (!cell.next && cell.root.done()) [[unlikely]] {
-        return root_ended(cell);
-    }
     return Turn::continues;
 }
 

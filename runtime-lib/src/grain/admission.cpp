@@ -106,9 +106,9 @@ void refuse_new_asks(Cell& cell)
     refuse_new_asks_if(cell, [](Envelope&) { return true; });
 }
 
-void refuse_all_asks(Cell& cell)
+void refuse_all_asks(Cell& cell, AskError const& error)
 {
-    drop_messages_if(cell, &cell.queue, AskError{AskError::StorageFailed{false}}, &is_ask);
+    drop_messages_if(cell, &cell.queue, error, &is_ask);
 }
 
 void drop_all_sends(GrainContext const& grain, AskError const& error)

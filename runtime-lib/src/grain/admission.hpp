@@ -15,8 +15,8 @@ namespace janus::detail {
 /// Sends and older asks stay in the mailbox.
 void refuse_new_asks(Cell& cell);
 
-/// Fails all asks in the mailbox with `StorageFailed`.
-void refuse_all_asks(Cell& cell);
+/// Fails all asks in the mailbox with `error`.
+void refuse_all_asks(Cell& cell, AskError const& error = {AskError::StorageFailed{false}});
 
 /// Turns the sends in the mailbox into dead letters, except those of timers.
 void drop_all_sends(GrainContext const& grain, AskError const& error);

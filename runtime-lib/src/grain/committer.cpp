@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <janus/values/panic.hpp>
+
 #include "actor/failure.hpp"
 #include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
@@ -120,6 +122,11 @@ bool Committer::take_due_save()
 // Returns whether a commit was started. The changes to a session are always included.
 bool Committer::commit(Moment moment, bool includes_changes)
 {
+    if (is_atomic_ && (state_.is_erased() || state_.has_changed(moment))) {
+        panic("P004", "the handler of a post cannot `ask`, `receive` or `save()` after it has "
+                      "changed the state or posted, because a retry would repeat that change; "
+                      "do the waiting first");
+    }
     bool const is_durable = grain_.type().persist != Persist::never;
     Commit commit;
     if (state_.session != nullptr && !state_.is_untouched) {

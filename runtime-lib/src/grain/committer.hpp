@@ -28,6 +28,8 @@ public:
     void request_save();
     /// Starts to store the state in the middle of a turn.
     void save_now();
+    /// While the turn is atomic, any attempt to store its changes panics.
+    void set_atomic(bool is_atomic) { is_atomic_ = is_atomic; }
     /// Returns true if every requested save is complete.
     bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
 
@@ -63,6 +65,7 @@ private:
     std::unique_ptr<Interval> interval_;
     enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
     bool is_save_requested_ = false;
+    bool is_atomic_ = false;
     bool has_committed_mid_turn_ = false;
 };
 

@@ -12,6 +12,9 @@
 #include "grain/admission.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "grain/posts/crashed_posts.hpp"
+#include "grain/posts/grain_posts.hpp"
+#include "grain/posts/post_alarm.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
@@ -76,6 +79,9 @@ GrainActivation::Step GrainActivation::try_activate()
         }
         return Step::wait;
     }
+    if (post_alarm && post_alarm->take_activation_request() && !host().is_stopping()) {
+        is_activation_requested_ = true;
+    }
     GrainRoute::Place place = GrainRoute::Place::here;
     if (route() != nullptr) {
         place = route()->locate(is_activation_requested_);
@@ -94,6 +100,7 @@ GrainActivation::Step GrainActivation::try_activate()
     if (place == GrainRoute::Place::unknown) {
         return Step::wait;
     }
+    post_alarm.reset();
     is_activation_requested_ = false;
     listeners.notify(ListenerEvent::activated);
     return Step::wait_for_message;
@@ -174,9 +181,10 @@ bool GrainActivation::try_release()
 {
     JANUS_ASSERT(!incarnation_ && !former_commits_);
     ColdState const& cold_state = *cell().cold_state;
-    bool const is_remembered = reminders.has_alarm() || (session && session->must_be_kept()) ||
-                               !listeners.is_empty() || !cold_state.monitors.empty() ||
-                               !cold_state.links.empty() || cold_state.crashes;
+    bool const is_remembered = reminders.has_alarm() || post_alarm || crashed_posts ||
+                               (session && session->must_be_kept()) || !listeners.is_empty() ||
+                               !cold_state.monitors.empty() || !cold_state.links.empty() ||
+                               cold_state.crashes;
     if (is_remembered) {
         return false;
     }
@@ -247,6 +255,34 @@ Behaviour GrainActivation::fire_reminder()
     return reminders.fire(incarnation_->state());
 }
 
+// A grain that has hibernated must first run to its receive, and then gets this step again.
+Behaviour GrainActivation::begin_post()
+{
+    return has_yet_to_run(cell()) ? Behaviour() : incarnation_->posts()->begin_turn();
+}
+
+bool GrainActivation::is_handling_post() const
+{
+    return incarnation_ && incarnation_->posts() != nullptr &&
+           incarnation_->posts()->is_in_turn() &&
+           which(error_for_callers()) == AskError::Case::ActorCrashed;
+}
+
+bool GrainActivation::delays_reminders() const
+{
+    return reminders.is_backing_off() || post_alarm ||
+           (incarnation_ && incarnation_->has_pending_posts());
+}
+
+void GrainActivation::set_post_alarm()
+{
+    if (post_alarm) {
+        post_alarm->back_off(); // the activation has failed
+    } else if (incarnation_->has_pending_posts()) {
+        post_alarm = std::make_unique<PostAlarm>(*this);
+    }
+}
+
 EffectBuffer* GrainActivation::effects()
 {
     return incarnation_ ? &incarnation_->committer().effects() : nullptr;
@@ -265,7 +301,8 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
                                incarnation_->state().row.stored_at.is_some() &&
                                which(error) == AskError::Case::ActorCrashed;
         is_activation_requested_ = is_activation_requested_ || is_repeating_expiry_;
-        incarnation_->end(phase);
+        set_post_alarm();
+        incarnation_->end(phase, reason);
         former_commits_ = incarnation_->committer().queue();
         incarnation_.reset();
         runtime().metrics.grains.add(-1, type().name);
@@ -342,6 +379,9 @@ void GrainActivation::note_overdue_row()
 {
     if (!incarnation_) {
         reminders.note_overdue_row();
+        if (type().posts && !post_alarm) {
+            post_alarm = std::make_unique<PostAlarm>(*this);
+        }
     }
 }
 

@@ -17,8 +17,10 @@
 namespace janus::detail {
 
 class CommitQueue;
+class CrashedPosts;
 class GrainSession;
 class Incarnation;
+class PostAlarm;
 struct Hibernation;
 
 class GrainActivation final : public Pooled, public Activation, public GrainContext {
@@ -44,6 +46,8 @@ public:
     AskError error_for_callers() const override;
     ExitReason exit_reason() const override;
     Behaviour fire_reminder() override;
+    Behaviour begin_post() override;
+    bool is_handling_post() const override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
     GrainActivation& grain_activation() noexcept override { return *this; }
@@ -76,14 +80,17 @@ public:
     bool is_active() const { return incarnation_ != nullptr; }
     /// Returns true if the previous incarnation has expired, but failed before erasing the state.
     bool is_repeating_expiry() const { return is_repeating_expiry_; }
-    /// Returns true while a reminder is being delayed after a failure.
-    bool delays_reminders() const { return reminders.is_backing_off(); }
+    /// Returns true while the row may stay overdue, because a reminder is being delayed after a
+    /// failure or because posts are pending.
+    bool delays_reminders() const;
     /// The grain must be active.
     Incarnation& incarnation() const { return *incarnation_; }
     /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
     CommitQueue* commits() const;
 
     GrainReminders reminders{*this};
+    std::unique_ptr<PostAlarm> post_alarm; ///< Null unless the grain must be activated to post.
+    std::unique_ptr<CrashedPosts> crashed_posts; ///< Null until a post has crashed the grain.
     ActivationListeners listeners;
     std::unique_ptr<GrainSession> const session; ///< Null unless the type has session fields.
 
@@ -91,6 +98,7 @@ private:
     bool settle_former_commits();
     bool try_acquire_store_permit();
     Step begin_incarnation();
+    void set_post_alarm();
 
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight

@@ -9,6 +9,8 @@
 #include "actor/cold_state.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
+#include "grain/posts/grain_posts.hpp"
+#include "grain/posts/post_alarm.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -91,6 +93,7 @@ void Grain::finish_activation()
 {
     activation_->runtime().metrics.activations.increment(activation_->type().name, "ok");
     activation_->incarnation().finish_activation();
+    activation_->post_alarm.reset();
     activation_->listeners.notify(ActivationListeners::Event::activated);
 }
 
@@ -115,6 +118,9 @@ Option<String> Grain::destination() const
 
 Saving Grain::save_last()
 {
+    if (GrainPosts* const posts = activation_->incarnation().posts()) {
+        posts->clean_up();
+    }
     if (deactivation_reason() == DeactivationReason::expired) {
         activation_->incarnation().state().erase(true);
     }
@@ -144,6 +150,12 @@ Behaviour Grain::deactivate_without_hooks()
     Saving saving = save_last();
     co_await saving;
     finish_deactivation();
+}
+
+void add_to_outbox(GrainId const& receiver, Envelope* message)
+{
+    OwnedEnvelope const owned(message);
+    own_activation().incarnation().ensure_posts().add(receiver, *message);
 }
 
 } // namespace janus::detail
@@ -180,6 +192,12 @@ Option<Timestamp> stored_at()
 void grain_save()
 {
     detail::own_activation().incarnation().committer().save_now();
+}
+
+Option<String> post_id()
+{
+    detail::GrainPosts const* const posts = detail::own_activation().incarnation().posts();
+    return posts != nullptr ? posts->id_of_turn() : none;
 }
 
 void state_unchanged()

@@ -134,7 +134,8 @@ public:
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
         auto const* const error = get_if<ExitReason::error>(&reason.value);
-        if (reason == node_lost()) {
+        // The crashes of a post do not count, so that one bad message cannot stop a node.
+        if (reason == node_lost() || (error != nullptr && error->item0.view() == post_failed)) {
             reactivate();
         } else if (error != nullptr && is_unavailability(error->item0)) {
             arm_retry();

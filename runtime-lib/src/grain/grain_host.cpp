@@ -11,6 +11,8 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/hibernation.hpp"
+#include "grain/incarnation.hpp"
+#include "grain/posts/grain_posts.hpp"
 #include "grain/schemas.hpp"
 #include "grain/unread_state.hpp"
 #include "message/program_types.hpp"
@@ -111,8 +113,10 @@ std::vector<GrainType const*> GrainHost::types() const
 Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
 {
     bool is_foreign = routes != nullptr;
+    bool const is_for_runtime = protocols.size() == 1 && protocols[0]->is_for_runtime;
     for (GrainType const* const known : types()) {
-        if (known->name == type && takes_all(protocols_of(*known->kind), protocols) &&
+        if (known->name == type &&
+            (is_for_runtime || takes_all(protocols_of(*known->kind), protocols)) &&
             !known->key_text(key).empty()) {
             return find(*known, std::move(key));
         }
@@ -161,6 +165,18 @@ void GrainHost::accept_transferred(Address grain, OwnedEnvelope message)
     post_call(grain, make_call([message = std::move(message)](Cell& cell) mutable {
                   activation_of(cell).route()->accept_transferred(std::move(message));
               }));
+}
+
+// The cell is woken because it may already have decided to wait.
+bool GrainHost::try_intercept(Cell& cell, Envelope& request)
+{
+    GrainActivation& grain = activation_of(cell);
+    if (!grain.is_active()) {
+        return false;
+    }
+    grain.incarnation().ensure_posts().accept(request);
+    wake(cell);
+    return true;
 }
 
 Address GrainHost::find(GrainType const& type, std::string key)

@@ -52,6 +52,7 @@ public:
     GrainType const& type_of(Address grain);
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
+    bool try_intercept(Cell& cell, Envelope& request) override;
     // Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
     /// Wakes every grain's cell, ends the hibernating grains without a hook, and empties the

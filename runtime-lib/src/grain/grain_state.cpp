@@ -11,6 +11,9 @@ std::string GrainState::encoded()
     StateWriter writer(&unknown);
     object->encode(writer);
     reminders.write(writer);
+    if (posts) {
+        writer.write_field(StoredPosts::tag, posts->stored());
+    }
     if (writer.failed()) {
         throw EscapedError(Error("StorageFailed", "the state nests too deep to be stored"));
     }
@@ -21,14 +24,18 @@ void GrainState::show(StateParts& parts)
 {
     object->show(parts);
     reminders.show(parts);
+    if (posts) {
+        parts.show(StoredPosts::tag, posts->stored());
+    }
 }
 
 bool GrainState::has_changed(Moment moment)
 {
-    if (is_untouched && !reminders_changed) {
+    bool const must_write = reminders_changed || (posts && posts->is_changed());
+    if (is_untouched && !must_write) {
         return false;
     }
-    return row.contents.has_changed(*this, moment) || reminders_changed;
+    return row.contents.has_changed(*this, moment) || must_write;
 }
 
 // The changes that followed an `erase` replace the row instead of leaving it erased.
@@ -40,10 +47,14 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         newer_revision = 0;
     }
     std::optional<StoreWrite> write;
-    if (includes_changes && has_changed(moment)) {
+    if ((includes_changes || (erased && posts)) && has_changed(moment)) {
         row.contents.write(*this, moment, write.emplace());
         reminders_changed = false;
         write->next_reminder = reminders.earliest();
+        if (posts) {
+            posts->note_written();
+            write->next_reminder = posts->stored().next_activation(write->next_reminder);
+        }
     } else if (erased) {
         write.emplace().erase = true;
     }
@@ -56,6 +67,13 @@ void GrainState::reload()
     erased_.reset();
     reminders = {};
     reminders.read(reader);
+    if (posts) {
+        // The field is read only so that it does not count as unknown. The program can have changed
+        // it only by posting.
+        StoredPosts written;
+        reader.read_field(StoredPosts::tag, written);
+        posts->discard_unwritten();
+    }
     object->decode(reader);
     unknown = reader.take_unknown();
 }
@@ -72,6 +90,18 @@ void GrainState::erase(bool is_durable)
     if (is_durable) {
         erased_ = std::make_unique<std::string>(encoded());
     }
+    // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
+    if (posts) {
+        posts->mark_changed();
+    }
+}
+
+PostState& GrainState::ensure_posts()
+{
+    if (!posts) {
+        posts = std::make_unique<PostState>();
+    }
+    return *posts;
 }
 
 } // namespace janus::detail

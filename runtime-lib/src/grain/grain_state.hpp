@@ -1,7 +1,7 @@
 #pragma once
-// GrainState is the durable state of an active grain: the fields of its object, its reminders, and
-// the stored fields that the program does not know. It tracks how that state differs from the row,
-// and prepares the next write. Only the grain's turns use it.
+// GrainState is the durable state of an active grain: the fields of its object, its reminders, its
+// posts, and the stored fields that the program does not know. It tracks how that state differs
+// from the row, and prepares the next write. Only the grain's turns use it.
 
 #include <cstdint>
 #include <memory>
@@ -13,6 +13,7 @@
 #include <janus/store.hpp>
 
 #include "grain/grain_session.hpp"
+#include "grain/posts/post_state.hpp"
 #include "grain/reminders.hpp"
 #include "grain/stored_state.hpp"
 
@@ -41,12 +42,14 @@ public:
     /// Discards all changes since the last write.
     void reload();
     /// Resets all fields and reminders. If `is_durable`, the next write removes the row, unless the
-    /// state has been changed again by then.
+    /// state has been changed again by then. A row with posts or marks is never removed.
     void erase(bool is_durable);
+    PostState& ensure_posts();
 
     Grain* object = nullptr;
     GrainSession* session = nullptr; ///< Null unless the grain has session fields.
     Reminders reminders;
+    std::unique_ptr<PostState> posts; ///< Null unless the grain has ever made or received a post.
     UnknownFields unknown;
     KnownRow row;
     /// The revision of a state that a newer program has written, or 0. Writes keep it, because that

@@ -10,6 +10,8 @@ namespace janus::detail {
 
 namespace {
 
+constinit Waiter first_wait{nullptr, true};
+
 // Returns true if nothing refers to this particular cell or keeps state in it.
 bool is_unattached(ColdState const& cold_state)
 {
@@ -29,7 +31,8 @@ bool fits_hibernation(GrainContext const& grain, GrainState const& state)
     bool const holds_replica = grain.type().has_session && grain.route() != nullptr;
     return grain.type().hibernates && !holds_replica && !state.reminders_changed &&
            state.reminders.is_empty() && state.unknown.is_empty() && state.newer_revision == 0 &&
-           grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state);
+           !state.posts && grain.cell().waiter->ready == nullptr &&
+           is_unattached(*grain.cell().cold_state);
 }
 
 bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration timeout_at)
@@ -61,9 +64,13 @@ void move_into_cell(Hibernation& kept, GrainActivation& activation)
     kept.grain->set_activation(&activation);
     cell.body = kept.grain.release();
     cell.next = cell.root = cell.body->run().release();
-    static constinit Waiter first{nullptr, true};
-    cell.waiter = &first;
+    cell.waiter = &first_wait;
     cell.phase.store(Phase::running, std::memory_order_relaxed);
+}
+
+bool has_yet_to_run(Cell const& cell)
+{
+    return cell.waiter == &first_wait;
 }
 
 } // namespace janus::detail

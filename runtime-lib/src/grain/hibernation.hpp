@@ -30,4 +30,7 @@ bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration tim
 /// Gives the object of a hibernating grain to its new cell. Call it before the cell's first turn.
 void move_into_cell(Hibernation& kept, GrainActivation& activation);
 
+/// Returns true if the grain has been resumed, but its `run` has not yet reached its first receive.
+bool has_yet_to_run(Cell const& cell);
+
 } // namespace janus::detail

@@ -28,6 +28,7 @@ public:
 
     /// Makes the grain deactivate once its mailbox is empty.
     void request_deactivation(DeactivationReason reason);
+    bool is_deactivation_requested() const { return is_deactivation_requested_; }
     /// Sets the reason for a deactivation that begins now, or that is in progress.
     void set_reason(DeactivationReason reason) { reason_ = reason; }
     DeactivationReason reason() const { return reason_; }

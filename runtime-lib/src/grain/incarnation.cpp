@@ -11,6 +11,8 @@
 #include "grain/admission.hpp"
 #include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/posts/grain_posts.hpp"
+#include "grain/posts/post_alarm.hpp"
 #include "grain/state_restoring.hpp"
 #include "message/admitted_mark.hpp"
 #include "message/node_directory.hpp"
@@ -37,6 +39,22 @@ Incarnation::Incarnation(GrainContext const& grain, GrainReminders& reminders,
     }
 }
 
+Incarnation::~Incarnation() = default;
+
+GrainPosts& Incarnation::ensure_posts()
+{
+    if (!posts_) {
+        posts_ = std::make_unique<GrainPosts>(grain_, state_, committer_);
+    }
+    return *posts_;
+}
+
+bool Incarnation::has_pending_posts() const
+{
+    return state_.posts && !state_.posts->stored().outbox.is_empty() &&
+           grain_.type().persist == Persist::turn;
+}
+
 void Incarnation::begin_load()
 {
     JANUS_ASSERT(!load_);
@@ -61,9 +79,11 @@ void Incarnation::check_row()
 try {
     check_lease(); // throws if the row has revealed that the lease is lost
     LoadResult& result = std::get<LoadedRow>(*load_).result;
-    if (result.status == StoreStatus::elsewhere && reminders_.has_alarm()) {
+    std::unique_ptr<PostAlarm>& post_alarm = activation_of(grain_.cell()).post_alarm;
+    if (result.status == StoreStatus::elsewhere && (reminders_.has_alarm() || post_alarm)) {
         // The other process fires the reminders. If it dies, the scan reports the row again.
         reminders_.drop_alarm();
+        post_alarm.reset();
         if (!has_message(grain_.cell())) {
             AskError const error{AskError::ActiveElsewhere{result.owner_process}};
             throw PropagatedExit{ExitReason{ExitReason::error{error.name()}}};
@@ -87,6 +107,9 @@ try {
         state_.session->restore(*state_.object);
     }
     reminders_.restore(state_);
+    if (state_.posts) {
+        ensure_posts();
+    }
 } catch (...) {
     record_failure();
     throw;
@@ -257,12 +280,16 @@ bool Incarnation::has_tasks() const
     return cold_state.scopes != nullptr || (cold_state.loose_tasks && cold_state.strand);
 }
 
-// Waiting for a message does not imply rest, because a handler may have its own `receive`.
-Moment Incarnation::moment_in_receive() const
+// A grain that waits for a message may be inside a handler, which may have its own `receive`.
+bool Incarnation::is_between_handlers() const
 {
     Cell const& cell = grain_.cell();
-    bool const is_alone = cell.next == cell.root && cell.cold_state->interrupted.empty();
-    return is_alone && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
+    return cell.next == cell.root && cell.cold_state->interrupted.empty();
+}
+
+Moment Incarnation::moment_in_receive() const
+{
+    return is_between_handlers() && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
 }
 
 // Returns whether the grain has no handler or notification to finish before it migrates. Tasks that
@@ -279,6 +306,9 @@ bool Incarnation::may_leave() const
 Incarnation::Step Incarnation::between_messages(bool has_listeners)
 {
     Moment const moment = moment_in_receive();
+    if (posts_) [[unlikely]] {
+        posts_->before_commit(is_between_handlers());
+    }
     committer_.end_message(moment);
     committer_.collect();
     bool const is_committing = committer_.queue() != nullptr;
@@ -300,6 +330,11 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
         idle_.set_reason(DeactivationReason::expired);
         return Step::sleep;
     }
+    if (posts_) [[unlikely]] {
+        if (Step const step = step_for_posts(moment, is_committing); step != Step::proceed) {
+            return step;
+        }
+    }
     refuse_late_writes(grain_, is_committing);
     if (is_committing) {
         if (Step const step = step_during_commit(moment); step != Step::proceed) {
@@ -308,6 +343,40 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
     }
     return step_to_next_message(moment == Moment::at_rest && !is_committing && !has_listeners &&
                                 !reminders_.has_alarm());
+}
+
+// Like an ask, a post may begin while earlier turns are being stored, because it is repeated if
+// their commit fails.
+Incarnation::Step Incarnation::step_for_posts(Moment moment, bool is_committing)
+{
+    Cell& cell = grain_.cell();
+    if (has_pending_posts() || posts_->has_turn()) {
+        idle_.begin_message(); // the grain is not idle
+    }
+    if (!is_between_handlers() || grain_.phase() != Phase::running ||
+        !cell.cold_state->postponed.empty()) {
+        return Step::proceed;
+    }
+    if (posts_->has_turn()) {
+        if (is_committing && (moment != Moment::at_rest || committer_.queue()->is_full())) {
+            return Step::wait;
+        }
+        if (++messages_ % turn_budget == 0) {
+            return Step::yield;
+        }
+        cell.messages_left.store(1, std::memory_order_relaxed);
+        committer_.begin_message(false);
+        if (sampled_turn != nullptr) [[unlikely]] {
+            ++sampled_turn->messages_taken;
+        }
+        return Step::begin_post;
+    }
+    if (posts_->is_full() && has_message(cell) && !idle_.is_deactivation_requested()) {
+        posts_->poll_mailbox_soon();
+        state_.is_untouched = true; // no code of the grain runs before the next check
+        return Step::wait;
+    }
+    return Step::proceed;
 }
 
 // Only an ask may begin while earlier turns are being stored. If their commit fails permanently,
@@ -366,9 +435,17 @@ bool Incarnation::begin_shutdown()
     return true;
 }
 
-void Incarnation::end(Phase phase)
+void Incarnation::end(Phase phase, ExitReason const& reason)
 {
     committer_.effects().drop(error_for_callers());
+    if (posts_) {
+        current().effects = nullptr; // the replies to the senders wait for no commit
+        auto const* const error = get_if<ExitReason::error>(&reason.value);
+        if (error != nullptr && error->item0.view() == post_failed) {
+            posts_->report_crash();
+        }
+        posts_.reset();
+    }
     if (state_.session != nullptr) {
         state_.session->end_incarnation();
     }

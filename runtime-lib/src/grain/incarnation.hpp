@@ -1,7 +1,7 @@
 #pragma once
 // An Incarnation is the life of a grain from one activation to the following deactivation or crash.
-// Before each wait of the grain it consults the lease, the commits, the reminders and the idle
-// timeout, in that order. Only the grain's own turns use it.
+// Before each wait of the grain it consults the lease, the commits, the reminders, the posts and
+// the idle timeout, in that order. Only the grain's own turns use it.
 
 #include <cstdint>
 #include <exception>
@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+class GrainPosts;
+
 class Incarnation final : public Pooled {
 public:
     using Step = Activation::Step;
@@ -26,6 +28,7 @@ public:
     /// `session` is null unless the grain has session fields.
     Incarnation(GrainContext const& grain, GrainReminders& reminders, GrainSession* session,
                 std::unique_ptr<Hibernation> resumed = nullptr);
+    ~Incarnation();
 
     // -- The steps of an activation, in order. Those that can fail throw.
     void begin_load();
@@ -46,11 +49,15 @@ public:
     bool begin_shutdown();
     /// Drops the held effects, and hands over the reminders and claims. `phase` is the phase in
     /// which the incarnation has ended.
-    void end(Phase phase);
+    void end(Phase phase, ExitReason const& reason);
 
     GrainState& state() { return state_; }
     Committer& committer() { return committer_; }
     IdleTracker& idle() { return idle_; }
+    /// Returns null unless the grain has ever made or received a post.
+    GrainPosts* posts() const { return posts_.get(); }
+    GrainPosts& ensure_posts();
+    bool has_pending_posts() const;
 
 private:
     using LoadTask = PolledTask<LoadedRow>;
@@ -65,9 +72,11 @@ private:
     void admit_messages();
     void bind_own_messages();
     bool has_tasks() const;
+    bool is_between_handlers() const;
     bool may_leave() const;
     Moment moment_in_receive() const;
     Step between_messages(bool has_listeners);
+    Step step_for_posts(Moment moment, bool is_committing);
     Step step_during_commit(Moment moment);
     Step step_to_next_message(bool may_hibernate);
 
@@ -76,6 +85,7 @@ private:
     GrainState state_;
     Committer committer_{grain_, state_, reminders_};
     IdleTracker idle_{grain_};
+    std::unique_ptr<GrainPosts> posts_;
     // This exists until `on_activate` has returned.
     std::unique_ptr<std::variant<LoadTask, LoadedRow>> load_;
     // This is kept until the first turn, because the thread that resumes the grain may hold the

@@ -31,7 +31,8 @@ GrainTypes types_with_stored_reminders(GrainHost const& host)
 {
     GrainTypes types = host.types();
     std::erase_if(types, [](GrainType const* type) {
-        return !(type->has_reminder_hook || expires(*type)) || type->persist == Persist::never;
+        return !(type->has_reminder_hook || type->posts || expires(*type)) ||
+               type->persist == Persist::never;
     });
     return types;
 }

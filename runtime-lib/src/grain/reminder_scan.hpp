@@ -2,6 +2,7 @@
 // The reminder scan activates grains whose stored reminder is overdue. It finds the reminders that
 // no process has in memory, such as those from before a restart or those of a node that has died.
 // It also finds expired rows, which have their expiry time in place of a reminder.
+// A row whose outbox is not empty counts as overdue too.
 
 namespace janus::detail {
 
@@ -10,7 +11,7 @@ class GrainHost;
 /// Returns true if some grain type expires. The scan is then needed even with a private store.
 bool has_expiring_types(GrainHost const& host);
 
-/// Starts the scan, unless no durable grain type has an `on_reminder` hook or expires. The
+/// Starts the scan, unless no durable grain type posts, expires or has an `on_reminder` hook. The
 /// scan runs until the node stops its grains. Call it once, from any thread.
 void start_reminder_scan(GrainHost& host);
 

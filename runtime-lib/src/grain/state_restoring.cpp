@@ -49,6 +49,16 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
     grain.host().report_once(LogLevel::warning, std::move(line));
 }
 
+// A field that is absent leaves the grain without posts.
+void restore_posts(StateReader& reader, GrainState& state)
+{
+    Option<StoredPosts> stored;
+    reader.read_field(StoredPosts::tag, stored);
+    if (stored.is_some()) {
+        state.ensure_posts() = PostState(*std::move(stored)); // a delivery may already refer to it
+    }
+}
+
 // Runs the schema migration. Each step sees the result of the previous step, and fields that no
 // step carries over are dropped. Returns false if no step applies, in which case the state must be
 // compatible as it is.
@@ -56,6 +66,8 @@ bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& stat
 {
     OldState old(row.bytes);
     state.reminders.read(old);
+    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    restore_posts(reader, state);
     bool has_stepped = false;
     state.object->adopt(old);
     for (std::uint32_t revision = row.revision; revision < type.revision;) {
@@ -109,6 +121,7 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type.unknown);
     state.reminders.read(reader);
+    restore_posts(reader, state);
     state.object->decode(reader);
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     if (std::string const problem = decoding_problem(reader, loaded, type); !problem.empty()) {

@@ -81,6 +81,9 @@ public:
     virtual void tell(Address grain, GrainControl control) = 0;
     // Delivers a message that was transferred from the grain's mailbox on its former host.
     virtual void accept_transferred(Address grain, OwnedEnvelope message) = 0;
+    // Moves the content out of a request that `is_for_runtime`, if the cell has an active grain.
+    // Returns false if the request must stay in the mailbox. Call it in the cell's turn.
+    virtual bool try_intercept(Cell& cell, Envelope& request) = 0;
 
 protected:
     ~GrainDirectory() = default;

@@ -12,6 +12,7 @@
 #include "message/backpressure.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
+#include "message/grain_directory.hpp"
 #include "message/in_place.hpp"
 #include "message/inbox_level.hpp"
 #include "message/marker.hpp"
@@ -88,6 +89,16 @@ inline void fetch_soon(Envelope const* envelope) noexcept
         count_left(cell, *dropped);
         drop_undelivered(address_of(cell), dropped, Delivery::dead);
     }
+}
+
+// A request for the runtime must never reach the code of a grain, which does not know its type.
+// Every receive first checks for a message, so this is the one place that cannot miss one.
+bool try_intercept(Cell& cell, Envelope& request) noexcept
+{
+    if (!request.operations->is_for_runtime) [[likely]] {
+        return false;
+    }
+    return cell.runtime->grains != nullptr && cell.runtime->grains->try_intercept(cell, request);
 }
 
 // Reverses the envelopes from `top` down to, but excluding, `in_place`. Returns the oldest.
@@ -223,7 +234,8 @@ bool refill(Cell& cell) noexcept
 bool has_wanted_message(Cell& cell) noexcept
 {
     while (Envelope* const envelope = cell.queue) {
-        if (envelope->slot == 0 || !request_slot(envelope->slot)->is_abandoned()) {
+        if (envelope->slot == 0 ||
+            (!request_slot(envelope->slot)->is_abandoned() && !try_intercept(cell, *envelope))) {
             return true;
         }
         cell.queue = envelope->next;

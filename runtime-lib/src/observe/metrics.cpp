@@ -46,6 +46,8 @@ Metrics::Metrics()
       load(registry_, "janus_load_cores", "Load of this node as rebalancing estimates it."),
       reminder_delay(registry_, "janus_reminder_delay_seconds",
                      "Time from when a reminder is due until it fires."),
+      posts(registry_, "janus_post_events_total", "What has happened to durable messages.",
+            {MetricLabel{"event", {"handled", "returned", "crashed", "delayed", "dead"}}}),
       refused_asks(registry_, "janus_refused_asks_total",
                    "Asks that this node has refused with Overloaded.",
                    {MetricLabel{"queue", {"mailbox", "store", "link"}}}),

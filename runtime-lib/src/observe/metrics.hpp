@@ -37,6 +37,7 @@ public:
     HistogramMetric migration_frozen;
     GaugeMetric<0> load;
     HistogramMetric reminder_delay;
+    CounterMetric<1> posts;        ///< by event
     CounterMetric<1> refused_asks; ///< by queue
 
     GaugeMetric<1> sessions; ///< by role

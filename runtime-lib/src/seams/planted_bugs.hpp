@@ -56,6 +56,13 @@ enum class PlantedBug : std::uint8_t {
     restarts_wrongly,
     keeps_orphaned_child,
     drains_without_mailbox,
+
+    // -- posts
+    ignores_post_mark,
+    ignores_post_floor,
+    prunes_needed_mark,
+    acknowledges_post_early,
+    keeps_refused_turn,
 };
 
 // The simulator's implementation of `Faults` also implements this interface.

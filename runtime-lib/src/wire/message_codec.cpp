@@ -110,6 +110,9 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
     if (envelope != nullptr) {
         reader.read_guarded(wire_field::content, envelope->payload(), type.type);
         read_request(reader, *envelope, table);
+        if (type.payload.is_for_runtime && envelope->slot == 0) {
+            reader.fail("is not a request");
+        }
         envelope->weight =
             weight_of_bytes(type.payload.offset + type.payload.size + reader.memory());
     } else {

@@ -71,7 +71,9 @@ List<MessageTypeEntry> build_type_list(ProgramTypes const* types)
 {
     std::vector<MessageTypeEntry> entries;
     first_message_type(types, [&](WireMessage const& type) {
-        entries.emplace_back(wire_names_of(type), type.revision, hash_of_fields(type));
+        if (!type.payload.is_for_runtime) {
+            entries.emplace_back(wire_names_of(type), type.revision, hash_of_fields(type));
+        }
         return false;
     });
     std::sort(entries.begin(), entries.end());
@@ -99,10 +101,13 @@ WireMessage const* find_message_type(std::string_view wire_names, std::uint32_t 
     WireMessage const* found = nullptr;
     while (found == nullptr && !wire_names.empty() && wire_names.size() <= max_wire_names_bytes) {
         std::string_view const name = take_wire_name(wire_names);
-        found = first_message_type(types, [&](WireMessage const& type) {
-            return type.revision == revision &&
-                   (type.name == name || (!type.former_names.empty() && was_called(type, name)));
-        });
+        // The runtime's own types, whose names begin with `@`, belong to every program.
+        found = first_message_type(
+            name.starts_with('@') ? nullptr : types, [&](WireMessage const& type) {
+                return type.revision == revision &&
+                       (type.name == name ||
+                        (!type.former_names.empty() && was_called(type, name)));
+            });
     }
     return found;
 }

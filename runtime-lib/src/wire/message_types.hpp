@@ -29,7 +29,7 @@ std::string message_type_text(std::string_view wire_names, std::uint32_t revisio
 // The wire names of a type, its revision, and a hash of the names and types of all its fields.
 using MessageTypeEntry = std::tuple<String, std::uint32_t, std::uint64_t>;
 
-// Returns all types, sorted by name and revision. The first call builds the list and is slow.
+// Returns the program's types, sorted by name and revision. The first call is slow.
 List<MessageTypeEntry> message_type_list(ProgramTypes const* types = nullptr);
 // Returns a hash of `message_type_list`, which is equal on all nodes that run the same program.
 std::uint64_t message_type_digest(ProgramTypes const* types = nullptr);

@@ -88,6 +88,7 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
         return spawn(expression);
     case Intrinsic::send:
     case Intrinsic::try_send:
+    case Intrinsic::post:
     case Intrinsic::send_after:
         return send(expression);
     case Intrinsic::ask:
@@ -347,6 +348,9 @@ cpp::Expr Intrinsics::send(Expr& expression)
     }
     if (made.intrinsic == Intrinsic::try_send) {
         return cpp::method(parts[0], "try_send", {parts[1]});
+    }
+    if (made.intrinsic == Intrinsic::post) {
+        return cpp::method(parts[0], "post", {parts[1]});
     }
     std::string const method(made.text.empty() ? "send" : made.text);
     if (!made.in_loop) {

@@ -252,6 +252,8 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
     case Conversion::forget:
         into(operand, Target{});
         return cpp::name("");
+    case Conversion::grain_ref:
+        return cpp::call(type, {value(operand, use_read)});
     case Conversion::narrow_ref: {
         cpp::Expr inner = value(operand, {true, use.taken});
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;

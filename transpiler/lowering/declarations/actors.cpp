@@ -359,6 +359,7 @@ private:
         made_.schema = schema_of(actor_);
         // Reminders are stored with the state, even if there is no other state.
         made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder);
+        post_traits();
         made_.revision = std::to_string(actor_.options.revision);
         if (actor_.options.persist_interval_ms) {
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
@@ -372,6 +373,18 @@ private:
         static constexpr std::string_view modes[] = {"", "interval", "deactivate", "manual",
                                                      "never"};
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];
+    }
+
+    void post_traits()
+    {
+        made_.durable = made_.durable || actor_.needs_row_for_posts();
+        made_.posts = actor_.posts;
+        if (actor_.returned) {
+            made_.returned = module_.spell_global(actor_.returned);
+        }
+        if (actor_.options.max_post_attempts) {
+            made_.max_post_attempts = std::to_string(*actor_.options.max_post_attempts);
+        }
     }
 
     /// Turns a generic actor into a template, whose functions are defined in the header.

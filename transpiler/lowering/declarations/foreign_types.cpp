@@ -103,7 +103,8 @@ private:
         bool handle = type->kind == TypeKind::function;
         if (type->kind == TypeKind::structure) {
             Struct const& declared = *type->structure;
-            handle = declared.builtin && (declared.name == "ActorRef" || declared.name == "Reply");
+            handle = declared.builtin && (declared.name == "ActorRef" ||
+                                          declared.name == "GrainRef" || declared.name == "Reply");
             if (!declared.builtin) {
                 entity(declared, by_value);
             }

@@ -36,6 +36,9 @@ Names methods_without_declaration(Environment const& environment, TypeRef type)
     if (type->structure == known.actor_ref) {
         return {"send", "try_send", "ask", "send_after", "deactivate"};
     }
+    if (type->structure == known.grain_ref) {
+        return {"post", "send", "try_send", "ask", "send_after", "deactivate"};
+    }
     if (type->structure == known.reply) {
         return {"send", "fail", "ok"};
     }

@@ -139,6 +139,7 @@ private:
         case Intrinsic::start_remote_child:
         case Intrinsic::send:
         case Intrinsic::try_send:
+        case Intrinsic::post:
         case Intrinsic::send_after:
         case Intrinsic::ask:
         case Intrinsic::start_supervisor:

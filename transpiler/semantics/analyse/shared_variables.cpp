@@ -34,7 +34,8 @@ bool may_alias_variables(Program& program, TypeRef type)
         if (leads) {
             return RejectPart{};
         }
-        return is_library_type(part.type, {"ActorRef"}) ? PartVerdict{AcceptPart{}} : InspectPart{};
+        return is_library_type(part.type, {"ActorRef", "GrainRef"}) ? PartVerdict{AcceptPart{}}
+                                                                    : InspectPart{};
     };
     return find_rejected_part(program.types, type, rule).has_value();
 }

@@ -356,7 +356,7 @@ bool shares_storage(Program& program, TypeRef type)
             return RejectPart{};
         }
         bool const is_opaque = kind == TypeKind::function || kind == TypeKind::dyn ||
-                               is_library_type(part.type, {"ActorRef"});
+                               is_library_type(part.type, {"ActorRef", "GrainRef"});
         return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
     };
     return find_rejected_part(program.types, type, rule).has_value();

@@ -49,7 +49,7 @@ public:
         case ExprKind::intrinsic: {
             Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
             changes = changes || which == Intrinsic::remind || which == Intrinsic::remind_cron ||
-                      which == Intrinsic::forget;
+                      which == Intrinsic::forget || which == Intrinsic::post;
             break;
         }
         default:

@@ -216,6 +216,7 @@ void AnnotationReader::persist(ast::Annotation const& annotation)
         return;
     }
     actor_.options.persist = static_cast<Persist>(*at);
+    actor_.options.names_persist = true;
     auto const* call = ast::get_if<ast::Call>(value);
     bool const timed = actor_.options.persist == Persist::interval;
     if (timed != (call && call->arguments.size() == 1)) {
@@ -247,6 +248,12 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
                 positive_number(environment_, first, annotation.span, max_annotation_count)) {
             actor_.options.revision = static_cast<std::uint32_t>(*number);
         }
+    } else if (name == "retry") {
+        if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "times") {
+            return wrong(annotation, "write `@retry(times: 100)`");
+        }
+        actor_.options.max_post_attempts =
+            positive_number(environment_, first, annotation.span, max_annotation_count);
     } else if (name == "evolve") {
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
             actor_.options.refuses_unknown = *at == 1;
@@ -272,8 +279,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
 void AnnotationReader::read(ast::Annotation const& annotation)
 {
     std::string_view const name = annotation.name.text;
-    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision", "evolve",
-                                                      "name",      "was",     "placement"};
+    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision",  "evolve",
+                                                      "name",      "was",     "placement", "retry"};
     if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
     }

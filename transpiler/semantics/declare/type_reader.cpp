@@ -298,7 +298,8 @@ namespace {
 /// Returns the lowest profile in which this type of the prelude is available.
 Profile profile_of(Builtins const& known, Struct const& structure)
 {
-    for (Struct const* one : {known.actor_ref, known.reply, known.pid, known.child_status}) {
+    for (Struct const* one :
+         {known.actor_ref, known.grain_ref, known.reply, known.pid, known.child_status}) {
         if (&structure == one) {
             return Profile::cluster;
         }

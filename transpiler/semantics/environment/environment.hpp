@@ -51,6 +51,7 @@ struct Builtins {
     Struct* result = nullptr;
     Struct* reply = nullptr;
     Struct* actor_ref = nullptr;
+    Struct* grain_ref = nullptr;
     Struct* timestamp = nullptr;
     Struct* duration = nullptr;
     Struct* pid = nullptr;
@@ -157,6 +158,7 @@ struct Environment {
         return types.composite(TypeKind::result, {value, error});
     }
     TypeRef open_error() { return types.scalar(TypeKind::open_error); }
+    TypeRef grain_ref(TypeRef message) { return types.structure(builtins.grain_ref, {message}); }
     TypeRef actor_ref(TypeRef message) { return types.structure(builtins.actor_ref, {message}); }
 
     void report(Diagnostic problem) { diagnostics.add(std::move(problem)); }

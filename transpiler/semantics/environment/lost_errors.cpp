@@ -38,7 +38,7 @@ private:
             return type->kind != TypeKind::function && type->kind != TypeKind::dyn;
         }
         return type->structure != builtins_.reply && type->structure != builtins_.channel &&
-               type->structure != builtins_.actor_ref;
+               type->structure != builtins_.actor_ref && type->structure != builtins_.grain_ref;
     }
 
     Builtins const& builtins_;

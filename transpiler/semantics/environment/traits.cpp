@@ -139,7 +139,8 @@ bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
         return seen.declaration || has_bound(type, environment.builtins.eq) ||
                has_bound(type, environment.builtins.numeric);
     case TypeKind::structure:
-        if (type->structure == environment.builtins.actor_ref) {
+        if (type->structure == environment.builtins.actor_ref ||
+            type->structure == environment.builtins.grain_ref) {
             return true;
         }
         if (type->structure == environment.builtins.reply ||
@@ -200,7 +201,7 @@ bool hashable(Environment const& environment, TypeRef type, Seen& seen)
     }
     if (type->kind == TypeKind::structure && type->structure->builtin) {
         Builtins const& known = environment.builtins;
-        if (type->structure == known.actor_ref) {
+        if (type->structure == known.actor_ref || type->structure == known.grain_ref) {
             return true;
         }
         bool const value = type->structure == known.string || type->structure == known.bytes ||

@@ -58,6 +58,7 @@ extern func lookup.key(space: String, name: String) -> String = "janus::key_in_n
                                  limit: i64 = 1000) -> [K] ! AskError = "janus::grain_keys<>"
 @waits extern func tuples.all[K](stored_as: String, prefix: String = "", after: ?K = null,
                                  limit: i64 = 1000) -> [K] ! AskError = "janus::grain_key_tuples<>"
+extern func post_id() -> ?String = "janus::post_id"
 extern func grain.save() = "janus::grain_save"
 extern func grain.reload() = "janus::grain_reload"
 extern func grain.erase() = "janus::grain_erase"

@@ -101,6 +101,7 @@ void find_builtins(Environment& environment)
     builtins.result = structure("Result");
     builtins.reply = structure("Reply");
     builtins.actor_ref = structure("ActorRef");
+    builtins.grain_ref = structure("GrainRef");
     builtins.timestamp = structure("Timestamp");
     builtins.duration = structure("Duration");
     builtins.pid = structure("Pid");

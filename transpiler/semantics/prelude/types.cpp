@@ -66,6 +66,9 @@ struct ActorRef[M] {
     @property func id(self) -> Pid
 }
 
+@cpp("janus::GrainRef")
+struct GrainRef[M] {}
+
 @cpp("janus::ChannelError")
 error ChannelError { ChannelClosed }
 

@@ -33,7 +33,7 @@ public:
         }
         if (type->kind == TypeKind::function || type->kind == TypeKind::slice ||
             type->kind == TypeKind::dyn ||
-            (skips_protocols_ && is_library_type(type, {"ActorRef"}))) {
+            (skips_protocols_ && is_library_type(type, {"ActorRef", "GrainRef"}))) {
             return false;
         }
         if (std::ranges::any_of(held_types(type),

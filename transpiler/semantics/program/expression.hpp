@@ -216,6 +216,7 @@ enum class Conversion : std::uint8_t {
     to_slice,       // array, list → slice
     to_list,        // slice → list: a copy
     forget,         // discards a value where `void` is expected
+    grain_ref,      // a grain or `self` → GrainRef[M], and GrainRef[M] → ActorRef[M]
     narrow_ref,     // ActorRef[A | B] → ActorRef[A]
     character,      // integer ↔ char
     to_string_text, // Bytes ↔ String, where the language allows it implicitly

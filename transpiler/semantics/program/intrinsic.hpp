@@ -17,6 +17,7 @@ enum class Intrinsic : std::uint8_t {
     activate_grain,   // the key of the grain `actor`
     send,             // target, message; suspends if `in_loop`; `text` is "publish" for a group
     try_send,         // target, message
+    post,             // a `GrainRef`, message
     send_after,       // milliseconds, target, message
     ask,              // target, case, timeout in milliseconds or null; suspends
     self_ref,

@@ -48,6 +48,7 @@ std::string_view name_of(Conversion conversion)
     case Conversion::to_list: return "to_list";
     case Conversion::forget: return "forget";
     case Conversion::one_of: return "one_of";
+    case Conversion::grain_ref: return "grain_ref";
     case Conversion::narrow_ref: return "narrow_ref";
     case Conversion::character: return "character";
     case Conversion::to_string_text: return "to_string_text";
@@ -65,6 +66,7 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::grain_reference: return "grain_reference";
     case Intrinsic::activate_grain: return "activate_grain";
     case Intrinsic::send: return "send";
+    case Intrinsic::post: return "post";
     case Intrinsic::try_send: return "try_send";
     case Intrinsic::send_after: return "send_after";
     case Intrinsic::ask: return "ask";

@@ -257,9 +257,11 @@ struct ActorOptions {
     std::uint32_t revision = 1;
     Persist persist = Persist::turn;
     std::optional<std::int64_t> persist_interval_ms;
-    bool refuses_unknown = false;       // @evolve(.refuse)
-    bool is_movable = false;            // @placement(.movable)
-    bool is_pinned = false;             // @placement(.pinned)
+    bool names_persist = false; // `@persist` is written, and not merely the default
+    std::optional<std::int64_t> max_post_attempts; // @retry(times: n)
+    bool refuses_unknown = false;                  // @evolve(.refuse)
+    bool is_movable = false;                       // @placement(.movable)
+    bool is_pinned = false;                        // @placement(.pinned)
     MemoryTag memory = MemoryTag::none; // from `@memory`; the default for fields without a tag
     MailboxOptions mailbox;
     std::optional<std::int64_t> reductions; // from `@reductions`; loop iterations per turn
@@ -292,6 +294,14 @@ struct Actor : Entity {
     bool storage = false;          // declared `with Storage`
     TypeRef cache_key = nullptr;   // the `K` of `with Caching[K, V]`, or null
     TypeRef cache_value = nullptr;
+    bool posts = false;         // calls `post`, or has the hook `on_returned`
+    TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
+
+    /// Returns true for a grain that is stored even without fields, so that it can use posts.
+    [[nodiscard]] bool needs_row_for_posts() const
+    {
+        return options.persist == Persist::turn && (posts || options.names_persist);
+    }
 
     [[nodiscard]] bool has_hook(ast::HookKind wanted) const
     {

@@ -2,6 +2,7 @@
 
 #include "diagnostics/render.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -50,6 +51,9 @@ public:
         if (written->structure && written->structure->builtin &&
             written->structure->name == "ActorRef") {
             return reference(written->arguments[0], bound);
+        }
+        if (is_library_type(written, {"GrainRef"})) {
+            return R"(["struct", ["type", "String"], ["key", "Bytes"]])";
         }
         Texts const parts = arguments(written, bound);
         switch (written->kind) {
@@ -230,7 +234,7 @@ private:
 bool stores_something(Actor const& actor)
 {
     return actor.grain && actor.options.persist != Persist::never &&
-           (actor.has_hook(ast::HookKind::on_reminder) ||
+           (actor.has_hook(ast::HookKind::on_reminder) || actor.needs_row_for_posts() ||
             !SchemaWriter().fields(actor.state, {}).empty());
 }
 

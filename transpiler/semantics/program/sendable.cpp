@@ -122,6 +122,9 @@ Reason Check::of_structure(TypeRef type)
                                    type, "may refer to an actor that does not outlive the process"))
                              : std::nullopt;
         }
+        if (structure.name == "GrainRef") {
+            return std::nullopt;
+        }
         if (storable_ && structure.name == "ClusterGroup") {
             return rejection(type, "is a group; store its name instead");
         }
@@ -179,7 +182,7 @@ std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type)
     }
     return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
         if ((part.field && part.field->transient) ||
-            is_library_type(part.type, {"ActorRef", "ClusterGroup"})) {
+            is_library_type(part.type, {"ActorRef", "ClusterGroup", "GrainRef"})) {
             return AcceptPart{};
         }
         if (part.type->kind == TypeKind::function) {

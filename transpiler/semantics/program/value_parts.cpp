@@ -117,9 +117,9 @@ bool is_handle(TypeRef type)
 {
     return type->kind == TypeKind::supervisor_ref ||
            is_library_type(type, {"ActorRef", "Allocator", "Arena", "CancelToken", "Channel",
-                                  "ClusterGroup", "Context", "File", "HttpBody", "HttpCall",
-                                  "HttpServer", "Iter", "NetListener", "NetSocket", "Nursery",
-                                  "Reply", "Task", "Timer"});
+                                  "ClusterGroup", "Context", "File", "GrainRef", "HttpBody",
+                                  "HttpCall", "HttpServer", "Iter", "NetListener", "NetSocket",
+                                  "Nursery", "Reply", "Task", "Timer"});
 }
 
 } // namespace janus::semantics

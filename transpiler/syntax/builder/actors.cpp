@@ -30,6 +30,8 @@ ast::HookKind hook_kind(TokenKind kind)
         return ast::HookKind::on_down;
     case T::word_on_reminder:
         return ast::HookKind::on_reminder;
+    case T::word_on_returned:
+        return ast::HookKind::on_returned;
     default:
         return ast::HookKind::init;
     }

@@ -26,6 +26,7 @@
 namespace janus {
 
 template <class M> class ActorRef;
+template <class M> class GrainRef;
 
 namespace detail {
 
@@ -182,6 +183,13 @@ template <class M> struct Spelled<ActorRef<M>> {
     static constexpr void write(SpellingBuffer& out)
     {
         out.add("ActorRef");
+        write_arguments<M>(out);
+    }
+};
+template <class M> struct Spelled<GrainRef<M>> {
+    static constexpr void write(SpellingBuffer& out)
+    {
+        out.add("GrainRef");
         write_arguments<M>(out);
     }
 };

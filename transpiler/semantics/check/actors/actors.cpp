@@ -23,7 +23,7 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
     Hooks hooks{environment, actor, scope};
     ast::Receive const* handler = nullptr;
     for (ast::ActorMember const& member : syntax.members) {
-        if (member.hook) {
+        if (member.hook && member.hook->kind != ast::HookKind::on_returned) {
             hooks.hook(*member.hook);
         }
         if (member.migrate) {
@@ -39,6 +39,12 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
                     .suggest("move these arms into the first `receive`"));
         } else {
             Handlers{environment, actor, scope}.receive(*(handler = member.receive));
+        }
+    }
+    // This hook comes last, because the type of its message depends on all posts of the grain.
+    for (ast::ActorMember const& member : syntax.members) {
+        if (member.hook && member.hook->kind == ast::HookKind::on_returned) {
+            hooks.hook(*member.hook);
         }
     }
 }

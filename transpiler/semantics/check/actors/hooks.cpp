@@ -3,11 +3,36 @@
 #include "semantics/check/plural.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/program/posts.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
+
+/// Returns the union of the protocols that the grain posts. A grain that no longer posts may still
+/// get back what an earlier version has posted, so it is offered its own protocols.
+TypeRef Hooks::returned_message()
+{
+    std::vector<TypeRef> protocols;
+    for (IntrinsicCall const* const post : posts_of(actor_)) {
+        TypeRef const type = post->arguments[1]->type;
+        auto const parts = type->kind == TypeKind::one_of
+                               ? std::vector(type->arguments.begin(), type->arguments.end())
+                               : std::vector{type};
+        for (TypeRef const part : parts) {
+            if (part->kind == TypeKind::variants && std::ranges::count(protocols, part) == 0) {
+                protocols.push_back(part);
+            }
+        }
+    }
+    if (protocols.empty()) {
+        return actor_.message ? actor_.message : environment_.scalar(TypeKind::i64);
+    }
+    return protocols.size() == 1 ? protocols[0]
+                                 : environment_.types.composite(TypeKind::one_of, protocols);
+}
 
 std::vector<TypeRef> Hooks::hook_parameters(ast::HookKind kind)
 {
@@ -26,6 +51,11 @@ std::vector<TypeRef> Hooks::hook_parameters(ast::HookKind kind)
         return {environment_.string()};
     case ast::HookKind::on_reminder:
         return {environment_.string(), types.structure(environment_.builtins.timestamp)};
+    case ast::HookKind::on_returned:
+        actor_.posts = true;
+        actor_.returned = returned_message();
+        return {environment_.grain_ref(actor_.returned), actor_.returned,
+                types.variants(environment_.builtins.ask_error)};
     default:
         return {};
     }
@@ -35,7 +65,8 @@ void Hooks::hook(ast::Hook const& syntax)
 {
     bool const grain_only =
         syntax.kind == ast::HookKind::on_activate || syntax.kind == ast::HookKind::on_deactivate ||
-        syntax.kind == ast::HookKind::on_migrate || syntax.kind == ast::HookKind::on_reminder;
+        syntax.kind == ast::HookKind::on_migrate || syntax.kind == ast::HookKind::on_reminder ||
+        syntax.kind == ast::HookKind::on_returned;
     if (grain_only && !actor_.grain) {
         environment_.report(
             Diagnostic{Code::P0010, syntax.name.span,

@@ -16,6 +16,7 @@ public:
 
 private:
     std::vector<TypeRef> hook_parameters(ast::HookKind kind);
+    TypeRef returned_message();
     bool check_migration(ast::Migrate const& syntax);
 };
 

@@ -53,7 +53,14 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
                                                {nullptr, arguments.written, arguments.span});
             }
         }
-        if (type->structure == environment_.builtins.actor_ref) {
+        if (type->structure == environment_.builtins.grain_ref && name.text != "post" &&
+            !finds_method(type, name.text)) {
+            TypeRef const actor = environment_.actor_ref(type->arguments[0]);
+            return call_method(convert(Conversion::grain_ref, receiver, actor), name, arguments,
+                               expected);
+        }
+        if (type->structure == environment_.builtins.actor_ref ||
+            type->structure == environment_.builtins.grain_ref) {
             if (Expr* made = parts_.messages.actor_method(receiver, name, arguments)) {
                 return made;
             }

@@ -1,6 +1,7 @@
 #include "semantics/check/expressions/operators.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
 
@@ -132,6 +133,17 @@ bool Operators::make_equal(Expr*& left, Expr*& right)
             return left = made, true;
         }
         return false;
+    }
+    // A `GrainRef` can be compared with a grain, as in `to == Account("ann")`. One of the two may
+    // have more protocols than the other.
+    for (auto const& [one, other] : {std::pair{left_type, right_type}, {right_type, left_type}}) {
+        if (is_library_type(one, {"GrainRef"}) && is_library_type(other, {"ActorRef"})) {
+            bool const has_more = resolve(one->arguments[0])->kind == TypeKind::one_of;
+            TypeRef const common = has_more ? environment_.grain_ref(other->arguments[0]) : one;
+            left = parts_.coercions.try_coerce(left, common);
+            right = parts_.coercions.try_coerce(right, common);
+            return left && right;
+        }
     }
     if (compares_any_error(left_type, right_type, environment_.builtins.ask_error)) {
         for (Expr** side : {&left, &right}) {

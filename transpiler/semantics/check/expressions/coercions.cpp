@@ -3,6 +3,7 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -53,6 +54,18 @@ bool is_plain_value_type(TypeKind result)
 
 } // namespace
 
+/// Returns whether the expression is known to name a grain, as `Account("ann")` does.
+static bool names_grain(Expr const& expression)
+{
+    if (expression.kind != ExprKind::intrinsic) {
+        return false;
+    }
+    auto const& call = as<IntrinsicCall>(expression);
+    return call.intrinsic == Intrinsic::grain_reference ||
+           call.intrinsic == Intrinsic::activate_grain ||
+           (call.intrinsic == Intrinsic::self_ref && call.actor->grain);
+}
+
 /// Converts a message to a union of protocols, an actor reference to one of its protocols, or a
 /// function to another function type. Returns null if there is no conversion.
 Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
@@ -62,16 +75,24 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
         bool const known = std::find(protocols.begin(), protocols.end(), from) != protocols.end();
         return known ? convert(Conversion::one_of, expression, to) : nullptr;
     }
-    if (from->kind == TypeKind::structure && to->kind == TypeKind::structure &&
-        from->structure == environment_.builtins.actor_ref && to->structure == from->structure) {
+    bool const is_from_grain = is_library_type(from, {"GrainRef"});
+    bool const is_to_grain = is_library_type(to, {"GrainRef"});
+    if ((is_from_grain || is_library_type(from, {"ActorRef"})) &&
+        (is_to_grain ? is_from_grain || names_grain(*expression)
+                     : is_library_type(to, {"ActorRef"}))) {
+        Conversion const how =
+            is_from_grain || is_to_grain ? Conversion::grain_ref : Conversion::narrow_ref;
         TypeRef const many = resolve(from->arguments[0]);
         TypeRef const wanted = resolve(to->arguments[0]);
         if (many->kind == TypeKind::one_of && wanted->kind == TypeKind::variants) {
             for (TypeRef protocol : many->arguments) {
                 if (inference_.unify(protocol, wanted)) {
-                    return convert(Conversion::narrow_ref, expression, to);
+                    return convert(how, expression, to);
                 }
             }
+        }
+        if (is_from_grain != is_to_grain && inference_.unify(many, wanted)) {
+            return convert(how, expression, to);
         }
     }
     if (from->kind == TypeKind::function && to->kind == TypeKind::function) {

@@ -86,6 +86,31 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
                      environment_.result(reply_type, error), arguments.span);
 }
 
+Expr* Messages::post(Expr* target, CallArguments const& arguments)
+{
+    if (arguments.written.size() != 1 || !arguments.written[0].value) {
+        return wrong_argument_count("`post`", 1, arguments.written.size(), arguments.span);
+    }
+    TypeRef const protocol = resolve(target->type)->arguments[0];
+    Expr* const message = message_argument(protocol, arguments.written[0].value, true);
+    if (!body_.actor || !body_.actor->grain) {
+        return fail(Diagnostic{Code::P0010, arguments.span, "only a grain can post"}
+                        .note("a post is stored in the commit of the grain that makes it")
+                        .suggest("call `post` in a handler, a hook or a function of a grain"));
+    }
+    Expr* const grain = parts_.coercions.try_coerce(target, environment_.grain_ref(protocol));
+    if (!grain) {
+        return fail(
+            Diagnostic{Code::S2001, target->span,
+                       fmt::format("`post` needs a `GrainRef`, found {}", show(target->type))}
+                .note("an `ActorRef` may refer to an actor that ends with its process")
+                .suggest(fmt::format("declare the reference as `GrainRef[{}]`",
+                                     to_string(resolve(protocol)))));
+    }
+    body_.actor->posts = true;
+    return intrinsic(Intrinsic::post, {grain, message}, scalar(TypeKind::void_), arguments.span);
+}
+
 Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {
     auto one_message = [&](Intrinsic how) -> Expr* {
@@ -100,6 +125,9 @@ Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const
     }
     if (name.text == "try_send") {
         return one_message(Intrinsic::try_send);
+    }
+    if (name.text == "post") {
+        return post(receiver, arguments);
     }
     if (name.text == "ask") {
         return ask(receiver, arguments);

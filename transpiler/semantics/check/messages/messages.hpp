@@ -24,6 +24,7 @@ public:
     Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 
 private:
+    Expr* post(Expr* target, CallArguments const& arguments);
     Expr* ask(Expr* target, CallArguments const& arguments);
     /// Returns the protocol in `several` that declares the message's case, or null. Sets `reported`
     /// if the failure needs no further diagnostic.

@@ -33,8 +33,12 @@ template <class E> bool is_error_of(Error const& error)
     }
 }
 
+// Call it from a `catch` block. The handler of a post crashes instead, so that the post is retried.
 inline void drop_failed_message(Error const& error)
 {
+    if (ReplySlot const* const slot = request_slot(current_cell().request); slot && slot->is_post) {
+        throw;
+    }
     log::warn(String("resumed after the error ") + error.name());
     if (ReplySlot* const slot = share_acknowledgement(current_cell())) {
         Reply<void>::adopt(slot).fail(error);

@@ -12,6 +12,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/cell.hpp>
 #include <janus/option.hpp>
+#include <janus/values/ask_error.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {
@@ -37,6 +38,7 @@ enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
 namespace detail {
 
 class GrainActivation;
+struct GrainId;
 class StateParts;
 
 // The runtime's description of a grain class.
@@ -60,8 +62,12 @@ struct GrainType {
     bool is_movable;          // `@placement(.movable)`
     bool hibernates;          // between messages, all of its state is in its object
     bool has_reminder_hook;
-    bool is_pinned;       // `@placement(.pinned)`
-    bool has_session;     // some field is tagged `Session.Replicated`
+    bool is_pinned;                  // `@placement(.pinned)`
+    bool has_session;                // some field is tagged `Session.Replicated`
+    bool posts;                      // the grain's code calls `GrainRef::post`
+    std::uint32_t max_post_attempts; // `@retry(times: n)`
+    // Lists the message types that `on_returned` takes. It is null if there is no such hook.
+    Protocols (*returned_protocols)();
     Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never
 };
 
@@ -121,6 +127,8 @@ public:
     virtual void decode_session(StateReader& reader) = 0;
     /// Runs the hook and then `complete_reminder`. The type must have the hook.
     virtual Behaviour on_reminder(String name, Timestamp at) = 0;
+    /// Runs the hook, which the type must have, and frees the envelope.
+    virtual Behaviour on_returned(GrainId receiver, Envelope* message, AskError error) = 0;
     // Copies the fields of an older revision whose name and type are still compatible.
     virtual void adopt(OldState const& old) = 0;
     // Runs the schema migration step that starts at `revision`. Returns the resulting revision, or

@@ -15,6 +15,7 @@
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/message/address.hpp>
+#include <janus/grain_ref.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/values/text.hpp>
 
@@ -62,6 +63,10 @@ concept RemindableWith =
 template <class T>
 concept HasReminderHook =
     RemindableWith<T, String, Timestamp> || RemindableWith<T, String> || RemindableWith<T>;
+
+// A grain with `on_returned` names the type of the hook's message as `returned` in its traits.
+template <class T>
+concept HasReturnHook = requires { typename actor_traits<T>::returned; };
 
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
@@ -137,6 +142,17 @@ public:
             return {};
         }
     }
+    Behaviour on_returned([[maybe_unused]] GrainId receiver, [[maybe_unused]] Envelope* message,
+                          [[maybe_unused]] AskError error) override
+    {
+        if constexpr (HasReturnHook<T>) {
+            using Returned = typename actor_traits<T>::returned;
+            return take_back(GrainRef<Returned>(std::move(receiver)),
+                             open_envelope<Returned>(message), std::move(error));
+        } else {
+            return {};
+        }
+    }
     void adopt([[maybe_unused]] OldState const& old) override
     {
         if constexpr (is_durable<T>()) {
@@ -207,6 +223,24 @@ private:
         });
         co_await hook;
         complete_reminder();
+    }
+
+    template <class M>
+    Behaviour take_back([[maybe_unused]] GrainRef<M> to, [[maybe_unused]] M message,
+                        [[maybe_unused]] AskError error)
+    {
+        Task<> hook = ended([&] {
+            if constexpr (requires { actor_->on_returned(to, std::move(message), error); }) {
+                return actor_->on_returned(to, std::move(message), error);
+            } else if constexpr (requires { actor_->on_returned(to, std::move(message)); }) {
+                return actor_->on_returned(to, std::move(message));
+            } else if constexpr (requires { actor_->on_returned(to); }) {
+                return actor_->on_returned(to);
+            } else {
+                return actor_->on_returned();
+            }
+        });
+        co_await hook;
     }
 
     Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
@@ -346,6 +380,27 @@ template <class T> constexpr std::span<std::string_view const> writing_messages_
     }
 }
 
+// With the delays between them, ten attempts take almost nine minutes.
+template <class T> constexpr std::uint32_t max_post_attempts_of()
+{
+    if constexpr (requires { actor_traits<T>::max_post_attempts; }) {
+        return actor_traits<T>::max_post_attempts;
+    } else {
+        return 10;
+    }
+}
+
+template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
+{
+    if constexpr (HasReturnHook<T>) {
+        return &ProtocolsOf<typename actor_traits<T>::returned>::list;
+    } else {
+        return nullptr;
+    }
+}
+
+template <class T>
+concept Posts = actor_traits<T>::posts;
 template <class T>
 concept HasTransientState = actor_traits<T>::has_transient_state;
 template <class T>
@@ -378,6 +433,9 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          HasReminderHook<T>,
                                          IsPinned<T>,
                                          HasSession<T>,
+                                         Posts<T>,
+                                         max_post_attempts_of<T>(),
+                                         returned_protocols_of<T>(),
                                          expiry_of<T>()};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens

@@ -33,6 +33,8 @@ struct PayloadOperations {
     std::string_view type_name;
     std::string_view (*case_name)(void const* payload) noexcept;
     WireMessage const* wire = nullptr; // null if the message cannot leave its node
+    // The message is a request that the runtime handles on behalf of the receiving grain.
+    bool is_for_runtime = false;
 };
 
 // Members without an initialiser are set when the envelope is sent. Writing them twice would cost
@@ -123,13 +125,17 @@ template <class M> constexpr WireMessage const* wire_of_type()
 }
 
 template <class M>
+concept IsForRuntime = type_info<M>::is_for_runtime;
+
+template <class M>
 inline constexpr PayloadOperations payload_operations{
     [](void* payload) noexcept { std::destroy_at(static_cast<M*>(payload)); },
     static_cast<std::uint32_t>(payload_offset<M>),
     static_cast<std::uint32_t>(sizeof(M)),
     name_of_type<M>(),
     &name_of_case<M>,
-    wire_of_type<M>()};
+    wire_of_type<M>(),
+    IsForRuntime<M>};
 
 // True if P is a whole message of type M, or one case of M.
 template <class P, class M>

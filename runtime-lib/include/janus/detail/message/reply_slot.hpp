@@ -59,6 +59,7 @@ struct ReplySlot : Pooled {
     // The request measures the wait in its mailbox; see MailboxAdmission. Only the owner of the
     // request's envelope uses this field.
     bool is_probe = false;
+    bool is_post = false; // the request stands for a durable message, which an error would refuse
 
     bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // Returns whether the waiting end no longer wants the reply.

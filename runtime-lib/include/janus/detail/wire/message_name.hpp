@@ -51,7 +51,8 @@ template <template <class...> class G, class... Parts>
 inline constexpr bool is_spelled<G<Parts...>> =
     (HasTypeInfo<G<Parts...>> || OptionShape<G<Parts...>> || ResultShape<G<Parts...>> ||
      TupleShape<G<Parts...>> || SequenceShape<G<Parts...>> || is_actor_ref<G<Parts...>> ||
-     is_instance<Reply, G<Parts...>> || is_one_of<G<Parts...>>::value) &&
+     is_instance<GrainRef, G<Parts...>> || is_instance<Reply, G<Parts...>> ||
+     is_one_of<G<Parts...>>::value) &&
     (is_spelled<Parts> && ...);
 
 template <class M>

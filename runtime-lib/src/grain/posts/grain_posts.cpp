@@ -1,0 +1,158 @@
+#include "grain/posts/grain_posts.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/mailbox.hpp>
+#include <janus/values/panic.hpp>
+
+#include "grain/admission.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/posts/mark_pruning.hpp"
+#include "grain/posts/stored_message.hpp"
+#include "message/receiving.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A cell that leaves messages in its mailbox is not woken by new ones, so it must look for them.
+constexpr Duration full_mailbox_poll_interval = milliseconds(50);
+
+} // namespace
+
+GrainPosts::GrainPosts(GrainContext const& grain, GrainState& state, Committer& committer)
+    : grain_(grain), state_(state), posts_(state.ensure_posts()), committer_(committer),
+      pruning_(prune_marks(grain, posts_))
+{}
+
+void GrainPosts::add(GrainId const& receiver, Envelope& message)
+{
+    GrainType const& type = grain_.type();
+    if (!type.posts || type.persist != Persist::turn) {
+        panic("P004", fmt::format("{} cannot post; its type needs `Persist::turn` and `posts = "
+                                  "true` in its `actor_traits`",
+                                  grain_.text()));
+    }
+    if (receiver.type.is_empty()) {
+        panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
+    }
+    posts_.add({receiver, store_message(message)}, type.name, wall_time(grain_));
+}
+
+void GrainPosts::accept(Envelope& request)
+{
+    if (request.operations == &payload_operations<PostDelivery>) {
+        receiver_.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
+    } else {
+        queries_.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
+    }
+}
+
+void GrainPosts::before_commit(bool is_between_handlers)
+{
+    if (is_in_turn() && !is_between_handlers) {
+        return;
+    }
+    finish_turn();
+    bool const is_running = grain_.phase() == Phase::running;
+    // The deliveries of a node that is ending wait in the store for the next start.
+    if (is_running && grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
+        sender_.poll();
+        // A post that has been chosen was checked against the marks as they are now.
+        if (!receiver_.has_turn()) {
+            pruning_.poll();
+        }
+    }
+    if (!is_running || !is_between_handlers) {
+        return;
+    }
+    take_requests_from_mailbox();
+    for (OutboxQuery& query : std::exchange(queries_, {})) {
+        if (grain_.type().persist == Persist::turn) {
+            query.reply.send(sender_.report_for(query));
+        }
+    }
+    for (PostNumber const number : sender_.take_returned()) {
+        returned_.add(number);
+    }
+    returned_.prepare_turn();
+    receiver_.prepare_turn();
+}
+
+// Looking for a message passes the requests at the front of the mailbox to `accept`.
+void GrainPosts::take_requests_from_mailbox()
+{
+    Cell& cell = grain_.cell();
+    if (!has_message(cell) || !is_full()) {
+        return;
+    }
+    absorb(cell);
+    for (Envelope* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
+        if (envelope->operations->is_for_runtime) {
+            accept(*envelope);
+        }
+    }
+    refuse_all_asks(cell, AskError{AskError::MailboxFull{}});
+}
+
+void GrainPosts::poll_mailbox_soon()
+{
+    if (!mailbox_poll_ || mailbox_poll_->has_ended()) {
+        mailbox_poll_.emplace(grain_, full_mailbox_poll_interval);
+    }
+}
+
+Behaviour GrainPosts::begin_turn()
+{
+    JANUS_ASSERT(has_turn());
+    committer_.set_atomic(true);
+    if (returned_.has_turn()) {
+        turn_.emplace<ReturnHook>();
+        return returned_.begin_turn(*state_.object);
+    }
+    turn_.emplace<InjectedAsk>(grain_.cell(), receiver_.begin_turn());
+    return {};
+}
+
+// A returned post must change nothing else. A deposit could otherwise be credited and refunded.
+void GrainPosts::finish_turn()
+{
+    if (auto const* const ask = std::get_if<InjectedAsk>(&turn_)) {
+        Option<AskError> refusal = ask->refusal();
+        if (refusal.is_some() && !grain_.runtime().should_inject(PlantedBug::keeps_refused_turn)) {
+            if (!state_.is_untouched) {
+                state_.reload();
+            }
+            committer_.effects().drop(*refusal);
+        }
+        receiver_.finish_turn(std::move(refusal));
+    } else if (is_in_turn()) {
+        returned_.finish_turn();
+    }
+    turn_.emplace<std::monostate>();
+    committer_.set_atomic(false);
+}
+
+Option<String> GrainPosts::id_of_turn() const
+{
+    if (std::holds_alternative<InjectedAsk>(turn_)) {
+        return receiver_.id_of_turn();
+    }
+    return none;
+}
+
+void GrainPosts::clean_up()
+{
+    if (!is_in_turn()) {
+        sender_.clean_up();
+    }
+}
+
+void GrainPosts::report_crash()
+{
+    if (std::holds_alternative<InjectedAsk>(turn_)) {
+        receiver_.report_crash();
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,75 @@
+#pragma once
+// GrainPosts runs the protocol of durable messages for one incarnation of a grain, between its
+// messages (docs/internals/posts.md). It exists only once the grain has made or received a post.
+// A turn for a post or for `on_returned` is atomic: its changes are committed together with the
+// record that the post is done, or not at all. Only the grain's turns use it.
+
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "grain/committer.hpp"
+#include "grain/posts/injected_ask.hpp"
+#include "grain/posts/post_receiver.hpp"
+#include "grain/posts/post_sender.hpp"
+#include "grain/posts/returned_posts.hpp"
+
+namespace janus::detail {
+
+class GrainPosts {
+public:
+    /// All three arguments must outlive this object.
+    GrainPosts(GrainContext const& grain, GrainState& state, Committer& committer);
+
+    /// Implements `GrainRef::post`.
+    void add(GrainId const& receiver, Envelope& message);
+    /// Moves the content out of a PostDelivery or an OutboxQuery.
+    void accept(Envelope& request);
+
+    /// Ends the atomic turn if its handler has returned, and continues the protocol. Call it
+    /// whenever the grain waits for a message, just before the commit. `is_between_handlers` is
+    /// false for a `receive` inside a handler or a hook.
+    void before_commit(bool is_between_handlers);
+    /// Returns true if `begin_turn` can be called.
+    bool has_turn() const
+    {
+        return !is_in_turn() && (returned_.has_turn() || receiver_.has_turn());
+    }
+    /// Returns the hook `on_returned`. If the result is empty, a post is at the front of the
+    /// mailbox instead, and the grain must take it at once.
+    Behaviour begin_turn();
+    bool is_in_turn() const { return !std::holds_alternative<std::monostate>(turn_); }
+    /// Implements `post_id`.
+    Option<String> id_of_turn() const;
+
+    /// Returns true if the grain must take no ordinary message, because its outbox is full.
+    bool is_full() const { return posts_.is_full(); }
+    /// Wakes the cell soon, so that it sees the requests behind the messages that it leaves
+    /// waiting.
+    void poll_mailbox_soon();
+
+    /// Removes the handled posts before the last commit of a deactivation.
+    void clean_up();
+    /// Notifies the sender if the handler of its post has crashed.
+    void report_crash();
+
+private:
+    struct ReturnHook {};
+
+    void finish_turn();
+    void take_requests_from_mailbox();
+
+    GrainContext const& grain_;
+    GrainState& state_;
+    PostState& posts_;
+    Committer& committer_;
+    PostSender sender_{grain_, posts_};
+    ReturnedPosts returned_{grain_, posts_};
+    PostReceiver receiver_{grain_, posts_};
+    std::vector<OutboxQuery> queries_;
+    PolledTask<> pruning_;
+    std::variant<std::monostate, InjectedAsk, ReturnHook> turn_;
+    std::optional<Countdown> mailbox_poll_;
+};
+
+} // namespace janus::detail

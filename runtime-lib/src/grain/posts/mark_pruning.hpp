@@ -1,0 +1,16 @@
+#pragma once
+// Pruning removes the marks of senders that have fallen silent, so that a grain's row grows with
+// the number of its active senders and not with its history. A mark never expires by age, because a
+// copy of a post can arrive arbitrarily late.
+
+#include "grain/grain_context.hpp"
+#include "grain/posts/post_state.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+/// Returns a task that prunes forever. Both arguments must outlive it. Poll it between two turns,
+/// just before a commit.
+PolledTask<> prune_marks(GrainContext const& grain, PostState& state);
+
+} // namespace janus::detail

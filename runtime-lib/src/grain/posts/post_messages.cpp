@@ -1,0 +1,7 @@
+#include "grain/posts/post_messages.hpp"
+
+janus::WireMessage const janus::type_info<janus::detail::PostDelivery>::wire =
+    janus::wire_message<janus::detail::PostDelivery>();
+
+janus::WireMessage const janus::type_info<janus::detail::OutboxQuery>::wire =
+    janus::wire_message<janus::detail::OutboxQuery>();

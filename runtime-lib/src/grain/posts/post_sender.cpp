@@ -1,0 +1,93 @@
+#include "grain/posts/post_sender.hpp"
+
+#include "grain/posts/grain_ids.hpp"
+#include "grain/posts/post_timing.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A handled post may stay in the outbox, because delivering it again is harmless. It is removed by
+// the next write, or after this time by a write of its own.
+constexpr Duration outbox_cleaning_interval = seconds(1);
+
+} // namespace
+
+PostSender::PostSender(GrainContext const& grain, PostState& state)
+    : grain_(grain), state_(state), cleaning_(clean_up_regularly())
+{}
+
+void PostSender::poll()
+{
+    distribute_new_posts();
+    for (auto sequence = sequences_.begin(); sequence != sequences_.end();) {
+        sequence = sequence->second.poll() ? sequences_.erase(sequence) : std::next(sequence);
+    }
+    cleaning_.poll();
+    if (state_.is_changed() || state_.is_full()) {
+        remove_handled();
+    }
+}
+
+void PostSender::distribute_new_posts()
+{
+    for (auto const& [number, post] :
+         state_.stored().outbox.range(last_distributed_ + 1, INT64_MAX)) {
+        last_distributed_ = number;
+        if (post.error.is_some()) {
+            acknowledged_.returned.push_back(number);
+            continue;
+        }
+        GrainId const receiver = with_present_name(grain_.host(), post.receiver);
+        StoreKey key{receiver.type.to_std(), std::string(receiver.key.view())};
+        sequences_.try_emplace(std::move(key), grain_, state_, acknowledged_)
+            .first->second.append(number);
+    }
+}
+
+void PostSender::remove_handled()
+{
+    for (PostNumber const number : acknowledged_.handled) {
+        state_.remove(number);
+    }
+    acknowledged_.handled.clear();
+}
+
+void PostSender::clean_up()
+{
+    remove_handled();
+    if (state_.stored().outbox.is_empty()) {
+        state_.cancel_recovery();
+    }
+}
+
+PolledTask<> PostSender::clean_up_regularly()
+{
+    for (;;) {
+        co_await until([this] {
+            return !acknowledged_.handled.empty() ||
+                   (state_.stored().outbox.is_empty() && state_.stored().recover_at != 0);
+        });
+        Countdown const pause(grain_, outbox_cleaning_interval);
+        co_await until([&] { return pause.has_ended(); });
+        clean_up();
+    }
+}
+
+// The handled posts must leave the stored outbox first. Otherwise they would be delivered again
+// after a crash, to a receiver that no longer recognises them.
+OutboxReport PostSender::report_for(OutboxQuery const& query)
+{
+    remove_handled();
+    StoredPosts const& stored = state_.stored();
+    if (stored.sender_type == query.sender_type) {
+        for (auto const& [number, post] : stored.outbox) {
+            if (post.receiver == query.receiver) {
+                return {number, stored.clock};
+            }
+        }
+    }
+    return {stored.clock + 1, stored.clock};
+}
+
+} // namespace janus::detail

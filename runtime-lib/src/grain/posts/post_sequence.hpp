@@ -1,0 +1,53 @@
+#pragma once
+// PostSequence delivers the pending posts of one grain to one receiver, in order. It has one
+// delivery in flight at a time, which begins with the oldest post that is not acknowledged. Only
+// the sender's turns use it.
+
+#include <deque>
+#include <vector>
+
+#include "grain/grain_context.hpp"
+#include "grain/posts/post_messages.hpp"
+#include "grain/posts/post_state.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+/// Lists posts that are still in the outbox, but need no further delivery.
+struct AcknowledgedPosts {
+    std::vector<PostNumber> handled;
+    std::vector<PostNumber> returned;
+};
+
+class PostSequence {
+public:
+    /// All three arguments must outlive the sequence.
+    PostSequence(GrainContext const& grain, PostState& state, AcknowledgedPosts& acknowledged);
+    PostSequence(PostSequence const&) = delete;
+    PostSequence& operator=(PostSequence const&) = delete;
+
+    /// Appends a post of the outbox, which must be newer than the others.
+    void append(PostNumber number) { pending_.push_back(number); }
+    /// Continues the protocol. Returns true once all posts are acknowledged, after which the
+    /// sequence must be destroyed.
+    bool poll() { return task_.poll(); }
+
+private:
+    PolledTask<> deliver_all();
+    PostDelivery next_delivery() const;
+    StoredPost const& oldest() const { return state_.stored().outbox.at(pending_.front()); }
+    Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
+    String on_failure(AskError const& error);
+    void count_crash(PostNumber number);
+    Duration next_backoff(String const& reason);
+
+    GrainContext const& grain_;
+    PostState& state_;
+    AcknowledgedPosts& acknowledged_;
+    std::deque<PostNumber> pending_;
+    Duration timeout_;
+    Duration backoff_; // zero unless the last delivery has failed
+    PolledTask<> task_;
+};
+
+} // namespace janus::detail

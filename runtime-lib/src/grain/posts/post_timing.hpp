@@ -1,0 +1,50 @@
+#pragma once
+// The timer and the delays that the parts of the post protocol share.
+
+#include <algorithm>
+#include <cstdint>
+
+#include <janus/detail/message/timer.hpp>
+
+#include "grain/grain_context.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+/// Wakes a grain's cell after some time. Only the turns of that cell may use it.
+class Countdown {
+public:
+    Countdown(GrainContext const& grain, Duration time)
+    {
+        arm(timer_, grain.cell(), (grain.now() + time).millis() + 1);
+    }
+
+    bool has_ended() const { return timer_.fired.load(std::memory_order_acquire); }
+
+private:
+    Timer timer_;
+};
+
+/// Returns the time since 1970.
+inline Duration wall_time(GrainContext const& grain)
+{
+    return nanoseconds(grain.runtime().clock().wall_nanoseconds());
+}
+
+/// Returns when a post may be tried again after its given number of crashes. The delay doubles from
+/// one second, so the default of ten attempts covers almost nine minutes.
+inline Timestamp retry_time_after(GrainContext const& grain, std::uint32_t crashes)
+{
+    constexpr std::uint32_t max_doublings = 10;
+    Duration const delay = seconds(std::int64_t{1} << std::min(crashes - 1, max_doublings));
+    return Timestamp::from_milliseconds((wall_time(grain) + std::min(delay, minutes(10))).millis());
+}
+
+/// Returns the time that is left until `time`. The result is at most the longest delay after a
+/// crash, because the clock of the node that chose the time may have been wrong.
+inline Duration time_until(GrainContext const& grain, Timestamp time)
+{
+    return std::min(milliseconds(time.millis() - wall_time(grain).millis()), minutes(10));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,64 @@
+#include "grain/posts/returned_posts.hpp"
+
+#include <fmt/format.h>
+
+#include "grain/posts/grain_ids.hpp"
+#include "grain/posts/stored_message.hpp"
+
+namespace janus::detail {
+
+void ReturnedPosts::prepare_turn()
+{
+    std::optional<Duration> shortest_wait;
+    for (auto next = waiting_.begin(); next != waiting_.end() && !has_turn();) {
+        PostNumber const number = *next;
+        Duration const wait = time_until(grain_, state_.stored().outbox.at(number).retry_at);
+        if (wait > Duration()) {
+            shortest_wait = std::min(wait, shortest_wait.value_or(wait));
+            ++next;
+        } else {
+            next = waiting_.erase(next);
+            try_to_choose(number);
+        }
+    }
+    if (shortest_wait) {
+        retry_.emplace(grain_, *shortest_wait);
+    }
+}
+
+void ReturnedPosts::try_to_choose(PostNumber number)
+{
+    GrainType const& type = grain_.type();
+    StoredPost post = state_.stored().outbox.at(number);
+    LoadedMessage loaded;
+    if (type.returned_protocols == nullptr) {
+        loaded.reason = "the grain has no such hook";
+    } else if (post.crashes >= type.max_post_attempts) {
+        loaded.reason = "it keeps crashing";
+    } else {
+        loaded = load_message(grain_.runtime(), post.message, type.returned_protocols());
+    }
+    if (loaded.envelope == nullptr) {
+        grain_.runtime().metrics.posts.increment("dead");
+        grain_.runtime().warn(fmt::format(
+            "dead letter: {} has returned the post {} to {} with {}, and `on_returned` cannot take "
+            "it, because {}. The post stays stored; see `janusc state dead ls`",
+            text_of_id(grain_.host(), post.receiver), text_of_message(post.message), grain_.text(),
+            post.error->name().view(), loaded.reason));
+        state_.move_to_dead_letters(number);
+        return;
+    }
+    post.retry_at = retry_time_after(grain_, ++post.crashes);
+    state_.update(number, std::move(post));
+    chosen_ = number;
+    message_ = std::move(loaded.envelope);
+}
+
+Behaviour ReturnedPosts::begin_turn(Grain& object)
+{
+    StoredPost const& post = state_.stored().outbox.at(chosen_);
+    return object.on_returned(with_present_name(grain_.host(), post.receiver), message_.release(),
+                              *post.error);
+}
+
+} // namespace janus::detail

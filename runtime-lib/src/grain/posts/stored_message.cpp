@@ -1,0 +1,87 @@
+#include "grain/posts/stored_message.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_traits.hpp>
+#include <janus/values/panic.hpp>
+
+#include "message/runtime.hpp"
+#include "wire/message_codec.hpp"
+#include "wire/message_types.hpp"
+#include "wire/references.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A larger message could make its sender's row too large to be written back after a failover.
+constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
+
+// A stored message outlives all actors and callers, so it cannot refer to any.
+class NoReferences final : public ReferenceTable {
+public:
+    std::uint64_t this_node() const noexcept override { return 0; }
+    ActorName export_actor(Address) override
+    {
+        was_used = true;
+        return {};
+    }
+    std::uint64_t new_call() override
+    {
+        was_used = true;
+        return 1;
+    }
+    void report_unsent_reply(std::string_view) override {}
+    Address import_actor(ActorName const&, Protocols const&) override { return {}; }
+    void send_reply(std::uint64_t, EncodedReply) noexcept override {}
+    std::int64_t elapsed_milliseconds() noexcept override { return 0; }
+
+    bool was_used = false;
+};
+
+} // namespace
+
+StoredMessage store_message(Envelope& message)
+{
+    NoReferences references;
+    EncodedMessage const encoded = encode_message(message, references);
+    std::string_view const case_name = message.operations->case_name(message.payload());
+    std::string reason = encoded.reason;
+    if (references.was_used) {
+        reason = "it holds a `Reply` or an `ActorRef`; use a `GrainRef` instead";
+    } else if (encoded.bytes.size() > max_stored_message_bytes) {
+        reason = fmt::format("it has {} bytes, and the limit is {}; split it", encoded.bytes.size(),
+                             max_stored_message_bytes);
+    }
+    if (!reason.empty()) {
+        panic("P004", fmt::format("{} cannot be posted: {}",
+                                  message_text(message.operations->type_name, case_name), reason));
+    }
+    return {wire_names_of(*encoded.type), encoded.type->revision, String(case_name),
+            Bytes(std::string_view(encoded.bytes))};
+}
+
+LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
+                           Protocols const& protocols)
+{
+    WireMessage const* const type =
+        find_message_type(message.type_names.view(), message.revision, runtime.types);
+    if (type == nullptr || !takes_all(protocols, {&type->payload})) {
+        return {nullptr, fmt::format("it does not accept {}", text_of_message(message))};
+    }
+    static NoReferences references; // decoding does not change the table
+    DecodedMessage const decoded = decode_message(message.bytes.view(), *type, references);
+    if (decoded.envelope == nullptr) {
+        return {nullptr, fmt::format("its version of the program cannot read {}: {}",
+                                     text_of_message(message), decoded.reason)};
+    }
+    return {OwnedEnvelope(decoded.envelope), {}};
+}
+
+std::string text_of_message(StoredMessage const& message)
+{
+    std::string_view const names = message.type_names.view();
+    return message_text(shown_name(names.substr(0, names.find('\n'))), message.case_name.view());
+}
+
+} // namespace janus::detail

@@ -1,0 +1,31 @@
+#pragma once
+// Converts messages to and from the form in which an outbox stores them. That is the form in which
+// they travel between nodes, so the same rules apply when the fields of a message change.
+
+#include <string>
+
+#include <janus/detail/message/protocols.hpp>
+
+#include "grain/posts/stored_posts.hpp"
+#include "message/owned_envelope.hpp"
+
+namespace janus::detail {
+
+class Runtime;
+
+/// Panics if the message cannot be stored.
+StoredMessage store_message(Envelope& message);
+
+struct LoadedMessage {
+    OwnedEnvelope envelope; ///< Null if this program cannot read the message.
+    std::string reason;     ///< Why the envelope is null.
+};
+
+/// Decodes a message, which must belong to one of `protocols`.
+LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
+                           Protocols const& protocols);
+
+/// Returns a name for the log, such as `AccountMsg.Deposit`.
+std::string text_of_message(StoredMessage const& message);
+
+} // namespace janus::detail

@@ -1,0 +1,118 @@
+#pragma once
+// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts it
+// has handled. The field is part of the grain's row, so it is committed together with the other
+// fields. docs/internals/posts.md describes the protocol.
+
+#include <cstdint>
+
+#include <janus/detail/codec/codec_format.hpp>
+#include <janus/detail/codec/stored_field.hpp>
+#include <janus/grain_ref.hpp>
+#include <janus/sorted_map.hpp>
+#include <janus/values.hpp>
+#include <janus/values/ask_error.hpp>
+
+namespace janus::detail {
+
+/// A value of the sender's logical clock, which identifies a post among those of its sender.
+using PostNumber = std::int64_t;
+
+/// A message in a form that another version of the program can read.
+struct StoredMessage {
+    String type_names; ///< The present and former names of the protocol; see `wire_names_of`.
+    std::uint32_t revision = 1;
+    String case_name; ///< For the log and for `janusc state`.
+    Bytes bytes;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("type_names", type_names, "#1");
+        archive& stored_field("revision", revision, "#2");
+        archive& stored_field("case_name", case_name, "#3");
+        archive& stored_field("bytes", bytes, "#4");
+    }
+};
+
+struct StoredPost {
+    GrainId receiver;
+    StoredMessage message;
+    /// Counts the crashes of the receiver's handler. Once the post has been returned, it counts the
+    /// attempts to run `on_returned` instead.
+    std::uint32_t crashes = 0;
+    Timestamp retry_at = {};     ///< The next attempt after a crash waits for this time.
+    Option<AskError> error = {}; ///< Is set once the receiver has returned the post.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("receiver", receiver, "#1");
+        archive& stored_field("message", message, "#2");
+        archive& stored_field("crashes", crashes, "#3");
+        archive& stored_field("retry_at", retry_at, "#4");
+        archive& stored_field("error", error, "#5");
+    }
+};
+
+/// Identifies one ordered sequence of posts at its receiver.
+struct PostOrigin {
+    GrainId sender;
+    /// The name by which the sender knows the receiver's type. Each name has its own sequence,
+    /// because a sender of another version may not know that two names mean the same type.
+    String receiver_type;
+
+    friend bool operator==(PostOrigin const&, PostOrigin const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("sender", sender, "#1");
+        archive& stored_field("receiver_type", receiver_type, "#2");
+    }
+};
+
+/// The high-water mark of one sequence: the last post that the receiver has committed.
+struct PostMark {
+    PostNumber number = 0;
+    Option<AskError> error = {}; ///< Is set if that post was returned instead of handled.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("number", number, "#1");
+        archive& stored_field("error", error, "#2");
+    }
+};
+
+struct StoredPosts {
+    /// The tag of the hidden field. No field of a grain can have this name.
+    static constexpr std::uint32_t tag = field_tag("@posts");
+
+    /// The name of this grain's type when the outbox last was empty. The posts in the outbox keep
+    /// this name after the type has been renamed, because the receivers' marks have it.
+    String sender_type;
+    /// The logical clock, which is at least the number of every post that was made or handled.
+    PostNumber clock = 0;
+    /// When the reminder scan should activate the grain, in milliseconds since 1970. It is 0 only
+    /// if the outbox is empty.
+    std::int64_t recover_at = 0;
+    SortedMap<PostNumber, StoredPost> outbox;
+    SortedMap<PostNumber, StoredPost> dead_letters;
+    HashMap<PostOrigin, PostMark> marks;
+    /// A delivery from a sender without a mark is stale unless its clock is above the floor.
+    PostNumber floor = 0;
+
+    /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.
+    std::int64_t next_activation(std::int64_t reminder) const
+    {
+        return reminder == 0 || (recover_at != 0 && recover_at < reminder) ? recover_at : reminder;
+    }
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("sender_type", sender_type, "#1");
+        archive& stored_field("clock", clock, "#2");
+        archive& stored_field("recover_at", recover_at, "#3");
+        archive& stored_field("outbox", outbox, "#4");
+        archive& stored_field("dead_letters", dead_letters, "#5");
+        archive& stored_field("marks", marks, "#6");
+        archive& stored_field("floor", floor, "#7");
+    }
+};
+
+} // namespace janus::detail

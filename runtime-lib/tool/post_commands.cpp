@@ -1,0 +1,177 @@
+// The commands of `janusc state` that list and repair the posts in the rows of their senders.
+
+#include "commands.hpp"
+
+#include <charconv>
+#include <iostream>
+
+#include <fmt/format.h>
+
+#include <janus/detail/codec/old_state.hpp>
+
+#include "codec/change_log.hpp"
+#include "grain/posts/post_state.hpp"
+#include "grain/posts/stored_message.hpp"
+#include "grain/schemas.hpp"
+#include "seams/real_world.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using detail::PostNumber;
+using detail::StoredPost;
+using detail::StoredPosts;
+using PostTable = SortedMap<PostNumber, StoredPost> StoredPosts::*;
+
+Option<StoredPosts> posts_in(StoreRow const& row)
+{
+    Option<StoredPosts> posts;
+    OldState(row.bytes).read("@posts", posts);
+    return posts;
+}
+
+std::string field_of_posts(StoredPosts const& posts)
+{
+    StateWriter writer;
+    writer.write_field(StoredPosts::tag, posts);
+    return writer.take();
+}
+
+void print_post(Command const& command, StoreKey const& sender, PostNumber number,
+                StoredPost const& post)
+{
+    auto const parts_of = [&](std::string const& type, std::string const& key) {
+        return json_of_key(command.store.schema_of(type), key);
+    };
+    std::string const receiver = post.receiver.type.to_std();
+    json::value const from = parts_of(sender.type, sender.key);
+    json::value const to = parts_of(receiver, std::string(post.receiver.key.view()));
+    std::string const message = detail::text_of_message(post.message);
+    std::string const error = post.error.is_some() ? post.error->name().to_std() : "";
+    if (command.as_json) {
+        std::cout << text_of({{"type", sender.type},
+                              {"key", from},
+                              {"number", number},
+                              {"to_type", receiver},
+                              {"to_key", to},
+                              {"message", message},
+                              {"crashes", post.crashes},
+                              {"error", error.empty() ? json::value() : json::value(error)}})
+                  << '\n';
+        return;
+    }
+    std::cout << fmt::format("{} {} {}: {} to {} {}{}{}\n", sender.type, text_of(from), number,
+                             message, receiver, text_of(to),
+                             error.empty() ? "" : ", returned with " + error,
+                             post.crashes == 0 ? "" : fmt::format(", crashes: {}", post.crashes));
+}
+
+int list_posts(Command const& command, PostTable table)
+{
+    std::string const type = command.words.size() > 1 ? command.words[1] : "";
+    command.store.for_each_page(type, [&](OpenStore::Keys keys) {
+        auto key = keys.begin();
+        for (LoadResult const& found : command.store.read(keys)) {
+            StoreKey const& sender = *key++;
+            if (detail::is_runtime_row_type(sender.type)) {
+                continue;
+            }
+            StoredPosts const posts = posts_in(found.row).unwrap_or(StoredPosts());
+            for (auto const& [number, post] : posts.*table) {
+                print_post(command, sender, number, post);
+            }
+        }
+    });
+    return 0;
+}
+
+// Takes the post that the arguments ACTION TYPE KEY... NUMBER name out of `table`, and stores the
+// row after `change` has put the post wherever it belongs.
+int change_post(Command const& command, PostTable table,
+                std::function<void(StoredPosts&, PostNumber, StoredPost)> const& change)
+{
+    auto const grain = command.words.subspan(1, command.words.size() - 2);
+    std::string const& digits = command.words.back();
+    PostNumber number = 0;
+    if (char const* const end = digits.data() + digits.size();
+        std::from_chars(digits.data(), end, number).ptr != end) {
+        throw Problem(fmt::format("'{}' is not the number of a post; `ls` shows them", digits));
+    }
+    StoreKey const key = key_of(command.store.schema_of(grain[0]), grain);
+    command.store.own({&key, 1});
+    StoreRow row = command.store.read(key);
+    StoredPosts posts = posts_in(row).unwrap_or(StoredPosts());
+    Option<StoredPost> const post = (posts.*table).remove(number);
+    if (post.is_none()) {
+        throw Problem(fmt::format("this grain has no such post {}; `ls` lists the posts", number));
+    }
+    change(posts, number, *post);
+    std::string operations;
+    detail::append_replace(operations, std::array{StoredPosts::tag}, field_of_posts(posts));
+    detail::fold_changes(row.bytes += detail::change_of(operations, false));
+    row.next_reminder = posts.next_activation(row.next_reminder);
+    command.store.write({&key, 1}, {&row, 1});
+    return 0;
+}
+
+bool is_action(Command const& command, std::string_view action)
+{
+    return command.words[0] == action &&
+           (action == "ls" ? command.words.size() <= 2 : command.words.size() >= 3);
+}
+
+} // namespace
+
+int manage_outbox(Command const& command)
+{
+    if (is_action(command, "ls")) {
+        return list_posts(command, &StoredPosts::outbox);
+    }
+    if (!is_action(command, "return")) {
+        throw Problem("usage: janusc state outbox ls [TYPE], or outbox return TYPE KEY... NUMBER");
+    }
+    // Only the receiver knows whether it has handled the post, so it must do the returning.
+    return change_post(command, &StoredPosts::outbox,
+                       [](StoredPosts& posts, PostNumber number, StoredPost post) {
+                           if (post.error.is_some()) {
+                               throw Problem("this post has already been returned to its sender");
+                           }
+                           post.crashes = UINT32_MAX;
+                           post.retry_at = {};
+                           posts.outbox.set(number, std::move(post));
+                       });
+}
+
+int manage_dead_letters(Command const& command)
+{
+    if (is_action(command, "ls")) {
+        return list_posts(command, &StoredPosts::dead_letters);
+    }
+    if (is_action(command, "drop")) {
+        return change_post(command, &StoredPosts::dead_letters, [](auto&, auto, auto) {});
+    }
+    if (!is_action(command, "retry")) {
+        throw Problem("usage: janusc state dead ls [TYPE], or dead retry|drop TYPE KEY... NUMBER");
+    }
+    // The post gets a new number, because the receiver takes the old one for a duplicate.
+    return change_post(command, &StoredPosts::dead_letters,
+                       [&](StoredPosts& posts, PostNumber, StoredPost const& post) {
+                           detail::PostState state(posts);
+                           state.add({post.receiver, post.message}, command.words[1],
+                                     nanoseconds(detail::RealClock().wall_nanoseconds()));
+                           posts = state.stored();
+                       });
+}
+
+bool keep_only_posts(StoreRow& row)
+{
+    Option<StoredPosts> const posts = posts_in(row);
+    if (posts.is_some()) {
+        row.bytes = field_of_posts(*posts);
+        row.next_reminder = posts->recover_at;
+    }
+    return posts.is_some();
+}
+
+} // namespace janus::tool

@@ -1,0 +1,12 @@
+//! Checks that each posted message can be stored, and that its sender and, where it is known, its
+//! receiver store their state after every turn.
+#pragma once
+
+#include "diagnostics/diagnostics.hpp"
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+void check_posted_messages(Program& program, diagnostics::Diagnostics& diagnostics);
+
+} // namespace janus::semantics

@@ -1,0 +1,36 @@
+#include "semantics/program/posts.hpp"
+
+#include "semantics/program/walk.hpp"
+
+namespace janus::semantics {
+
+namespace {
+
+class PostFinder final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic &&
+            as<IntrinsicCall>(*slot).intrinsic == Intrinsic::post) {
+            found.push_back(&as<IntrinsicCall>(*slot));
+        }
+        for_each_child(*slot, *this);
+    }
+
+    std::vector<IntrinsicCall const*> found;
+};
+
+} // namespace
+
+std::vector<IntrinsicCall const*> posts_of(Actor& actor)
+{
+    PostFinder finder;
+    for_each_root(actor, finder);
+    for (Function* const function : actor.functions) {
+        finder.visit_function(*function);
+    }
+    return std::move(finder.found);
+}
+
+} // namespace janus::semantics
