@@ -205,7 +205,7 @@ message: actor_ref mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
 store: store
-grain: grain grain_ref
+grain: grain grain_ref keyed_ask
 group: group
 supervision: os_process supervisor
 files: files

@@ -125,6 +125,10 @@ std::string post_traits(cpp::Actor const& actor)
         facts += fmt::format("static constexpr std::uint32_t max_post_attempts = {};\n",
                              actor.max_post_attempts);
     }
+    if (!actor.key_retention_ms.empty()) {
+        facts += fmt::format("static constexpr std::int64_t key_retention_ms = {};\n",
+                             actor.key_retention_ms);
+    }
     return facts;
 }
 

@@ -45,6 +45,7 @@ constexpr std::array headers{
     Header{"http.hpp", " Handling Http* http_* "},
     Header{"json.hpp", " Json* json_parse json_pretty json_stringify to_json "},
     Header{"json_decode.hpp", " json_decode "},
+    Header{"keyed_ask.hpp", " ask_with_key "},
     Header{"net.hpp", " Net* net_* "},
     Header{"nursery.hpp", " Nursery* SpawnedTask open_nursery spawn_sharing_task spawn_task "},
     Header{"os_process.hpp", " OsOutput OsProcess os_process "},

@@ -138,6 +138,7 @@ struct Actor {
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
     std::string max_post_attempts;
+    std::string key_retention_ms;
     std::string idle_timeout_ms;
     std::string expiry_ms;
     std::string revision;

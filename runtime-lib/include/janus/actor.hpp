@@ -21,6 +21,7 @@
 #include <janus/http.hpp>
 #include <janus/json.hpp>
 #include <janus/json_decode.hpp>
+#include <janus/keyed_ask.hpp>
 #include <janus/nursery.hpp>
 #include <janus/os_process.hpp>
 #include <janus/priority_queue.hpp>

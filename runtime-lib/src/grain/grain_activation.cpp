@@ -264,7 +264,7 @@ Behaviour GrainActivation::begin_post()
 bool GrainActivation::is_handling_post() const
 {
     return incarnation_ && incarnation_->posts() != nullptr &&
-           incarnation_->posts()->is_in_turn() &&
+           incarnation_->posts()->is_in_turn() && !incarnation_->posts()->is_in_keyed_call() &&
            which(error_for_callers()) == AskError::Case::ActorCrashed;
 }
 

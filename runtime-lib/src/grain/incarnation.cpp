@@ -439,11 +439,8 @@ void Incarnation::end(Phase phase, ExitReason const& reason)
 {
     committer_.effects().drop(error_for_callers());
     if (posts_) {
-        current().effects = nullptr; // the replies to the senders wait for no commit
-        auto const* const error = get_if<ExitReason::error>(&reason.value);
-        if (error != nullptr && error->item0.view() == post_failed) {
-            posts_->report_crash();
-        }
+        current().effects = nullptr; // these replies wait for no commit
+        posts_->end(reason, error_for_callers());
         posts_.reset();
     }
     if (state_.session != nullptr) {

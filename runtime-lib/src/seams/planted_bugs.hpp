@@ -63,6 +63,7 @@ enum class PlantedBug : std::uint8_t {
     prunes_needed_mark,
     acknowledges_post_early,
     keeps_refused_turn,
+    ignores_call_key,
 };
 
 // The simulator's implementation of `Faults` also implements this interface.

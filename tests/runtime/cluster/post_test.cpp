@@ -26,7 +26,8 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
         return;
     }
     for (auto const& [bug, complaint] :
-         {std::pair{PlantedBug::ignores_post_mark, "credited twice"},
+         {std::pair{PlantedBug::ignores_call_key, "keys have committed"},
+          std::pair{PlantedBug::ignores_post_mark, "credited twice"},
           std::pair{PlantedBug::ignores_post_floor, "credited twice"},
           std::pair{PlantedBug::prunes_needed_mark, "money is not conserved"},
           std::pair{PlantedBug::acknowledges_post_early, "money is not conserved"},

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <janus/keyed_ask.hpp>
+
 #include "../sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
 #include "grain/posts/post_messages.hpp"
@@ -33,6 +35,7 @@ janus::Behaviour Wallet::run(janus::Mailbox<std::int64_t>& inbox)
         std::int64_t const bits = co_await inbox.next();
         WalletMsg const message = WalletMsg::unpacked(bits);
         if (!message.is_deposit) {
+            keyed_requests += message.serial;
             pay(message.other, message.fate);
             continue;
         }
@@ -91,6 +94,11 @@ struct LateDelivery {
     PostDelivery delivery;
 };
 
+struct KeyedRequest {
+    std::int64_t payer;
+    WalletMsg message;
+};
+
 class PostWorkload {
 public:
     PostWorkload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted)
@@ -120,11 +128,13 @@ public:
         is_over_ = true;
         world_.heal();
         wait_until_settled();
+        repeat_keyed_requests();
         for (LateDelivery const& late : copies_) {
             world_.node(world_.living().front()).run([&] { return deliver(late); });
         }
         wait_until_settled();
         check_money();
+        check_keys();
         std::string const first = problem_.empty() ? world_.violation() : problem_;
         std::string const last = sim_.finish();
         return first.empty() ? last : first;
@@ -214,6 +224,15 @@ private:
                            : dice < 8  ? WalletMsg::refused
                            : dice < 20 ? WalletMsg::passed_on
                                        : WalletMsg::credited;
+            if (below(4) == 0) {
+                request.serial = 1;
+                keyed_.push_back({below(Wallet::count), request});
+                for (std::size_t const index : {keyed_.size() - 1, random_.below(keyed_.size())}) {
+                    janus::Task<bool> asking = ask_keyed(index);
+                    (void)co_await asking;
+                }
+                continue;
+            }
             auto const payer = Wallet::at(below(Wallet::count));
             for (std::int64_t burst = below(8) == 0 ? below(5) : 0; burst > 0; --burst) {
                 payer.send(WalletMsg{.other = request.other}.packed());
@@ -226,6 +245,28 @@ private:
             }
             auto pause = janus::sleep(janus::milliseconds(1 << (2 + below(8))));
             co_await pause;
+        }
+    }
+
+    janus::Task<bool> ask_keyed(std::size_t index)
+    {
+        auto asking =
+            janus::ask_with_key(Wallet::at(keyed_[index].payer), keyed_[index].message.packed(),
+                                janus::to_text(index), janus::seconds(3));
+        janus::Result<void> const result = co_await asking;
+        co_return result.is_ok();
+    }
+
+    // Afterwards every keyed request must have been carried out.
+    void repeat_keyed_requests()
+    {
+        for (std::size_t index = 0; index < keyed_.size() && is_sound(); ++index) {
+            bool has_succeeded = false;
+            for (int attempt = 0; attempt < 5 && !has_succeeded; ++attempt) {
+                has_succeeded =
+                    world_.node(world_.living().front()).run([&] { return ask_keyed(index); });
+            }
+            expect(has_succeeded, "a call with a key keeps failing after healing");
         }
     }
 
@@ -299,12 +340,23 @@ private:
         expect(total == 0, fmt::format("money is not conserved: the total is {}", total));
     }
 
+    void check_keys()
+    {
+        std::int64_t turns = 0;
+        for (WalletRow const& wallet : stored_wallets()) {
+            turns += wallet.state.keyed_requests;
+        }
+        expect(turns == std::ssize(keyed_),
+               fmt::format("{} keys have committed {} turns", keyed_.size(), turns));
+    }
+
     janus::detail::SeededRandom random_;
     Cluster sim_;
     World& world_ = sim_.world;
     janus::Duration end_of_faults_;
     std::set<std::size_t> callers_;
     std::vector<LateDelivery> copies_;
+    std::vector<KeyedRequest> keyed_; // the index is the key
     std::string problem_;
     bool is_over_ = false;
 };

@@ -14,6 +14,7 @@ namespace world_test {
 // problem or an empty string. Some deposits are refused, and some crash their handler. Copies of
 // deliveries arrive at any later time. After healing, each deposit must have been either credited
 // or refunded, exactly once and in order, and the outboxes and the marks must have been cleaned up.
+// Some payments are requested with a key, more than once, and must be made exactly once.
 std::string run_posts(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted = {},
                       std::vector<std::string>* log = nullptr);
 

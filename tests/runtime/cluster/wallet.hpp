@@ -14,7 +14,7 @@ struct WalletMsg {
     bool is_deposit = false; // otherwise it is a request to pay
     std::int64_t other = 0;  // the payer of a deposit, or the payee of a request
     std::int64_t fate = credited;
-    std::int64_t serial = 0;
+    std::int64_t serial = 0; // in a request, 1 if it has a key
 
     std::int64_t packed() const { return serial << 16 | other << 8 | fate << 1 | is_deposit; }
     static WalletMsg unpacked(std::int64_t bits)
@@ -26,6 +26,7 @@ struct WalletMsg {
 struct WalletState {
     std::int64_t balance = 0;
     std::int64_t payments = 0;
+    std::int64_t keyed_requests = 0;
     janus::HashMap<std::int64_t, std::int64_t> last_serials; // by payer
     std::int64_t misplaced = 0;                              // duplicates and overtaken deposits
     janus::String padding; // makes the state so large that it is stored as changes
@@ -34,6 +35,7 @@ struct WalletState {
     {
         archive& boost::serialization::make_nvp("balance", balance);
         archive& boost::serialization::make_nvp("payments", payments);
+        archive& boost::serialization::make_nvp("keyed_requests", keyed_requests);
         archive& boost::serialization::make_nvp("last_serials", last_serials);
         archive& boost::serialization::make_nvp("misplaced", misplaced);
         archive& boost::serialization::make_nvp("padding", padding);

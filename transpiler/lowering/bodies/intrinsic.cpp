@@ -331,61 +331,6 @@ cpp::Expr Intrinsics::receive_message(Expr& expression)
         {"receiving", "received"}, expression.type, result);
 }
 
-cpp::Expr Intrinsics::send(Expr& expression)
-{
-    auto& made = as<IntrinsicCall>(expression);
-    std::vector<cpp::Expr> parts;
-    std::vector<Operand> wanted;
-    for (Expr* argument : made.arguments) {
-        wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
-    }
-    // The case is sent by itself, without the variant around it.
-    body_.bare_case = made.arguments.back();
-    parts = operands(wanted, OperandOrder::left_to_right);
-    if (made.intrinsic == Intrinsic::send_after) {
-        parts[0] = as_time(*made.arguments[0], parts[0]);
-        return cpp::call("janus::send_after", std::move(parts));
-    }
-    if (made.intrinsic == Intrinsic::try_send) {
-        return cpp::method(parts[0], "try_send", {parts[1]});
-    }
-    if (made.intrinsic == Intrinsic::post) {
-        return cpp::method(parts[0], "post", {parts[1]});
-    }
-    std::string const method(made.text.empty() ? "send" : made.text);
-    if (!made.in_loop) {
-        return cpp::method(parts[0], method, {parts[1]});
-    }
-    return parts_.calls.awaited(cpp::method(parts[0], method + "_when_ready", {parts[1]}), "auto",
-                                {temporary_name(name_hint(*made.arguments[1]), "send")},
-                                expression.type, {});
-}
-
-cpp::Expr Intrinsics::ask(Expr& expression)
-{
-    auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const reply_value = parts_.calls.take_result_variable();
-    std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
-    if (made.arguments.size() > 2 && made.arguments[2]) {
-        wanted.push_back({made.arguments[2], use_pass});
-    }
-    body_.bare_case = made.arguments[1];
-    auto parts = operands(wanted, OperandOrder::left_to_right);
-    std::vector<cpp::Expr> arguments{parts[1]};
-    if (parts.size() > 2) {
-        arguments.push_back(as_time(*made.arguments[2], parts[2]));
-    }
-    // Without a `Reply` field, the request waits for the acknowledgement, which has no value.
-    Expr const& message = *made.arguments[1];
-    bool const has_reply = message.kind == ExprKind::construct_case &&
-                           as<ConstructCase>(message).case_->reply_field >= 0;
-    std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
-    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)),
-                                fmt::format("janus::Asking<{}>", content),
-                                AwaitNames::of_request(name_hint(message)), expression.type,
-                                reply_value);
-}
-
 cpp::Expr Intrinsics::log(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);

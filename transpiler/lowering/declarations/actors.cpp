@@ -382,6 +382,9 @@ private:
         if (actor_.returned) {
             made_.returned = module_.spell_global(actor_.returned);
         }
+        if (actor_.options.key_retention_ms) {
+            made_.key_retention_ms = std::to_string(*actor_.options.key_retention_ms);
+        }
         if (actor_.options.max_post_attempts) {
             made_.max_post_attempts = std::to_string(*actor_.options.max_post_attempts);
         }

@@ -3,6 +3,7 @@
 #include "semantics/program/posts.hpp"
 #include "semantics/program/schema.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
 
@@ -23,18 +24,31 @@ std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::s
     return Diagnostic{Code::P0010, span,
                       fmt::format("`{}` cannot {}, because it is not stored after every turn",
                                   grain.name, action)}
-        .note("both grains record a post in their rows, so that it takes effect exactly once")
+        .note("a grain records posts and keys in its row, so that each takes effect only once")
         .suggest(fmt::format("write `@persist(.turn)` before `grain {}`", grain.name));
 }
 
 // The receiver is known only if the call names it, as in `Account(to).post(…)`.
-std::optional<Diagnostic> find_unfit_receiver(Expr const& target)
+std::optional<Diagnostic> find_unfit_receiver(Expr const& target, std::string_view action)
 {
     Expr const& named = target.kind == ExprKind::convert ? *as<Convert>(target).operand : target;
     if (named.kind != ExprKind::intrinsic || !as<IntrinsicCall>(named).actor) {
         return std::nullopt;
     }
-    return find_unfit_grain(*as<IntrinsicCall>(named).actor, named.span, "receive posts");
+    return find_unfit_grain(*as<IntrinsicCall>(named).actor, named.span, action);
+}
+
+std::optional<Diagnostic> find_unfit_field(ConstructCase const& message, std::string_view action)
+{
+    for (Expr const* const field : message.fields) {
+        if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
+            return Diagnostic{
+                Code::S3002, field->span,
+                fmt::format("this value cannot be {}, because it cannot be stored", action)}
+                .note(*reason);
+        }
+    }
+    return std::nullopt;
 }
 
 // The runtime checks a message whose case is not written in the call.
@@ -50,27 +64,56 @@ std::optional<Diagnostic> find_unfit_message(Expr const& message)
         return Diagnostic{Code::S3002, message.span, "a message with a `Reply` cannot be posted"}
             .suggest(hint);
     }
-    for (Expr const* const field : made.fields) {
-        if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
-            return Diagnostic{Code::S3002, field->span,
-                              "this value cannot be posted, because it cannot be stored"}
-                .note(*reason);
-        }
-    }
-    return std::nullopt;
+    return find_unfit_field(made, "posted");
 }
+
+std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
+{
+    if (auto problem = find_unfit_receiver(*ask.arguments[0], "be asked with a key")) {
+        return problem;
+    }
+    if (auto const reason = why_not_storable(ask.type->arguments[0])) {
+        return Diagnostic{Code::S3002, ask.span,
+                          "this `ask` cannot have a key, because the reply cannot be stored"}
+            .note(*reason);
+    }
+    return find_unfit_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
+}
+
+class KeyedCallChecker final : public Visitor {
+public:
+    explicit KeyedCallChecker(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(*slot);
+            bool const has_key = call.intrinsic == Intrinsic::ask && call.arguments.size() > 3;
+            if (auto problem = has_key ? find_unfit_call(call) : std::nullopt) {
+                diagnostics_.add(*std::move(problem));
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+private:
+    diagnostics::Diagnostics& diagnostics_;
+};
 
 } // namespace
 
 void check_posted_messages(Program& program, diagnostics::Diagnostics& diagnostics)
 {
+    KeyedCallChecker calls(diagnostics);
+    for_each_root(program, calls);
     for (Actor& actor : program.actors) {
         if (!actor.posts) {
             continue;
         }
         for (IntrinsicCall const* const post : posts_of(actor)) {
             std::optional<Diagnostic> problem = find_unfit_grain(actor, post->span, "post");
-            problem = problem ? problem : find_unfit_receiver(*post->arguments[0]);
+            problem = problem ? problem : find_unfit_receiver(*post->arguments[0], "receive posts");
             problem = problem ? problem : find_unfit_message(*post->arguments[1]);
             if (problem) {
                 diagnostics.add(*std::move(problem));

@@ -1,5 +1,5 @@
 //! Checks that each posted message can be stored, and that its sender and, where it is known, its
-//! receiver store their state after every turn.
+//! receiver store their state after every turn. Checks the same for an `ask` with a key.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

@@ -254,6 +254,11 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         }
         actor_.options.max_post_attempts =
             positive_number(environment_, first, annotation.span, max_annotation_count);
+    } else if (name == "idempotency") {
+        if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "keep") {
+            return wrong(annotation, "write `@idempotency(keep: 3600000)`");
+        }
+        actor_.options.key_retention_ms = positive_time(first, annotation.span);
     } else if (name == "evolve") {
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
             actor_.options.refuses_unknown = *at == 1;
@@ -279,8 +284,9 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
 void AnnotationReader::read(ast::Annotation const& annotation)
 {
     std::string_view const name = annotation.name.text;
-    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision",  "evolve",
-                                                      "name",      "was",     "placement", "retry"};
+    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision",
+                                                      "evolve",    "name",    "was",
+                                                      "placement", "retry",   "idempotency"};
     if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
     }

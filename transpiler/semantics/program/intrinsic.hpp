@@ -19,7 +19,7 @@ enum class Intrinsic : std::uint8_t {
     try_send,         // target, message
     post,             // a `GrainRef`, message
     send_after,       // milliseconds, target, message
-    ask,              // target, case, timeout in milliseconds or null; suspends
+    ask,              // target, case, timeout in milliseconds or null, [key]; suspends
     self_ref,
     stop_self,    // [reason]
     cluster_idle, // suspends

@@ -5,6 +5,7 @@
 #include <janus/mailbox.hpp>
 #include <janus/values/panic.hpp>
 
+#include "actor/activation.hpp"
 #include "grain/admission.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/posts/mark_pruning.hpp"
@@ -43,6 +44,8 @@ void GrainPosts::accept(Envelope& request)
 {
     if (request.operations == &payload_operations<PostDelivery>) {
         receiver_.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
+    } else if (request.operations == &payload_operations<KeyedCall>) {
+        calls_.accept(std::move(*static_cast<KeyedCall*>(request.payload())));
     } else {
         queries_.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
     }
@@ -77,6 +80,7 @@ void GrainPosts::before_commit(bool is_between_handlers)
     }
     returned_.prepare_turn();
     receiver_.prepare_turn();
+    calls_.prepare_turn();
 }
 
 // Looking for a message passes the requests at the front of the mailbox to `accept`.
@@ -102,6 +106,11 @@ void GrainPosts::poll_mailbox_soon()
     }
 }
 
+bool GrainPosts::has_turn() const
+{
+    return !is_in_turn() && (returned_.has_turn() || receiver_.has_turn() || calls_.has_turn());
+}
+
 Behaviour GrainPosts::begin_turn()
 {
     JANUS_ASSERT(has_turn());
@@ -110,22 +119,32 @@ Behaviour GrainPosts::begin_turn()
         turn_.emplace<ReturnHook>();
         return returned_.begin_turn(*state_.object);
     }
-    turn_.emplace<InjectedAsk>(grain_.cell(), receiver_.begin_turn());
+    has_served_call_last_ = calls_.has_turn() && !(has_served_call_last_ && receiver_.has_turn());
+    if (has_served_call_last_) {
+        turn_.emplace<InjectedAsk>(grain_.cell(), calls_.begin_turn(), &calls_.request());
+    } else {
+        turn_.emplace<InjectedAsk>(grain_.cell(), receiver_.begin_turn());
+    }
     return {};
 }
 
-// A returned post must change nothing else. A deposit could otherwise be credited and refunded.
+bool GrainPosts::is_in_post() const
+{
+    auto const* const ask = std::get_if<InjectedAsk>(&turn_);
+    return ask != nullptr && ask->is_post();
+}
+
+bool GrainPosts::is_in_keyed_call() const
+{
+    return std::holds_alternative<InjectedAsk>(turn_) && !is_in_post();
+}
+
 void GrainPosts::finish_turn()
 {
-    if (auto const* const ask = std::get_if<InjectedAsk>(&turn_)) {
-        Option<AskError> refusal = ask->refusal();
-        if (refusal.is_some() && !grain_.runtime().should_inject(PlantedBug::keeps_refused_turn)) {
-            if (!state_.is_untouched) {
-                state_.reload();
-            }
-            committer_.effects().drop(*refusal);
-        }
-        receiver_.finish_turn(std::move(refusal));
+    if (is_in_post()) {
+        finish_post(std::get<InjectedAsk>(turn_).refusal());
+    } else if (is_in_keyed_call()) {
+        calls_.finish_turn(std::get<InjectedAsk>(turn_).stored_reply());
     } else if (is_in_turn()) {
         returned_.finish_turn();
     }
@@ -133,12 +152,21 @@ void GrainPosts::finish_turn()
     committer_.set_atomic(false);
 }
 
+// A returned post must change nothing else. A deposit could otherwise be credited and refunded.
+void GrainPosts::finish_post(Option<AskError> refusal)
+{
+    if (refusal.is_some() && !grain_.runtime().should_inject(PlantedBug::keeps_refused_turn)) {
+        if (!state_.is_untouched) {
+            state_.reload();
+        }
+        committer_.effects().drop(*refusal);
+    }
+    receiver_.finish_turn(std::move(refusal));
+}
+
 Option<String> GrainPosts::id_of_turn() const
 {
-    if (std::holds_alternative<InjectedAsk>(turn_)) {
-        return receiver_.id_of_turn();
-    }
-    return none;
+    return is_in_post() ? Option<String>(receiver_.id_of_turn()) : none;
 }
 
 void GrainPosts::clean_up()
@@ -148,11 +176,15 @@ void GrainPosts::clean_up()
     }
 }
 
-void GrainPosts::report_crash()
+void GrainPosts::end(ExitReason const& reason, AskError const& error)
 {
-    if (std::holds_alternative<InjectedAsk>(turn_)) {
+    auto const* const failure = get_if<ExitReason::error>(&reason.value);
+    if (is_in_post() && failure != nullptr && failure->item0.view() == post_failed) {
         receiver_.report_crash();
+    } else if (is_in_keyed_call()) {
+        calls_.fail_turn(error);
     }
+    calls_.fail_waiting();
 }
 
 } // namespace janus::detail

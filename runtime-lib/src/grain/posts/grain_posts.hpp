@@ -1,8 +1,9 @@
 #pragma once
 // GrainPosts runs the protocol of durable messages for one incarnation of a grain, between its
-// messages (docs/internals/posts.md). It exists only once the grain has made or received a post.
-// A turn for a post or for `on_returned` is atomic: its changes are committed together with the
-// record that the post is done, or not at all. Only the grain's turns use it.
+// messages (docs/internals/posts.md). It exists only once the grain has made or received a post,
+// or a call with a key. A turn for a post, for `on_returned` or for such a call is atomic: its
+// changes are committed together with the record that it is done, or not at all.
+// Only the grain's turns use it.
 
 #include <optional>
 #include <variant>
@@ -10,6 +11,7 @@
 
 #include "grain/committer.hpp"
 #include "grain/posts/injected_ask.hpp"
+#include "grain/posts/keyed_calls.hpp"
 #include "grain/posts/post_receiver.hpp"
 #include "grain/posts/post_sender.hpp"
 #include "grain/posts/returned_posts.hpp"
@@ -23,7 +25,7 @@ public:
 
     /// Implements `GrainRef::post`.
     void add(GrainId const& receiver, Envelope& message);
-    /// Moves the content out of a PostDelivery or an OutboxQuery.
+    /// Moves the content out of a PostDelivery, an OutboxQuery or a KeyedCall.
     void accept(Envelope& request);
 
     /// Ends the atomic turn if its handler has returned, and continues the protocol. Call it
@@ -31,14 +33,12 @@ public:
     /// false for a `receive` inside a handler or a hook.
     void before_commit(bool is_between_handlers);
     /// Returns true if `begin_turn` can be called.
-    bool has_turn() const
-    {
-        return !is_in_turn() && (returned_.has_turn() || receiver_.has_turn());
-    }
-    /// Returns the hook `on_returned`. If the result is empty, a post is at the front of the
+    bool has_turn() const;
+    /// Returns the hook `on_returned`. If the result is empty, a message is at the front of the
     /// mailbox instead, and the grain must take it at once.
     Behaviour begin_turn();
     bool is_in_turn() const { return !std::holds_alternative<std::monostate>(turn_); }
+    bool is_in_keyed_call() const;
     /// Implements `post_id`.
     Option<String> id_of_turn() const;
 
@@ -50,13 +50,16 @@ public:
 
     /// Removes the handled posts before the last commit of a deactivation.
     void clean_up();
-    /// Notifies the sender if the handler of its post has crashed.
-    void report_crash();
+    /// Notifies the waiting senders and callers that the incarnation has ended. A caller whose
+    /// handler was running gets `error`.
+    void end(ExitReason const& reason, AskError const& error);
 
 private:
     struct ReturnHook {};
 
     void finish_turn();
+    void finish_post(Option<AskError> refusal);
+    bool is_in_post() const;
     void take_requests_from_mailbox();
 
     GrainContext const& grain_;
@@ -66,6 +69,8 @@ private:
     PostSender sender_{grain_, posts_};
     ReturnedPosts returned_{grain_, posts_};
     PostReceiver receiver_{grain_, posts_};
+    KeyedCalls calls_{grain_, posts_};
+    bool has_served_call_last_ = false; // calls and posts alternate, so that neither starves
     std::vector<OutboxQuery> queries_;
     PolledTask<> pruning_;
     std::variant<std::monostate, InjectedAsk, ReturnHook> turn_;

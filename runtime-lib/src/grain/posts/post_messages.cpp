@@ -5,3 +5,6 @@ janus::WireMessage const janus::type_info<janus::detail::PostDelivery>::wire =
 
 janus::WireMessage const janus::type_info<janus::detail::OutboxQuery>::wire =
     janus::wire_message<janus::detail::OutboxQuery>();
+
+janus::WireMessage const janus::type_info<janus::detail::KeyedCall>::wire =
+    janus::wire_message<janus::detail::KeyedCall>();

@@ -1,5 +1,5 @@
 #pragma once
-// The requests that the runtime exchanges between the sender and the receiver of posts. They travel
+// The requests that the runtime makes for posts and for calls with a key. They travel
 // like any `ask` to a grain, but the grain's own code never sees them. Each request and each reply
 // leaves only after the commit of the state that it describes.
 
@@ -89,7 +89,32 @@ struct OutboxQuery {
     }
 };
 
+/// Carries the message of an `ask` with a key. If the ask itself fails, the grain has not stored an
+/// outcome for it, or its commit is in doubt.
+struct KeyedCall {
+    String key;
+    StoredMessage message;
+    Reply<KeyedReply> reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("key", key, "#1");
+        archive& stored_field("message", message, "#2");
+        archive& stored_field("reply", reply, "#3");
+    }
+};
+
 } // namespace janus::detail
+
+template <> struct janus::reply_field<janus::detail::KeyedCall> {
+    static constexpr auto pointer = &janus::detail::KeyedCall::reply;
+};
+
+template <> struct janus::type_info<janus::detail::KeyedCall> {
+    static constexpr std::string_view name = "@KeyedCall";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
 
 template <> struct janus::type_info<janus::detail::PostDelivery> {
     static constexpr std::string_view name = "@PostDelivery";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "values/assertion.hpp"
 
@@ -12,6 +13,13 @@ namespace {
 // A row must stay well below 16 MiB, because larger writes are not repeated after a failover.
 constexpr std::int64_t max_outbox_posts = 10'000;
 constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
+constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
+
+std::size_t size_of(String const& key, StoredReply const& stored)
+{
+    constexpr std::size_t overhead = 32; // about what the encoding adds to each reply
+    return key.view().size() + stored.reply.value.view().size() + overhead;
+}
 
 std::size_t size_of(StoredPost const& post)
 {
@@ -24,6 +32,9 @@ PostState::PostState(StoredPosts stored) : stored_(std::move(stored)), written_c
 {
     for (auto const& [number, post] : stored_.outbox) {
         outbox_bytes_ += size_of(post);
+    }
+    for (auto const& [key, reply] : stored_.replies) {
+        reply_bytes_ += size_of(key, reply);
     }
 }
 
@@ -107,6 +118,35 @@ void PostState::prune_mark(PostOrigin const& origin, PostNumber clock)
     stored_.marks.remove(origin);
     stored_.floor = std::max(stored_.floor, clock);
     is_changed_ = true;
+}
+
+void PostState::add_reply(String const& key, StoredReply reply)
+{
+    reply_bytes_ += size_of(key, reply);
+    stored_.replies.set(key, std::move(reply));
+    is_changed_ = true;
+}
+
+// A reply that expires before an older one stays as long as that one, which does no harm.
+void PostState::expire_replies(Timestamp now)
+{
+    std::vector<String> expired;
+    for (auto const& [key, reply] : stored_.replies) {
+        if (reply.expires_at > now) {
+            break;
+        }
+        reply_bytes_ -= size_of(key, reply);
+        expired.push_back(key);
+    }
+    for (String const& key : expired) {
+        stored_.replies.remove(key);
+        is_changed_ = true;
+    }
+}
+
+bool PostState::has_space_for_replies() const
+{
+    return reply_bytes_ < max_reply_bytes;
 }
 
 } // namespace janus::detail

@@ -42,10 +42,17 @@ public:
     /// Forgets a sender that had no pending post for this grain at the time `clock`.
     void prune_mark(PostOrigin const& origin, PostNumber clock);
 
+    // -- As the receiver of calls with a key
+
+    void add_reply(String const& key, StoredReply reply);
+    void expire_replies(Timestamp now);
+    bool has_space_for_replies() const;
+
 private:
     StoredPosts stored_;
     PostNumber written_clock_;
     std::size_t outbox_bytes_ = 0;
+    std::size_t reply_bytes_ = 0;
     bool is_changed_ = false;
 };
 

@@ -12,6 +12,7 @@
 namespace janus::detail {
 
 class Runtime;
+struct WireType;
 
 /// Panics if the message cannot be stored.
 StoredMessage store_message(Envelope& message);
@@ -24,6 +25,9 @@ struct LoadedMessage {
 /// Decodes a message, which must belong to one of `protocols`.
 LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
                            Protocols const& protocols);
+
+/// Encodes the reply to a call with a key, for `load_reply`. Panics if it cannot be stored.
+Bytes store_reply(void const* value, WireType const& type);
 
 /// Returns a name for the log, such as `AccountMsg.Deposit`.
 std::string text_of_message(StoredMessage const& message);

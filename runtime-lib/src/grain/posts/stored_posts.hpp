@@ -1,7 +1,7 @@
 #pragma once
-// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts it
-// has handled. The field is part of the grain's row, so it is committed together with the other
-// fields. docs/internals/posts.md describes the protocol.
+// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts and
+// keyed calls it has handled. The field is part of the grain's row, so it is committed together
+// with the other fields. docs/internals/posts.md describes the protocol.
 
 #include <cstdint>
 
@@ -79,6 +79,31 @@ struct PostMark {
     }
 };
 
+/// The outcome of a call with a key.
+struct KeyedReply {
+    Option<AskError> error;
+    Bytes value = {}; ///< The encoded reply, if there is no error.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("error", error, "#1");
+        archive& stored_field("value", value, "#2");
+    }
+};
+
+struct StoredReply {
+    std::uint64_t message_hash = 0; ///< Tells a repetition from another use of the same key.
+    Timestamp expires_at;
+    KeyedReply reply;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("message_hash", message_hash, "#1");
+        archive& stored_field("expires_at", expires_at, "#2");
+        archive& stored_field("reply", reply, "#3");
+    }
+};
+
 struct StoredPosts {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@posts");
@@ -96,6 +121,7 @@ struct StoredPosts {
     HashMap<PostOrigin, PostMark> marks;
     /// A delivery from a sender without a mark is stale unless its clock is above the floor.
     PostNumber floor = 0;
+    HashMap<String, StoredReply> replies; ///< To the calls with a key, the oldest first.
 
     /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.
     std::int64_t next_activation(std::int64_t reminder) const
@@ -112,6 +138,7 @@ struct StoredPosts {
         archive& stored_field("dead_letters", dead_letters, "#5");
         archive& stored_field("marks", marks, "#6");
         archive& stored_field("floor", floor, "#7");
+        archive& stored_field("replies", replies, "#8");
     }
 };
 

@@ -40,17 +40,21 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
     TypeRef const protocol = resolve(resolve(target->type)->arguments[0]);
     ast::Argument const* message = nullptr;
     Expr* timeout = nullptr;
+    Expr* key = nullptr;
     for (ast::Argument const& argument : arguments.written) {
         if (argument.name.text == "timeout") {
             timeout = parts_.expressions.check_time(argument.value);
+        } else if (argument.name.text == "key" && argument.value) {
+            key = check_as(argument.value, environment_.option(environment_.string()));
         } else if (!argument.name && !message) {
             message = &argument;
-        } else if (auto problem =
-                       find_naming_error("`ask`", {"message", "timeout"}, arguments.written)) {
+        } else if (auto problem = find_naming_error("`ask`", {"message", "timeout", "key"},
+                                                    arguments.written)) {
             return fail(std::move(*problem));
         } else {
-            return fail(Diagnostic{Code::S2001, arguments.span,
-                                   "`ask` takes one message and an optional `timeout:`"});
+            return fail(
+                Diagnostic{Code::S2001, arguments.span,
+                           "`ask` takes one message, and optionally `timeout:` and `key:`"});
         }
     }
     if (!message || !message->value) {
@@ -82,8 +86,12 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
                 ->arguments[0];
     }
     TypeRef const error = environment_.types.variants(environment_.builtins.ask_error);
-    return intrinsic(Intrinsic::ask, {target, made, timeout},
-                     environment_.result(reply_type, error), arguments.span);
+    std::vector<Expr*> values{target, made, timeout};
+    if (key) {
+        values.push_back(key);
+    }
+    return intrinsic(Intrinsic::ask, std::move(values), environment_.result(reply_type, error),
+                     arguments.span);
 }
 
 Expr* Messages::post(Expr* target, CallArguments const& arguments)

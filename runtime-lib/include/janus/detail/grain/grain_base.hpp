@@ -66,6 +66,7 @@ struct GrainType {
     bool has_session;                // some field is tagged `Session.Replicated`
     bool posts;                      // the grain's code calls `GrainRef::post`
     std::uint32_t max_post_attempts; // `@retry(times: n)`
+    Duration key_retention;          // `@idempotency(keep: …)`
     // Lists the message types that `on_returned` takes. It is null if there is no such hook.
     Protocols (*returned_protocols)();
     Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never

@@ -390,6 +390,15 @@ template <class T> constexpr std::uint32_t max_post_attempts_of()
     }
 }
 
+template <class T> constexpr Duration key_retention_of()
+{
+    if constexpr (requires { actor_traits<T>::key_retention_ms; }) {
+        return bounded_time(actor_traits<T>::key_retention_ms);
+    } else {
+        return minutes(60);
+    }
+}
+
 template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
 {
     if constexpr (HasReturnHook<T>) {
@@ -435,6 +444,7 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          HasSession<T>,
                                          Posts<T>,
                                          max_post_attempts_of<T>(),
+                                         key_retention_of<T>(),
                                          returned_protocols_of<T>(),
                                          expiry_of<T>()};
 

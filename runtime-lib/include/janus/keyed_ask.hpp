@@ -1,0 +1,66 @@
+#pragma once
+// `ask_with_key`, a request to a grain that is safe to repeat.
+
+#include <string_view>
+#include <utility>
+
+#include <janus/actor_ref.hpp>
+#include <janus/bytes.hpp>
+#include <janus/detail/wire/wire_type.hpp>
+#include <janus/option.hpp>
+#include <janus/task.hpp>
+
+namespace janus {
+
+namespace detail {
+
+// Encodes the message and frees its envelope at once. The task yields the encoded reply.
+Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout);
+// Returns false if the bytes are not a value of that type.
+bool load_reply(std::string_view bytes, void* value, WireType const& type);
+
+template <class M, class P>
+using ResultOfAsk = decltype(std::declval<ActorRef<M>>().ask(std::declval<P>()).await_resume());
+
+} // namespace detail
+
+/// Sends a request like `ActorRef::ask`, and returns a task that yields its result. The grain
+/// commits at most one turn for `key`, and gives every repetition the same reply, which may be an
+/// error of the handler. It remembers the key for an hour, or for `key_retention_ms` in its
+/// `actor_traits`. If `key` is `none` or empty, this is a plain `ask`.
+///
+/// Until `timeout`, the request is repeated after `NodeLost` and `StorageFailed`. If any attempt
+/// may have run, so may the call as a whole; see `AskError::maybe_executed()`. It fails with
+/// `Overloaded` while the grain holds 4 MiB of replies. It fails with `AskError::Failed` and the
+/// name `KeyReused` if the key was used for another message, `KeyTooLong` if it has more than 256
+/// bytes, and `KeyNotSupported` if the grain is not stored after every turn.
+///
+/// Panics if `grain` is a plain actor, or if the message cannot be stored. Call it from an actor, a
+/// task or `main`.
+template <class M, class P>
+    requires detail::ProtocolFor<M, P>::accepts
+Task<detail::ResultOfAsk<M, P>> ask_with_key(ActorRef<M> grain, P message, Option<String> key,
+                                             Duration timeout = default_ask_timeout)
+{
+    using Outcome = detail::ResultOfAsk<M, P>;
+    if (key.is_none() || key->is_empty()) {
+        auto asking = grain.ask(std::move(message), timeout);
+        Outcome outcome = co_await asking;
+        co_return outcome;
+    }
+    using Protocol = typename detail::ProtocolFor<M, P>::type;
+    Task<Result<Bytes>> calling = detail::call_with_key(
+        grain.address(), detail::make_envelope<Protocol>(std::move(message)), *key, timeout);
+    Result<Bytes> const reply = co_await calling;
+    if (reply.is_error()) {
+        co_return Outcome(reply.error());
+    }
+    using Value = typename Outcome::value_type;
+    Value value{};
+    if (!detail::load_reply(reply->view(), &value, detail::wire_type<Value>)) {
+        co_return Outcome(AskError{AskError::NoReply{}});
+    }
+    co_return Outcome(std::move(value));
+}
+
+} // namespace janus

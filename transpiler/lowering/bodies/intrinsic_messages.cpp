@@ -1,0 +1,77 @@
+// Lowers `send`, `post` and `ask`.
+#include "lowering/bodies/intrinsic.hpp"
+
+#include "lowering/bodies/parts.hpp"
+
+#include <fmt/format.h>
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+cpp::Expr Intrinsics::send(Expr& expression)
+{
+    auto& made = as<IntrinsicCall>(expression);
+    std::vector<cpp::Expr> parts;
+    std::vector<Operand> wanted;
+    for (Expr* argument : made.arguments) {
+        wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
+    }
+    // The case is sent by itself, without the variant around it.
+    body_.bare_case = made.arguments.back();
+    parts = operands(wanted, OperandOrder::left_to_right);
+    if (made.intrinsic == Intrinsic::send_after) {
+        parts[0] = as_time(*made.arguments[0], parts[0]);
+        return cpp::call("janus::send_after", std::move(parts));
+    }
+    if (made.intrinsic == Intrinsic::try_send) {
+        return cpp::method(parts[0], "try_send", {parts[1]});
+    }
+    if (made.intrinsic == Intrinsic::post) {
+        return cpp::method(parts[0], "post", {parts[1]});
+    }
+    std::string const method(made.text.empty() ? "send" : made.text);
+    if (!made.in_loop) {
+        return cpp::method(parts[0], method, {parts[1]});
+    }
+    return parts_.calls.awaited(cpp::method(parts[0], method + "_when_ready", {parts[1]}), "auto",
+                                {temporary_name(name_hint(*made.arguments[1]), "send")},
+                                expression.type, {});
+}
+
+cpp::Expr Intrinsics::ask(Expr& expression)
+{
+    auto& made = as<IntrinsicCall>(expression);
+    ResultVariable const reply_value = parts_.calls.take_result_variable();
+    std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
+    bool const has_key = made.arguments.size() > 3;
+    if (has_key) {
+        wanted.push_back({made.arguments[3], use_pass});
+    }
+    Expr* const timeout = made.arguments.size() > 2 ? made.arguments[2] : nullptr;
+    if (timeout) {
+        wanted.push_back({timeout, use_pass});
+    }
+    body_.bare_case = made.arguments[1];
+    auto parts = operands(wanted, OperandOrder::left_to_right);
+    if (timeout) {
+        parts.back() = as_time(*timeout, parts.back());
+    }
+    if (has_key) {
+        return parts_.calls.awaited(cpp::call("janus::ask_with_key", std::move(parts)), "auto",
+                                    AwaitNames::of_request(name_hint(*made.arguments[1])),
+                                    expression.type, reply_value);
+    }
+    std::vector<cpp::Expr> arguments(parts.begin() + 1, parts.end());
+    // Without a `Reply` field, the request waits for the acknowledgement, which has no value.
+    Expr const& message = *made.arguments[1];
+    bool const has_reply = message.kind == ExprKind::construct_case &&
+                           as<ConstructCase>(message).case_->reply_field >= 0;
+    std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
+    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)),
+                                fmt::format("janus::Asking<{}>", content),
+                                AwaitNames::of_request(name_hint(message)), expression.type,
+                                reply_value);
+}
+
+} // namespace janus::lowering
