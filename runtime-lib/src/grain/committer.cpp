@@ -34,7 +34,7 @@ void Committer::begin_message(bool is_send)
 
 void Committer::end_message(Moment moment)
 {
-    if (expires(grain_.type()) && handling_ != Handling::nothing) {
+    if (expires(grain_.type()) && handling_ != Handling::nothing && !is_atomic_) {
         renew_expiry(grain_, state_);
     }
     if (grain_.type().persist != Persist::never || state_.session != nullptr) {
@@ -169,7 +169,7 @@ void Committer::complete_row_write(StoreWrite& write)
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();
     write.stored_at = wall_milliseconds(grain_.cell());
-    if (!write.erase && write.next_reminder == 0) {
+    if (!write.erase && write.next_reminder == 0 && !is_left_from_expiry(state_)) {
         write.next_reminder = expiry_time(grain_, write.stored_at);
     }
     write.revision = std::max(grain_.type().revision, state_.newer_revision);

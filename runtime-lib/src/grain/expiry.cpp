@@ -15,10 +15,25 @@ constexpr std::int64_t expiry_steps = 8;
 
 bool can_expire(GrainState const& state)
 {
-    return state.row.stored_at.is_some() && state.reminders.is_empty() && !state.is_erased();
+    bool const has_pending_posts = state.posts && !state.posts->stored().outbox.is_empty();
+    return state.row.stored_at.is_some() && state.reminders.is_empty() && !state.is_erased() &&
+           !has_pending_posts && !is_left_from_expiry(state);
 }
 
 } // namespace
+
+bool is_left_from_expiry(GrainState const& state)
+{
+    return state.posts && state.posts->stored().has_expired;
+}
+
+void erase_expired(GrainState& state)
+{
+    if (state.posts) {
+        state.posts->set_expired(true);
+    }
+    state.erase(true);
+}
 
 // The key shifts the steps, so that the grains of a type do not all expire at the same moments.
 std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
@@ -41,6 +56,9 @@ bool has_expired(GrainContext const& grain, GrainState const& state)
 
 void renew_expiry(GrainContext const& grain, GrainState& state)
 {
+    if (state.posts) {
+        state.posts->set_expired(false);
+    }
     if (can_expire(state) && expiry_time(grain, wall_milliseconds(grain.cell())) >
                                  expiry_time(grain, state.row.stored_at->millis())) {
         state.reminders_changed = true;
@@ -49,7 +67,9 @@ void renew_expiry(GrainContext const& grain, GrainState& state)
 
 void reconcile_expiry(GrainContext const& grain, StoreRow const& row, GrainState& state)
 {
-    if (!can_expire(state) || row.next_reminder == expiry_time(grain, row.stored_at)) {
+    bool const is_marked_for_posts = state.posts && state.posts->stored().recover_at != 0;
+    if (!can_expire(state) || is_marked_for_posts ||
+        row.next_reminder == expiry_time(grain, row.stored_at)) {
         return;
     }
     bool const has_expired_by_both = expires(grain.type()) && has_expired(grain, state) &&

@@ -21,8 +21,16 @@ inline bool expires(GrainType const& type)
 /// the grain's type does not expire.
 std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at);
 
-/// Returns true if the grain has a stored state, no reminder, and has reached its expiry time.
+/// Returns true if the grain has a stored state, has neither a reminder nor a pending post, and has
+/// reached its expiry time.
 bool has_expired(GrainContext const& grain, GrainState const& state);
+
+/// Erases the state of a grain that has expired.
+void erase_expired(GrainState& state);
+
+/// Returns true if the row has survived its expiry only because it records posts or keyed calls.
+/// Such a row does not expire again until the grain has handled another message.
+bool is_left_from_expiry(GrainState const& state);
 
 /// Reports that the grain has handled a message. Requests a write if the row could otherwise expire
 /// too early.

@@ -7,6 +7,7 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
+#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/posts/grain_posts.hpp"
@@ -122,7 +123,7 @@ Saving Grain::save_last()
         posts->clean_up();
     }
     if (deactivation_reason() == DeactivationReason::expired) {
-        activation_->incarnation().state().erase(true);
+        erase_expired(activation_->incarnation().state());
     }
     if (activation_->type().persist != Persist::manual) {
         activation_->incarnation().committer().request_save();

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <string_view>
+#include <utility>
 
 #include "grain/posts/stored_posts.hpp"
 
@@ -19,6 +20,10 @@ public:
     void mark_changed() { is_changed_ = true; }
     /// Reports that a write of the present state has begun.
     void note_written();
+    void set_expired(bool has_expired)
+    {
+        is_changed_ |= std::exchange(stored_.has_expired, has_expired) != has_expired;
+    }
 
     // -- As a sender
 
