@@ -166,6 +166,9 @@ int manage_dead_letters(Command const& command)
 
 bool keep_only_posts(StoreRow& row)
 {
+    if (detail::fold_changes(row.bytes) == detail::Folded::damaged) {
+        return false;
+    }
     Option<StoredPosts> const posts = posts_in(row);
     if (posts.is_some()) {
         row.bytes = field_of_posts(*posts);

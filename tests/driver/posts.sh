@@ -106,4 +106,12 @@ expect_output ''
 run state verify
 expect_code 0
 
+# A large row has its latest posts in appended changes, which `state rm` must keep too.
+sed -i 's/Order(2).ask(.Wrap)?/for _ in 0..<60 do Order(3).ask(.Wrap)? end/' old/shop.jan
+export JANUS_STORE=large.db
+run run old/shop.jan -- place
+run state rm shop.Order 3
+list outbox
+(($(grep -c Gift output) == 60)) || fail "removing the state has lost posts"
+
 finish
