@@ -303,10 +303,16 @@ bool Incarnation::may_leave() const
            !has_notices(cold_state) && grain_.phase() == Phase::running;
 }
 
+bool Incarnation::is_due_to_expire() const
+{
+    return expires(grain_.type()) && may_leave() && has_expired(grain_, state_);
+}
+
 Incarnation::Step Incarnation::between_messages(bool has_listeners)
 {
     Moment const moment = moment_in_receive();
-    if (posts_) [[unlikely]] {
+    // A write for a waiting post or keyed call would renew a state that has already expired.
+    if (posts_ && (posts_->is_in_turn() || !is_due_to_expire())) [[unlikely]] {
         posts_->before_commit(is_between_handlers());
     }
     committer_.end_message(moment);
@@ -326,7 +332,7 @@ Incarnation::Step Incarnation::between_messages(bool has_listeners)
             return step;
         }
     }
-    if (expires(grain_.type()) && !is_committing && may_leave() && has_expired(grain_, state_)) {
+    if (!is_committing && is_due_to_expire()) {
         idle_.set_reason(DeactivationReason::expired);
         return Step::sleep;
     }

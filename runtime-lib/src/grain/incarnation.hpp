@@ -74,6 +74,7 @@ private:
     bool has_tasks() const;
     bool is_between_handlers() const;
     bool may_leave() const;
+    bool is_due_to_expire() const;
     Moment moment_in_receive() const;
     Step between_messages(bool has_listeners);
     Step step_for_posts(Moment moment, bool is_committing);
