@@ -123,9 +123,9 @@ bool Committer::take_due_save()
 bool Committer::commit(Moment moment, bool includes_changes)
 {
     if (is_atomic_ && (state_.is_erased() || state_.has_changed(moment))) {
-        panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive` or "
-                      "`save()` after it has changed the state or posted, because a retry would "
-                      "repeat that change; do the waiting first");
+        panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
+                      "`save()` or wait after a `send` once it has changed the state or posted, "
+                      "because a retry would repeat that change; do the waiting first");
     }
     bool const is_durable = grain_.type().persist != Persist::never;
     Commit commit;
