@@ -15,9 +15,9 @@ build=$(realpath "$1") first=$2 last=$(($2 + $3 - 1))
 compilers=("${@:4}")
 family_size=100 # TypeFamily::size
 
-toolchain() { sed -n "s,^$1 ,,p" "$build"/lib*/janus/toolchain.txt; }
+toolchain() { sed -n -E "s,^($1) ,,p" "$build"/lib*/janus/toolchain.txt; }
 mapfile -t flags < <(toolchain flag && toolchain include | sed 's,^,-I,')
-mapfile -t links < <(toolchain link)
+mapfile -t links < <(toolchain 'link|embed')
 # The runtime needs the sanitizer libraries of the compiler that built it.
 linker=$(toolchain compiler)
 flags+=(-O0 -w)
