@@ -124,6 +124,19 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "collections and structs of these, actor references, replies, and functions that do not\n"
      "share a `var`. Borrowed values are not sendable.",
      "message Msg { Look { at: []i64 } }\n"},
+    {Code::S3003,
+     "The handler of a post or of a call with a key, and the hook `on_returned`, are repeated\n"
+     "after a crash, so their changes must be committed all at once. An `ask`, a `receive` or\n"
+     "a `save()` would commit the changes before it. Wait first, and then make the changes.",
+     "message Msg { Add, Get(Reply[i64]) }\n"
+     "grain Counter(id: i64) implements Msg do\n"
+     "    var count := 0\n"
+     "    receive do\n"
+     "        | Add => for other in 0..<id do count += Counter(other).ask(.Get)? end\n"
+     "        | Get(reply) => reply.send(count)\n"
+     "    end\n"
+     "end\n"
+     "func main() -> !void do Counter(2).ask(.Add, key: \"a\")? end\n"},
     {Code::S3010,
      "A method that changes a collection was given a function that changes the same collection.\n"
      "One of the two changes would be lost. Make one change after the other.",

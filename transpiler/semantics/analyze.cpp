@@ -1,5 +1,6 @@
 #include "semantics/analyze.hpp"
 
+#include "semantics/analyse/atomic_turns.hpp"
 #include "semantics/analyse/c_functions.hpp"
 #include "semantics/analyse/captures.hpp"
 #include "semantics/analyse/dropped_values.hpp"
@@ -395,6 +396,7 @@ std::unique_ptr<Program> Analysis::run()
     find_recursive_types(*program_, environment_.diagnostics);
     check_sent_values(*program_, environment_.diagnostics);
     check_posted_messages(*program_, environment_.diagnostics);
+    check_atomic_turns(*program_, environment_.diagnostics);
     check_outside_actors(*program_, environment_.diagnostics);
     check_c_functions(*program_, environment_.diagnostics);
     check_imported_methods(*program_, environment_.diagnostics);

@@ -28,14 +28,10 @@ std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::s
         .suggest(fmt::format("write `@persist(.turn)` before `grain {}`", grain.name));
 }
 
-// The receiver is known only if the call names it, as in `Account(to).post(…)`.
-std::optional<Diagnostic> find_unfit_receiver(Expr const& target, std::string_view action)
+std::optional<Diagnostic> find_unfit_receiver(IntrinsicCall const& call, std::string_view action)
 {
-    Expr const& named = target.kind == ExprKind::convert ? *as<Convert>(target).operand : target;
-    if (named.kind != ExprKind::intrinsic || !as<IntrinsicCall>(named).actor) {
-        return std::nullopt;
-    }
-    return find_unfit_grain(*as<IntrinsicCall>(named).actor, named.span, action);
+    Actor const* const receiver = named_receiver(call);
+    return receiver ? find_unfit_grain(*receiver, call.arguments[0]->span, action) : std::nullopt;
 }
 
 std::optional<Diagnostic> find_unfit_field(ConstructCase const& message, std::string_view action)
@@ -69,7 +65,7 @@ std::optional<Diagnostic> find_unfit_message(Expr const& message)
 
 std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
 {
-    if (auto problem = find_unfit_receiver(*ask.arguments[0], "be asked with a key")) {
+    if (auto problem = find_unfit_receiver(ask, "be asked with a key")) {
         return problem;
     }
     if (auto const reason = why_not_storable(ask.type->arguments[0])) {
@@ -89,8 +85,7 @@ public:
     {
         if (slot->kind == ExprKind::intrinsic) {
             auto const& call = as<IntrinsicCall>(*slot);
-            bool const has_key = call.intrinsic == Intrinsic::ask && call.arguments.size() > 3;
-            if (auto problem = has_key ? find_unfit_call(call) : std::nullopt) {
+            if (auto problem = is_keyed_ask(call) ? find_unfit_call(call) : std::nullopt) {
                 diagnostics_.add(*std::move(problem));
             }
         }
@@ -113,7 +108,7 @@ void check_posted_messages(Program& program, diagnostics::Diagnostics& diagnosti
         }
         for (IntrinsicCall const* const post : posts_of(actor)) {
             std::optional<Diagnostic> problem = find_unfit_grain(actor, post->span, "post");
-            problem = problem ? problem : find_unfit_receiver(*post->arguments[0], "receive posts");
+            problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
             problem = problem ? problem : find_unfit_message(*post->arguments[1]);
             if (problem) {
                 diagnostics.add(*std::move(problem));

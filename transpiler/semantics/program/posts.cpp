@@ -33,4 +33,16 @@ std::vector<IntrinsicCall const*> posts_of(Actor& actor)
     return std::move(finder.found);
 }
 
+bool is_keyed_ask(IntrinsicCall const& call)
+{
+    return call.intrinsic == Intrinsic::ask && call.arguments.size() > 3;
+}
+
+Actor const* named_receiver(IntrinsicCall const& call)
+{
+    Expr const& target = *call.arguments[0];
+    Expr const& named = target.kind == ExprKind::convert ? *as<Convert>(target).operand : target;
+    return named.kind == ExprKind::intrinsic ? as<IntrinsicCall>(named).actor : nullptr;
+}
+
 } // namespace janus::semantics

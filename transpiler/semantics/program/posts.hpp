@@ -11,4 +11,11 @@ namespace janus::semantics {
 /// checked so far.
 std::vector<IntrinsicCall const*> posts_of(Actor& actor);
 
+/// Returns whether the call is an `ask` with a key.
+bool is_keyed_ask(IntrinsicCall const& call);
+
+/// Returns the grain type that a `post` or an `ask` names, as in `Account(to).post(…)`, or null if
+/// the receiver is any other expression.
+Actor const* named_receiver(IntrinsicCall const& call);
+
 } // namespace janus::semantics

@@ -1,0 +1,16 @@
+//! Rejects an `ask`, a `receive` or a `save()` that follows a change in an atomic turn. Such a turn
+//! handles a post or a call with a key, or runs `on_returned`. The wait would commit the change,
+//! and a retry of the turn would then repeat it.
+//!
+//! The pass sees the messages whose case is written in the call, and follows calls of named
+//! functions. The runtime checks all other turns.
+#pragma once
+
+#include "diagnostics/diagnostics.hpp"
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+void check_atomic_turns(Program& program, diagnostics::Diagnostics& diagnostics);
+
+} // namespace janus::semantics
