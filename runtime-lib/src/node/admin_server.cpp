@@ -127,6 +127,7 @@ private:
     std::optional<HttpResponse> resource_at(String const& path)
     {
         if (path == "/metrics") {
+            observed_.metrics.oldest_post.update(nanoseconds(observed_.clock().wall_nanoseconds()));
             return http_response(200, observed_.metrics.text(),
                                  "text/plain; version=0.0.4; charset=utf-8");
         }

@@ -48,6 +48,8 @@ Metrics::Metrics()
                      "Time from when a reminder is due until it fires."),
       posts(registry_, "janus_post_events_total", "What has happened to durable messages.",
             {MetricLabel{"event", {"handled", "returned", "crashed", "delayed", "dead"}}}),
+      oldest_post(registry_, "janus_oldest_post_age_seconds",
+                  "Age of the oldest post whose delivery from this node has to be retried."),
       refused_asks(registry_, "janus_refused_asks_total",
                    "Asks that this node has refused with Overloaded.",
                    {MetricLabel{"queue", {"mailbox", "store", "link"}}}),

@@ -1,6 +1,7 @@
 #pragma once
 // What a node measures for Prometheus. docs/guides/operating.md explains each metric to operators.
 
+#include "observe/age_metric.hpp"
 #include "observe/metric_family.hpp"
 
 namespace janus::detail {
@@ -38,6 +39,7 @@ public:
     GaugeMetric<0> load;
     HistogramMetric reminder_delay;
     CounterMetric<1> posts;        ///< by event
+    AgeMetric oldest_post;         ///< by the wall clock
     CounterMetric<1> refused_asks; ///< by queue
 
     GaugeMetric<1> sessions; ///< by role

@@ -33,6 +33,7 @@ PostSequence::PostSequence(GrainContext const& grain, PostState& state,
 PolledTask<> PostSequence::deliver_all()
 {
     while (!pending_.empty()) {
+        report_delay();
         if (Duration const left = time_until(grain_, oldest().retry_at); left > Duration()) {
             Countdown const after_crash(grain_, left);
             co_await until([&] { return after_crash.has_ended(); });
@@ -53,6 +54,7 @@ PolledTask<> PostSequence::deliver_all()
         }
         if (failure.is_some()) {
             Countdown const pause(grain_, next_backoff(*failure));
+            report_delay();
             co_await until([&] { return pause.has_ended(); });
         }
     }
@@ -125,6 +127,16 @@ String PostSequence::on_failure(AskError const& error)
         break;
     }
     return String(fmt::format("the delivery fails with {}", error.name().view()));
+}
+
+// The number of a post is about the time at which it was made, in microseconds.
+void PostSequence::report_delay()
+{
+    delayed_post_.reset();
+    if (backoff_ != Duration() || oldest().crashes != 0) {
+        delayed_post_.emplace(grain_.runtime().metrics.oldest_post,
+                              milliseconds(pending_.front() / 1'000));
+    }
 }
 
 void PostSequence::count_crash(PostNumber number)

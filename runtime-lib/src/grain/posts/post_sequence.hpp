@@ -4,11 +4,13 @@
 // the sender's turns use it.
 
 #include <deque>
+#include <optional>
 #include <vector>
 
 #include "grain/grain_context.hpp"
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/post_state.hpp"
+#include "observe/age_metric.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
@@ -38,6 +40,7 @@ private:
     StoredPost const& oldest() const { return state_.stored().outbox.at(pending_.front()); }
     Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
     String on_failure(AskError const& error);
+    void report_delay();
     void count_crash(PostNumber number);
     Duration next_backoff(String const& reason);
 
@@ -47,6 +50,7 @@ private:
     std::deque<PostNumber> pending_;
     Duration timeout_;
     Duration backoff_; // zero unless the last delivery has failed
+    std::optional<AgeMetric::Item> delayed_post_;
     PolledTask<> task_;
 };
 
