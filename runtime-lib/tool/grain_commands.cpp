@@ -22,7 +22,7 @@ using Words = std::span<std::string const>;
 
 StoreRow with_state(StoreRow row)
 {
-    return row.has_state
+    return row.has_fields()
                ? row
                : throw Problem("nothing is stored under this type and key; `ls` lists the grains");
 }
@@ -80,15 +80,18 @@ int list(Command const& command)
     std::string const type = command.words.empty() ? "" : command.words[0];
     Schema const schema = command.store.schema_of(type);
     std::map<std::string, std::size_t> counts;
-    command.store.for_each_page(type, [&](OpenStore::Keys keys) {
-        for (StoreKey const& key : keys) {
-            ++counts[key.type];
-            if (!type.empty()) {
-                json::value const parts = json_of_key(schema, key.key);
-                std::cout << (command.as_json ? text_of(parts) : words_of(parts)) << '\n';
+    command.store.for_each_page(
+        type,
+        [&](OpenStore::Keys keys) {
+            for (StoreKey const& key : keys) {
+                ++counts[key.type];
+                if (!type.empty()) {
+                    json::value const parts = json_of_key(schema, key.key);
+                    std::cout << (command.as_json ? text_of(parts) : words_of(parts)) << '\n';
+                }
             }
-        }
-    });
+        },
+        OpenStore::Rows::with_fields);
     if (!type.empty()) {
         bool const is_known = !counts.empty() || !schema.facts.is_null();
         return is_known ? 0

@@ -101,23 +101,33 @@ bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
         }
         StoreKey const renamed{later.name(), key.key};
         StoreRow const row = read(Keys(&renamed, 1))[0].row;
-        return row.etag != 0 && !row.has_state && row.stored_at >= older.stored_at;
+        return row.etag != 0 && !row.has_fields() && row.stored_at >= older.stored_at;
     });
 }
 
-void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)> const& visit)
+void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)> const& visit,
+                              Rows rows)
 {
     constexpr std::size_t page = 128;
     for (StoreKey from{type, {}};; from.key += '\0') {
         auto found =
             all_at_once<ListResult>(1, [&](auto, auto done) { store_->list(from, page, done); });
-        std::vector<StoreKey>& keys = succeeded(found[0]).keys;
-        std::erase_if(keys, [&](StoreKey const& key) { return !type.empty() && key.type != type; });
+        ListResult const& listed = succeeded(found[0]);
+        auto const is_of_type = [&](StoreKey const& key) {
+            return type.empty() || key.type == type;
+        };
+        std::vector<StoreKey> keys;
+        for (std::size_t at = 0; at < listed.keys.size(); ++at) {
+            if (is_of_type(listed.keys[at]) &&
+                (rows == Rows::with_state || listed.revisions[at] != no_fields_revision)) {
+                keys.push_back(listed.keys[at]);
+            }
+        }
         visit(keys);
-        if (keys.size() < page) {
+        if (listed.keys.size() < page || !is_of_type(listed.keys.back())) {
             return;
         }
-        from = keys.back();
+        from = listed.keys.back();
     }
 }
 

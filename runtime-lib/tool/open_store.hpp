@@ -19,8 +19,10 @@ public:
     // Creates a missing file only if `may_create`. Throws Problem or StoreError.
     OpenStore(std::string const& where, bool may_create);
 
+    enum class Rows : std::uint8_t { with_state, with_fields }; // see StoreRow
     // Visits the keys of the rows of `type` that have state. An empty `type` means all types.
-    void for_each_page(std::string const& type, std::function<void(Keys)> const& visit);
+    void for_each_page(std::string const& type, std::function<void(Keys)> const& visit,
+                       Rows rows = Rows::with_state);
     // Reads each row as one snapshot. A damaged row yields a result with a row-specific failure.
     std::vector<LoadResult> read(Keys keys);
     StoreRow read(StoreKey const& key);

@@ -173,6 +173,7 @@ bool keep_only_posts(StoreRow& row)
     if (posts.is_some()) {
         row.bytes = field_of_posts(*posts);
         row.next_reminder = posts->recover_at;
+        row.revision = no_fields_revision;
     }
     return posts.is_some();
 }

@@ -14,7 +14,10 @@ message StockMsg {
 
 let events = Channel[String].new(8)
 
+//new @revision(2)
 grain Order(number: i64) implements OrderMsg do
+    var size: i64 := 1
+    //new migrate from 1 to 2 do size = old.size end
     receive do
         | Place { item } => Stock().post(.Reserve { item: item }) //new-name
         | Wrap => do
@@ -53,7 +56,7 @@ func main() -> !void do
     cluster.idle()
 end
 TEXT
-sed -e '/\/\/old/d' -e 's,^//new ,,' \
+sed -e '/\/\/old/d' -e 's,//new ,,' \
     -e '/new-name/s/Stock\([( ]\)/Depot\1/' old/shop.jan >new/shop.jan
 export JANUS_STORE=shop.db
 
@@ -75,6 +78,8 @@ shop.Order [2]: StockMsg.Reserve to shop.Stock []'
 # The scan activates the senders, although no message is sent to them. The receiver has a new name,
 # and lacks the case `Gift`, which therefore waits together with the post after it.
 run state rm shop.Order 1
+run state ls shop.Order
+expect_output 2
 run run new/shop.jan -- refuse
 expect_output '["tea"]'
 expect_code 0 'Depot() has returned the post StockMsg.Reserve to Order(1) with sold_out'

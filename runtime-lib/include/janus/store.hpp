@@ -19,6 +19,10 @@ class MemberTable;
 /// The size in bytes from which a state is stored as a snapshot with appended changes.
 inline constexpr std::size_t large_value = 1'024;
 
+/// The revision of a row that is kept only for its record of posts and of calls with a key. Its
+/// grain was erased or never stored, so all other fields in the row are ignored.
+inline constexpr std::uint32_t no_fields_revision = 0;
+
 /// Identifies the row of one grain.
 struct StoreKey {
     std::string type; ///< The stored name of the grain type.
@@ -41,6 +45,9 @@ struct StoreRow {
     std::uint64_t checksum = 0;     ///< The `checksum` of the last write.
     std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
     std::uint64_t owner = 0;        ///< The `Store::owner` of the owning process, or 0 for none.
+
+    /// Returns true if the row has state, and that state is more than a record of posts and keys.
+    bool has_fields() const { return has_state && revision != no_fields_revision; }
 };
 
 /// Reports the outcome of a request to the store.
@@ -112,7 +119,8 @@ struct ListResult {
     StoreStatus status = StoreStatus::unavailable; ///< The outcome.
     std::vector<StoreKey> keys = {};               ///< The rows that were found.
     StoreFailure failure = {};                     ///< Why the request failed.
-    std::int64_t last_due = 0; ///< After `due`, the reminder time of the last key.
+    std::int64_t last_due = 0;                 ///< After `due`, the reminder time of the last key.
+    std::vector<std::uint32_t> revisions = {}; ///< After `list`, the revision of each row.
 };
 
 /// Describes the program that uses a store.

@@ -169,12 +169,15 @@ void Committer::complete_row_write(StoreWrite& write)
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();
     write.stored_at = wall_milliseconds(grain_.cell());
-    if (!write.erase && write.next_reminder == 0 && !is_left_from_expiry(state_)) {
+    bool const has_fields = !write.erase && !state_.stores_only_posts();
+    if (has_fields && write.next_reminder == 0) {
         write.next_reminder = expiry_time(grain_, write.stored_at);
     }
-    write.revision = std::max(grain_.type().revision, state_.newer_revision);
+    write.revision = state_.stores_only_posts()
+                         ? no_fields_revision
+                         : std::max(grain_.type().revision, state_.newer_revision);
     state_.row.stored_at =
-        write.erase ? Option<Timestamp>() : Timestamp::from_milliseconds(write.stored_at);
+        has_fields ? Timestamp::from_milliseconds(write.stored_at) : Option<Timestamp>();
     reminders_.note_written(state_, write.erase);
 }
 

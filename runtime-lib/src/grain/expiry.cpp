@@ -17,23 +17,10 @@ bool can_expire(GrainState const& state)
 {
     bool const has_pending_posts = state.posts && !state.posts->stored().outbox.is_empty();
     return state.row.stored_at.is_some() && state.reminders.is_empty() && !state.is_erased() &&
-           !has_pending_posts && !is_left_from_expiry(state);
+           !has_pending_posts;
 }
 
 } // namespace
-
-bool is_left_from_expiry(GrainState const& state)
-{
-    return state.posts && state.posts->stored().has_expired;
-}
-
-void erase_expired(GrainState& state)
-{
-    if (state.posts) {
-        state.posts->set_expired(true);
-    }
-    state.erase(true);
-}
 
 // The key shifts the steps, so that the grains of a type do not all expire at the same moments.
 std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
@@ -56,9 +43,6 @@ bool has_expired(GrainContext const& grain, GrainState const& state)
 
 void renew_expiry(GrainContext const& grain, GrainState& state)
 {
-    if (state.posts) {
-        state.posts->set_expired(false);
-    }
     if (can_expire(state) && expiry_time(grain, wall_milliseconds(grain.cell())) >
                                  expiry_time(grain, state.row.stored_at->millis())) {
         state.reminders_changed = true;

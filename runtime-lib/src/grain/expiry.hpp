@@ -25,13 +25,6 @@ std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at);
 /// reached its expiry time.
 bool has_expired(GrainContext const& grain, GrainState const& state);
 
-/// Erases the state of a grain that has expired.
-void erase_expired(GrainState& state);
-
-/// Returns true if the row has survived its expiry only because it records posts or keyed calls.
-/// Such a row does not expire again until the grain has handled another message.
-bool is_left_from_expiry(GrainState const& state);
-
 /// Reports that the grain has handled a message. Requests a write if the row could otherwise expire
 /// too early.
 void renew_expiry(GrainContext const& grain, GrainState& state);

@@ -10,7 +10,6 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/admission.hpp"
-#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/posts/crashed_posts.hpp"
@@ -194,7 +193,7 @@ bool GrainActivation::try_release()
 
 bool GrainActivation::hibernate()
 {
-    if (route() != nullptr && !route()->may_hibernate()) {
+    if (crashed_posts || post_alarm || (route() != nullptr && !route()->may_hibernate())) {
         incarnation_->idle().postpone_hibernation();
         return false;
     }
@@ -300,7 +299,6 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         // A grain handles no message until it has expired, so a failing hook is tried only once.
         is_repeating_expiry_ = incarnation_->idle().reason() == DeactivationReason::expired &&
                                incarnation_->state().row.stored_at.is_some() &&
-                               !is_left_from_expiry(incarnation_->state()) &&
                                which(error) == AskError::Case::ActorCrashed;
         is_activation_requested_ = is_activation_requested_ || is_repeating_expiry_;
         set_post_alarm();

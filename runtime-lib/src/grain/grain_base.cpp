@@ -7,7 +7,6 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
-#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/posts/grain_posts.hpp"
@@ -123,7 +122,7 @@ Saving Grain::save_last()
         posts->clean_up();
     }
     if (deactivation_reason() == DeactivationReason::expired) {
-        erase_expired(activation_->incarnation().state());
+        activation_->incarnation().state().erase(true);
     }
     if (activation_->type().persist != Persist::manual) {
         activation_->incarnation().committer().request_save();

@@ -8,11 +8,16 @@ namespace janus::detail {
 
 std::string GrainState::encoded()
 {
+    return encode(posts.get());
+}
+
+std::string GrainState::encode(PostState const* with_posts)
+{
     StateWriter writer(&unknown);
     object->encode(writer);
     reminders.write(writer);
-    if (posts) {
-        writer.write_field(StoredPosts::tag, posts->stored());
+    if (with_posts != nullptr) {
+        writer.write_field(StoredPosts::tag, with_posts->stored());
     }
     if (writer.failed()) {
         throw EscapedError(Error("StorageFailed", "the state nests too deep to be stored"));
@@ -43,6 +48,9 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
 {
     std::unique_ptr<std::string> const erased = std::move(erased_);
     if (erased) {
+        if (posts) {
+            posts->unstored_fields = *erased;
+        }
         row.contents.restart(std::move(*erased));
         newer_revision = 0;
     }
@@ -52,6 +60,10 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         reminders_changed = false;
         write->next_reminder = reminders.earliest();
         if (posts) {
+            if (stores_only_posts() &&
+                (!reminders.is_empty() || *posts->unstored_fields != encode(nullptr))) {
+                posts->unstored_fields.reset();
+            }
             posts->note_written();
             write->next_reminder = posts->stored().next_activation(write->next_reminder);
         }
@@ -88,7 +100,7 @@ void GrainState::erase(bool is_durable)
     reminders = {};
     reminders_changed = false;
     if (is_durable) {
-        erased_ = std::make_unique<std::string>(encoded());
+        erased_ = std::make_unique<std::string>(encode(nullptr));
     }
     // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
     if (posts) {
@@ -100,8 +112,19 @@ PostState& GrainState::ensure_posts()
 {
     if (!posts) {
         posts = std::make_unique<PostState>();
+        if (row.stored_at.is_none()) {
+            posts->unstored_fields = row.contents.rewind();
+        }
     }
     return *posts;
+}
+
+void GrainState::begin(std::string_view loaded)
+{
+    row.contents.begin(*this, loaded);
+    if (posts && !posts->is_changed() && row.stored_at.is_none()) {
+        posts->unstored_fields = encode(nullptr);
+    }
 }
 
 } // namespace janus::detail

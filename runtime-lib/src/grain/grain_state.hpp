@@ -42,9 +42,14 @@ public:
     /// Discards all changes since the last write.
     void reload();
     /// Resets all fields and reminders. If `is_durable`, the next write removes the row, unless the
-    /// state has been changed again by then. A row with posts or marks is never removed.
+    /// state has been changed again by then. A row with posts or marks is never removed, but
+    /// gets `no_fields_revision`.
     void erase(bool is_durable);
     PostState& ensure_posts();
+    /// Makes the present state count as unchanged, given the bytes that were loaded.
+    void begin(std::string_view loaded);
+    /// Returns true if the last write, or else the loaded row, holds only the posts.
+    bool stores_only_posts() const { return posts && posts->unstored_fields; }
 
     Grain* object = nullptr;
     GrainSession* session = nullptr; ///< Null unless the grain has session fields.
@@ -62,7 +67,9 @@ public:
     bool is_untouched = false;
 
 private:
-    std::unique_ptr<std::string> erased_; // the encoded state as `erase` left it
+    std::string encode(PostState const* with_posts);
+
+    std::unique_ptr<std::string> erased_; // the encoded fields as `erase` left them
 };
 
 } // namespace janus::detail

@@ -31,15 +31,13 @@ bool fits_hibernation(GrainContext const& grain, GrainState const& state)
     bool const holds_replica = grain.type().has_session && grain.route() != nullptr;
     return grain.type().hibernates && !holds_replica && !state.reminders_changed &&
            state.reminders.is_empty() && state.unknown.is_empty() && state.newer_revision == 0 &&
-           !state.posts && grain.cell().waiter->ready == nullptr &&
-           is_unattached(*grain.cell().cold_state);
+           grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state);
 }
 
 bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration timeout_at)
 {
     Cell& cell = grain.cell();
     auto kept = std::make_unique<Hibernation>();
-    kept->timeout_at = timeout_at;
     kept->start(cell, timeout_at);
     return grain.host().try_release(cell, [&] {
         JANUS_ASSERT(cell.body == state.object);
@@ -49,6 +47,7 @@ bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration tim
         kept->grain.reset(state.object);
         kept->grain->set_activation(nullptr);
         kept->row = std::move(state.row);
+        kept->posts = std::move(state.posts);
         if (GrainRoute* const route = grain.route()) {
             kept->route = route->hibernate();
         }

@@ -16,7 +16,7 @@ namespace janus::detail {
 struct Hibernation : ResumeTimer { // the timer fires at the idle timeout
     std::unique_ptr<Grain> grain;
     KnownRow row;
-    Duration timeout_at;
+    std::unique_ptr<PostState> posts;        // null unless the grain has ever used posts or keys
     std::unique_ptr<HibernatingRoute> route; // null outside a cluster
 };
 

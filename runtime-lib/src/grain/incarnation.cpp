@@ -31,8 +31,9 @@ Incarnation::Incarnation(GrainContext const& grain, GrainReminders& reminders,
     }
     if (resumed_from_) {
         state_.row = std::move(resumed_from_->row);
+        state_.posts = std::move(resumed_from_->posts);
         state_.is_untouched = true;
-        idle_.resume(resumed_from_->timeout_at);
+        idle_.resume(milliseconds(resumed_from_->due));
         if (session != nullptr) {
             session->resume(*resumed_from_->grain);
         }
@@ -108,6 +109,7 @@ try {
     }
     reminders_.restore(state_);
     if (state_.posts) {
+        state_.posts->unstored_fields.reset(); // a delivery may have come before the row
         ensure_posts();
     }
 } catch (...) {
@@ -132,7 +134,7 @@ try {
                !has_tasks()) {
         state_.row.contents.adopt(state_, std::move(row.bytes));
     } else if (type.persist != Persist::never) {
-        state_.row.contents.begin(state_, row.bytes);
+        state_.begin(row.bytes);
     }
     load_.reset();
 } catch (...) {
@@ -429,7 +431,7 @@ Incarnation::Step Incarnation::step_to_next_message(bool may_hibernate)
         return step;
     }
     return idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
-                      fits_hibernation(grain_, state_));
+                      (!posts_ || posts_->is_idle()) && fits_hibernation(grain_, state_));
 }
 
 bool Incarnation::begin_shutdown()

@@ -32,6 +32,13 @@ std::string decoding_problem(StateReader const& reader, LoadedRow const& loaded,
                        lacking.empty() ? "" : fmt::format(", which has no `{}`", lacking));
 }
 
+[[noreturn]] void fail_to_read(GrainType const& type, std::string_view reason)
+{
+    std::string const message =
+        fmt::format("the stored state of {} cannot be read: {}", type.name, reason);
+    throw EscapedError(Error("StorageFailed", String(message)));
+}
+
 // A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
 void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
 {
@@ -114,6 +121,14 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     if (!row.has_state) {
         return;
     }
+    if (!row.has_fields()) {
+        StateReader reader(std::string_view(row.bytes), Unknown::skip);
+        restore_posts(reader, state);
+        if (reader.failed()) {
+            fail_to_read(type, reader.reason());
+        }
+        return;
+    }
     state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
     if (row.revision < type.revision && migrate_schema(type, row, state)) {
         return;
@@ -125,9 +140,7 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     state.object->decode(reader);
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     if (std::string const problem = decoding_problem(reader, loaded, type); !problem.empty()) {
-        std::string const message =
-            fmt::format("the stored state of {} cannot be read: {}", type.name, problem);
-        throw EscapedError(Error("StorageFailed", String(message)));
+        fail_to_read(type, problem);
     }
     if (reader.saw_unknown()) {
         report_unknown_fields(grain, reader);

@@ -77,7 +77,7 @@ Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
             query.failure = found.failure;
         }
         if (query.failure || found.row.etag != 0) {
-            co_return !found.row.has_state;
+            co_return !found.row.has_fields();
         }
     }
     co_return false;
@@ -95,7 +95,8 @@ Task<> add_keys(Query& query, std::size_t name)
         if (found.status != StoreStatus::done) {
             query.failure = found.failure;
         }
-        for (StoreKey const& one : found.keys) {
+        for (std::size_t at = 0; at < found.keys.size(); ++at) {
+            StoreKey const& one = found.keys[at];
             bool const is_full = query.keys.size() == query.limit;
             if (one.type != from.type || query.failure ||
                 (is_full && one.key > *query.keys.rbegin())) {
@@ -106,6 +107,9 @@ Task<> add_keys(Query& query, std::size_t name)
                 continue;
             }
             from.key += '\0';
+            if (found.revisions[at] == no_fields_revision) {
+                continue;
+            }
             auto asking = is_superseded(query, name, one.key);
             bool const is_gone = co_await asking;
             if (!is_gone && query.fits(one.key) && query.keys.insert(one.key).second && is_full) {

@@ -115,7 +115,7 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner()
             continue;
         }
         // An older revision might not be able to read the key of a grain that was never stored.
-        std::uint32_t const revision = result.row.has_state
+        std::uint32_t const revision = result.row.has_fields()
                                            ? result.row.revision
                                            : std::max(result.row.revision, type.revision);
         NodeId const chosen =

@@ -70,6 +70,7 @@ public:
                  row != rows_.end() && found.keys.size() < limit; ++row) {
                 if (row->second.has_state) {
                     found.keys.push_back(row->first);
+                    found.revisions.push_back(row->second.revision);
                 }
             }
             return found;

@@ -5,9 +5,80 @@
 
 #include <janus/detail/memory/memory_pool.hpp>
 
+#include "../sim/sample_cluster.hpp"
+#include "grain/grain_host.hpp"
+#include "grain/posts/stored_posts.hpp"
+#include "message/program_types.hpp"
 #include "post_workload.hpp"
+#include "wallet.hpp"
 
 namespace world_test {
+
+namespace {
+
+struct Wallets : Cluster {
+    Wallets() : Cluster(1, one_node_under_memory_pressure()) {}
+
+    static World::Settings one_node_under_memory_pressure()
+    {
+        static janus::detail::ProgramTypes const types{{&janus::detail::grain_type_of<Wallet>},
+                                                       {&janus::detail::number_message}};
+        World::Settings made = settings(1, "wake");
+        made.faults.always = true;
+        made.types = &types;
+        return made;
+    }
+    janus::detail::Runtime& runtime() { return world.node(0).runtime(); }
+    void pay(WalletMsg::Fate fate)
+    {
+        world.node(0).run([fate]() -> janus::Task<> {
+            auto asking = Wallet::at(1).ask(WalletMsg{.other = 3, .fate = fate}.packed());
+            janus::Result<void> const result = co_await asking;
+            CHECK(result.is_ok());
+        });
+    }
+};
+
+} // namespace
+
+TEST_CASE("grains that have used posts hibernate, and keep their record of them", "[cluster]")
+{
+    Wallets wallets;
+    for (int round = 0; round < 3; ++round) {
+        wallets.pay(WalletMsg::credited);
+        wallets.pass(janus::seconds(20));
+        CHECK(janus::detail::host_of(wallets.runtime()).hibernating().size() == 2);
+    }
+    for (auto const& [key, row] : wallets.world.store().rows()) {
+        if (key.type == janus::actor_traits<Wallet>::name) {
+            WalletState state;
+            janus::detail::StoredPosts posts;
+            janus::StateReader reader{std::string_view(row.bytes)};
+            reader.read_field(janus::detail::StoredPosts::tag, posts);
+            reader.read_record(state);
+            CHECK(std::abs(state.balance) == 3);
+            CHECK(posts.marks.len() == (state.balance > 0 ? 1 : 0));
+        }
+    }
+    CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("a metric shows the age of the oldest post that is being retried", "[cluster]")
+{
+    Wallets wallets;
+    janus::detail::AgeMetric& metric = wallets.runtime().metrics.oldest_post;
+    metric.enable({});
+    auto const age_after = [&](janus::Duration time) {
+        wallets.pass(time);
+        metric.update(janus::nanoseconds(wallets.runtime().clock().wall_nanoseconds()));
+        std::string const text = metric.text();
+        return std::stoi(text.substr(text.rfind(' ')));
+    };
+    wallets.pay(WalletMsg::poisonous);
+    CHECK(age_after(janus::milliseconds(2'500)) == 2);
+    CHECK(age_after(janus::seconds(20)) == 0);
+    CHECK(wallets.finish() == "");
+}
 
 TEST_CASE("posts take effect exactly once under all faults", "[cluster]")
 {

@@ -48,6 +48,10 @@ public:
     /// waiting.
     void poll_mailbox_soon();
 
+    /// Returns true if only the stored state remains, so that this object can be created again
+    /// later.
+    bool is_idle() const;
+
     /// Removes the handled posts before the last commit of a deactivation.
     void clean_up();
     /// Notifies the waiting senders and callers that the incarnation has ended. A caller whose

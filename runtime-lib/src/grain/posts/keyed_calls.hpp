@@ -21,6 +21,7 @@ public:
     /// Replies to calls until it finds one that the grain must handle. Call it just before a
     /// commit, which releases the replies.
     void prepare_turn();
+    bool is_idle() const { return calls_.empty(); }
     bool has_turn() const { return message_ != nullptr; }
     /// Returns the message of the call that was found.
     OwnedEnvelope begin_turn() { return std::move(message_); }

@@ -62,16 +62,20 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
 
 } // namespace
 
+bool needs_pruning(PostState const& state)
+{
+    return state.stored().marks.len() > max_unpruned_marks;
+}
+
 PolledTask<> prune_marks(GrainContext const& grain, PostState& state)
 {
-    auto const has_many_marks = [&] { return state.stored().marks.len() > max_unpruned_marks; };
     // The marks that an activation finds are queried at once, because it may not last for long.
-    if (has_many_marks()) {
+    if (needs_pruning(state)) {
         PolledTask<bool> round = prune_once(grain, state, state.stored().clock);
         co_await round;
     }
     for (Duration interval = min_pruning_interval;;) {
-        co_await until(has_many_marks);
+        co_await until([&] { return needs_pruning(state); });
         // A mark above this number has been raised during the pause, so its sender is still active.
         PostNumber const idle_up_to = state.stored().clock;
         Countdown const pause(grain, interval);

@@ -13,4 +13,7 @@ namespace janus::detail {
 /// just before a commit.
 PolledTask<> prune_marks(GrainContext const& grain, PostState& state);
 
+/// Returns true if there are so many marks that `prune_marks` queries their senders.
+bool needs_pruning(PostState const& state);
+
 } // namespace janus::detail

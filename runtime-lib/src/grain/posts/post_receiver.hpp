@@ -24,6 +24,7 @@ public:
     /// Replies to deliveries until it finds a post that the grain must handle. Call it just before
     /// a commit, which releases the receipts.
     void prepare_turn();
+    bool is_idle() const { return deliveries_.empty(); }
     bool has_turn() const { return message_ != nullptr; }
     /// Returns the message of the post that was found.
     OwnedEnvelope begin_turn() { return std::move(message_); }

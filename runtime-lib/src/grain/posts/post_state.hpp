@@ -3,8 +3,9 @@
 // knows when a commit is needed and how large the outbox is. Only the grain's turns use it.
 
 #include <cstddef>
+#include <optional>
+#include <string>
 #include <string_view>
-#include <utility>
 
 #include "grain/posts/stored_posts.hpp"
 
@@ -20,10 +21,6 @@ public:
     void mark_changed() { is_changed_ = true; }
     /// Reports that a write of the present state has begun.
     void note_written();
-    void set_expired(bool has_expired)
-    {
-        is_changed_ |= std::exchange(stored_.has_expired, has_expired) != has_expired;
-    }
 
     // -- As a sender
 
@@ -52,6 +49,10 @@ public:
     void add_reply(String const& key, StoredReply reply);
     void expire_replies(Timestamp now);
     bool has_space_for_replies() const;
+
+    /// Is set while the grain's row exists only for this state. It then holds the encoding of the
+    /// grain's own fields, so that their first change can be noticed.
+    std::optional<std::string> unstored_fields;
 
 private:
     StoredPosts stored_;

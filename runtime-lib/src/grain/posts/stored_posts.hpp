@@ -122,8 +122,6 @@ struct StoredPosts {
     /// A delivery from a sender without a mark is stale unless its clock is above the floor.
     PostNumber floor = 0;
     HashMap<String, StoredReply> replies; ///< To the calls with a key, the oldest first.
-    /// The grain has expired and has handled no message since. Its row remains only for this field.
-    bool has_expired = false;
 
     /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.
     std::int64_t next_activation(std::int64_t reminder) const
@@ -141,7 +139,6 @@ struct StoredPosts {
         archive& stored_field("marks", marks, "#6");
         archive& stored_field("floor", floor, "#7");
         archive& stored_field("replies", replies, "#8");
-        archive& stored_field("has_expired", has_expired, "#9");
     }
 };
 

@@ -206,8 +206,13 @@ void Batch::queue_alone(Request& request)
     } else if (request.call == Call::release) {
         queue("release", {type, key, owner_});
     } else if (request.call == Call::list) {
-        queue("list", {type, key, request.limit},
-              [&request](Rows const& found) { request.list_result = keys_in(found); });
+        queue("list", {type, key, request.limit}, [&request](Rows const& found) {
+            request.list_result = keys_in(found);
+            for (int i = 0; i < found.count(); ++i) {
+                request.list_result.revisions.push_back(
+                    static_cast<std::uint32_t>(found.number(2, i)));
+            }
+        });
     } else if (request.call == Call::due) {
         queue("due", {request.from, reminder, request.limit}, [&request](Rows const& found) {
             request.list_result = keys_in(found);

@@ -50,15 +50,17 @@ void prepare_listings(Pipeline& server)
 {
     std::string const list = fmt::format(R"(
         WITH later AS NOT MATERIALIZED (
-            SELECT type, key, {0} AS whole FROM janus_grains g
+            SELECT type, key, {0} AS whole, revision FROM janus_grains g
             WHERE bytes IS NOT NULL AND (type, {0}) >= ($1::text, $2::bytea)),
-        page AS (SELECT type, key, whole FROM later WHERE (type, key) >= ($1, substr($2, 1, {1}))
+        page AS (SELECT type, key, whole, revision FROM later
+                 WHERE (type, key) >= ($1, substr($2, 1, {1}))
                  ORDER BY type, key LIMIT $3),
         edge AS (SELECT type, substr(key, 1, {1}) AS prefix FROM page
                  ORDER BY type DESC, key DESC LIMIT 1)
-        SELECT type, whole FROM page
-        UNION SELECT l.type, l.whole FROM edge, LATERAL (
-            SELECT type, whole FROM later WHERE length(prefix) = {1} AND type = edge.type
+        SELECT type, whole, revision FROM page
+        UNION SELECT l.type, l.whole, l.revision FROM edge, LATERAL (
+            SELECT type, whole, revision FROM later
+            WHERE length(prefix) = {1} AND type = edge.type
                 AND key BETWEEN prefix AND prefix || decode(repeat('ff', 32), 'hex') OFFSET 0) l
         ORDER BY 1, 2 LIMIT $3)",
                                          whole_key_sql(), max_plain_key);

@@ -22,6 +22,7 @@ ListResult keys_of(SqliteStatement& statement)
     while (statement.step()) {
         found.keys.push_back({statement.bytes(0), statement.bytes(1)});
         found.last_due = statement.number(2);
+        found.revisions.push_back(static_cast<std::uint32_t>(statement.number(3)));
     }
     statement.reset();
     return found;
@@ -64,10 +65,11 @@ GrainRows::GrainRows(StoreFile& file)
               "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
-      list_(file.connection(), "SELECT type, key, 0 FROM grains WHERE (type, key) >= (?1, ?2)"
-                               " AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
+      list_(file.connection(),
+            "SELECT type, key, 0, revision FROM grains WHERE (type, key) >= (?1, ?2)"
+            " AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
       due_(file.connection(),
-           "SELECT type, key, next_reminder FROM grains WHERE next_reminder > 0"
+           "SELECT type, key, next_reminder, 0 FROM grains WHERE next_reminder > 0"
            " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3")
 {}
 
