@@ -430,8 +430,24 @@ Incarnation::Step Incarnation::step_to_next_message(bool may_hibernate)
     if (Step const step = idle_.step_for_deactivation(); step != Step::proceed) {
         return step;
     }
-    return idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
-                      (!posts_ || posts_->is_idle()) && fits_hibernation(grain_, state_));
+    Step const step =
+        idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
+                   (!posts_ || posts_->is_idle()) && fits_hibernation(grain_, state_));
+    if (step == Step::proceed && awaits_only_messages()) {
+        state_.is_untouched = true; // no code of the grain runs before the next check
+        return Step::wait_for_message;
+    }
+    return step;
+}
+
+// Returns true if the grain has committed all its changes, and only a message can make it run
+// again. Its state then need not be compared with the row each time that its cell is woken.
+bool Incarnation::awaits_only_messages() const
+{
+    Cell const& cell = grain_.cell();
+    return grain_.type().persist == Persist::turn && state_.session == nullptr && may_leave() &&
+           !has_tasks() && cell.waiter->ready == nullptr &&
+           cell.cold_state->full_target.cell == nullptr;
 }
 
 bool Incarnation::begin_shutdown()

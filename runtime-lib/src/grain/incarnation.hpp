@@ -77,6 +77,7 @@ private:
     bool is_due_to_expire() const;
     Moment moment_in_receive() const;
     Step between_messages(bool has_listeners);
+    bool awaits_only_messages() const;
     Step step_for_posts(Moment moment, bool is_committing);
     Step step_during_commit(Moment moment);
     Step step_to_next_message(bool may_hibernate);
