@@ -1,6 +1,8 @@
 #include <janus/detail/codec/state_reader.hpp>
 #include <janus/detail/codec/state_writer.hpp>
 
+#include <cstring>
+
 #include <fmt/format.h>
 
 namespace janus {
@@ -51,8 +53,15 @@ void StateWriter::write_kept()
 
 void StateWriter::close_counted(std::size_t start)
 {
+    std::size_t const size = bytes_.size() - start;
+    if (size < 0x80) { // The length takes one byte, for which `insert` is much slower.
+        bytes_ += '\0';
+        std::memmove(&bytes_[start + 1], &bytes_[start], size);
+        bytes_[start] = static_cast<char>(size);
+        return;
+    }
     std::string length;
-    detail::append_varint(length, bytes_.size() - start);
+    detail::append_varint(length, size);
     bytes_.insert(start, length);
 }
 
