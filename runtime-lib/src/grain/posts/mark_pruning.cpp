@@ -13,8 +13,9 @@ namespace {
 constexpr std::int64_t max_unpruned_marks = 8;
 // This bounds the burst of queries, each of which may activate a sender.
 constexpr std::size_t max_queries_per_round = 4'096;
-// The interval doubles after each round that removes nothing.
-constexpr Duration min_pruning_interval = seconds(1);
+// Every commit encodes all marks, so they must not accumulate. The interval doubles after each
+// round that removes nothing.
+constexpr Duration min_pruning_interval = milliseconds(100);
 constexpr Duration max_pruning_interval = minutes(1);
 constexpr Duration outbox_query_timeout = seconds(5);
 

@@ -31,9 +31,12 @@ void PostSender::poll()
 
 void PostSender::distribute_new_posts()
 {
-    for (auto const& [number, post] :
-         state_.stored().outbox.range(last_distributed_ + 1, INT64_MAX)) {
-        last_distributed_ = number;
+    StoredPosts const& stored = state_.stored();
+    PostNumber const first = std::exchange(distributed_up_to_, stored.clock) + 1;
+    if (first > stored.clock) {
+        return;
+    }
+    for (auto const& [number, post] : stored.outbox.range(first, INT64_MAX)) {
         if (post.error.is_some()) {
             acknowledged_.returned.push_back(number);
             continue;

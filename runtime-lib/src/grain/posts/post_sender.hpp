@@ -38,7 +38,7 @@ private:
     PostState& state_;
     AcknowledgedPosts acknowledged_;
     std::map<StoreKey, PostSequence> sequences_; // by the present name of the receiver
-    PostNumber last_distributed_ = 0;
+    PostNumber distributed_up_to_ = 0;           // a value of the clock
     PolledTask<> cleaning_;
 };
 
