@@ -14,6 +14,7 @@ class Log;
 
 namespace detail {
 class MemberTable;
+class ViewStore;
 } // namespace detail
 
 /// The size in bytes from which a state is stored as a snapshot with appended changes.
@@ -32,6 +33,15 @@ struct StoreKey {
     friend auto operator<=>(StoreKey const&, StoreKey const&) = default;
 };
 
+/// Holds the fields that a row exposes to queries and to SQL, as two JSON objects. Both strings are
+/// empty if the writer exposes no fields of this grain type.
+struct StoreColumns {
+    std::string indexed = {}; ///< The indexed fields, or `{}` if no query shows the row.
+    std::string plain = {};   ///< The key and the other exposed fields.
+
+    friend bool operator==(StoreColumns const&, StoreColumns const&) = default;
+};
+
 /// Holds the stored state of one grain and its metadata.
 struct StoreRow {
     /// False if the grain was never stored, or was erased. An erased row keeps its `etag`.
@@ -45,6 +55,7 @@ struct StoreRow {
     std::uint64_t checksum = 0;     ///< The `checksum` of the last write.
     std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
     std::uint64_t owner = 0;        ///< The `Store::owner` of the owning process, or 0 for none.
+    StoreColumns columns = {};      ///< The exposed fields. They are unspecified without a state.
 
     /// Returns true if the row has state, and that state is more than a record of posts and keys.
     bool has_fields() const { return has_state && revision != no_fields_revision; }
@@ -95,6 +106,8 @@ struct StoreWrite {
     /// the row's etag is at most `expect_etag`, and the row either was never written or has an
     /// epoch of at most `epoch`. Only engines that have timelines support it.
     bool restores = false;
+    /// Replaces the exposed fields of the row, also if the write appends. `erase` ignores it.
+    StoreColumns columns = {};
 };
 
 /// Holds the result of `commit`.
@@ -214,6 +227,9 @@ public:
     /// Opens the table of cluster members. It has its own connection, so that commits cannot delay
     /// heartbeats. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
+    /// Returns the part of the store that runs queries. It lives as long as the store, and uses its
+    /// own connections, so that queries cannot delay commits.
+    virtual detail::ViewStore& views() = 0;
 };
 
 /// Returns an empty store whose rows are lost when it is destroyed.

@@ -11,6 +11,8 @@
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/cell.hpp>
+#include <janus/detail/query/column_value.hpp>
+#include <janus/grain_view.hpp>
 #include <janus/option.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/time_values.hpp>
@@ -41,6 +43,25 @@ class GrainActivation;
 struct GrainId;
 class StateParts;
 
+// A grain's object outside any activation, into which a row is decoded to compute its columns. The
+// methods do what those of `Grain` do.
+class DetachedGrain {
+public:
+    virtual ~DetachedGrain() = default;
+    virtual void encode(StateWriter& writer) const = 0;
+    virtual void decode(StateReader& reader) = 0;
+    virtual void adopt(OldState const& old) = 0;
+    virtual std::uint32_t migrate(std::uint32_t revision, OldState const& old) = 0;
+    virtual void expose(ColumnValues& values) const = 0;
+};
+
+// What the runtime needs of a grain class that exposes fields.
+struct ExposedType {
+    GrainView const& view;
+    // Constructs an object in its initial state. Returns null if `key` is not a key of this type.
+    std::unique_ptr<DetachedGrain> (*make_detached)(std::string const& key);
+};
+
 // The runtime's description of a grain class.
 struct GrainType {
     std::string_view name;
@@ -70,6 +91,7 @@ struct GrainType {
     // Lists the message types that `on_returned` takes. It is null if there is no such hook.
     Protocols (*returned_protocols)();
     Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never
+    ExposedType const* exposed = nullptr; // null unless the type has `@index`, `@column` or `@view`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.
@@ -123,6 +145,8 @@ public:
     virtual void encode(StateWriter& writer) const = 0;
     virtual void show(StateParts& parts) = 0;
     virtual void decode(StateReader& reader) = 0;
+    // Appends the value of each column of the type's view, if the type has one.
+    virtual void expose(ColumnValues& values) const = 0;
     // These write and read the fields that are tagged `Session.Replicated`.
     virtual void encode_session(StateWriter& writer) = 0;
     virtual void decode_session(StateReader& reader) = 0;

@@ -68,6 +68,11 @@ concept HasReminderHook =
 template <class T>
 concept HasReturnHook = requires { typename actor_traits<T>::returned; };
 
+// A grain with a `view` in its traits returns references to its exposed fields from
+// `janus_columns`.
+template <class T>
+concept HasView = requires { actor_traits<T>::view; };
+
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
     using Key = typename actor_traits<T>::key;
@@ -120,6 +125,13 @@ public:
     {
         if constexpr (is_durable<T>()) {
             reader.read_record(*actor_);
+        }
+    }
+    void expose([[maybe_unused]] ColumnValues& values) const override
+    {
+        if constexpr (HasView<T>) {
+            append_columns(values, key_);
+            append_columns(values, actor_->janus_columns());
         }
     }
     void encode_session([[maybe_unused]] StateWriter& writer) override
@@ -288,6 +300,44 @@ Body* make_grain_body(Cell& cell, GrainActivation& activation, std::string const
     return new GrainBody<T>(cell, activation, std::move(*decoded));
 }
 
+template <class T> class DetachedBody final : public DetachedGrain {
+    using Key = typename actor_traits<T>::key;
+
+public:
+    explicit DetachedBody(Key key) : key_(std::move(key)), actor_(std::make_from_tuple<T>(key_)) {}
+    static std::unique_ptr<DetachedGrain> make(std::string const& key)
+    {
+        Option<Key> decoded = janus::decode<Key>(key);
+        return decoded.is_some() ? std::make_unique<DetachedBody>(*std::move(decoded)) : nullptr;
+    }
+
+    void encode(StateWriter& writer) const override { writer.write_record(actor_); }
+    void decode(StateReader& reader) override { reader.read_record(actor_); }
+    void adopt(OldState const& old) override
+    {
+        CompatibleFieldReader fields(old);
+        actor_.serialize(fields, 0u);
+    }
+    std::uint32_t migrate([[maybe_unused]] std::uint32_t revision,
+                          [[maybe_unused]] OldState const& old) override
+    {
+        if constexpr (requires { actor_.migrate(revision, old); }) {
+            return actor_.migrate(revision, old);
+        } else {
+            return 0;
+        }
+    }
+    void expose(ColumnValues& values) const override
+    {
+        append_columns(values, key_);
+        append_columns(values, actor_.janus_columns());
+    }
+
+private:
+    Key const key_;
+    T actor_;
+};
+
 // Cuts the text of a long key short, and adds a checksum that tells such keys apart.
 std::string shorten_key_text(std::string text);
 
@@ -409,6 +459,22 @@ template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
 }
 
 template <class T>
+inline constexpr ExposedType exposed_type{actor_traits<T>::view, &DetachedBody<T>::make};
+
+template <class T> constexpr ExposedType const* exposed_type_of()
+{
+    if constexpr (HasView<T>) {
+        static_assert(persist_of<T>() != Persist::never, "only stored fields can be exposed");
+        static_assert(former_names_of<T>().empty(), "an index covers only one stored name");
+        static_assert(actor_traits<T>::view.type == actor_traits<T>::name &&
+                      actor_traits<T>::view.revision == revision_of<T>());
+        return &exposed_type<T>;
+    } else {
+        return nullptr;
+    }
+}
+
+template <class T>
 concept Posts = actor_traits<T>::posts;
 template <class T>
 concept HasTransientState = actor_traits<T>::has_transient_state;
@@ -446,7 +512,8 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          max_post_attempts_of<T>(),
                                          key_retention_of<T>(),
                                          returned_protocols_of<T>(),
-                                         expiry_of<T>()};
+                                         expiry_of<T>(),
+                                         exposed_type_of<T>()};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

@@ -1,0 +1,45 @@
+#pragma once
+// Describes the fields that a grain type exposes to queries and to SQL (`@index`, `@column` and
+// `@view`). Generated code declares a `GrainView` as `actor_traits<T>::view`.
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace janus {
+
+/// Selects how a column is stored, compared and shown in SQL. An option has the type of its value.
+enum class ColumnType : std::uint8_t {
+    boolean,   ///< `bool`.
+    integer,   ///< Every integer type that fits into `i64`.
+    u64,       ///< An unsigned integer of 64 bits.
+    real,      ///< `f32` or `f64`. A value that is not finite is stored as null.
+    text,      ///< A string, or the stored name of an enum's case. It is ordered by its bytes.
+    timestamp, ///< `Timestamp`.
+    opaque     ///< A part of the key that has none of these types. The SQL view omits it.
+};
+
+/// Says where the value of a column comes from, and whether queries can search for it.
+enum class ColumnRole : std::uint8_t {
+    key,    ///< A parameter of the grain.
+    plain,  ///< A field with `@column`.
+    indexed ///< A field with `@index`.
+};
+
+/// Describes one column of a view.
+struct ViewColumn {
+    std::string_view name; ///< The name of the parameter or field, which must be an identifier.
+    ColumnType type;       ///< The type of its values.
+    ColumnRole role;       ///< Whether it is a part of the key, and whether it has an index.
+};
+
+/// Describes the exposed fields of one grain type.
+struct GrainView {
+    std::string_view type;  ///< The stored name of the grain type.
+    std::string_view name;  ///< The name of the SQL view, or empty if the type has only queries.
+    std::uint32_t revision; ///< The `@revision` of the grain type.
+    /// Lists all parts of the key in their order, and then the exposed fields.
+    std::span<ViewColumn const> columns;
+};
+
+} // namespace janus

@@ -1,0 +1,49 @@
+#pragma once
+// Writes and reads the two JSON objects in which a row exposes its fields; see
+// docs/internals/queries.md. No value can make a database refuse them. Any thread may use this.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <janus/detail/query/column_value.hpp>
+#include <janus/grain_view.hpp>
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+/// The value of `StoreColumns::indexed` in a row that no query and no view shows.
+inline constexpr std::string_view hidden_row = "{}";
+/// The length in bytes to which indexed text is cut. Together with the longest stored key, it fills
+/// an entry of a PostgreSQL index.
+inline constexpr std::size_t max_indexed_text = 256;
+
+/// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the type
+/// and the revision, so that a value is never read with another meaning than it was written with.
+std::string json_name(GrainView const& view, ViewColumn const& column);
+/// Returns the JSON name that marks a row as having all columns of `view`.
+std::string completeness_mark(GrainView const& view);
+
+/// Returns `value` as an index holds it: text is valid UTF-8 without NUL and is cut, and a float
+/// that is not finite is null.
+ColumnValue as_indexed(ColumnValue value);
+/// Returns the JSON text of a value.
+std::string to_json(ColumnValue const& value);
+
+/// Returns the columns of a row that has the given values.
+StoreColumns encode_columns(GrainView const& view, ColumnValues const& values);
+/// Adds the members of `other` that `columns` lacks. Both must describe the same state.
+void merge_columns(StoreColumns& columns, StoreColumns const& other);
+/// Returns a value for each column of `view`, or nothing for a column that the row lacks.
+std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
+                                                       StoreColumns const& columns);
+/// Returns whether the row is neither hidden nor has `name` in its indexed object.
+bool lacks(StoreColumns const& columns, std::string_view name);
+
+/// Returns the names of the columns whose stored value differs from the one in `values`, for
+/// `janusc state verify`. A column that the row lacks does not differ, because it awaits backfill.
+std::vector<std::string_view> find_stale_columns(GrainView const& view, ColumnValues const& values,
+                                                 StoreColumns const& stored);
+
+} // namespace janus::detail
