@@ -14,7 +14,8 @@ class Log;
 
 namespace detail {
 class MemberTable;
-class ViewStore;
+struct ViewRequest;
+struct ViewResult;
 } // namespace detail
 
 /// The size in bytes from which a state is stored as a snapshot with appended changes.
@@ -173,6 +174,8 @@ public:
     using Listed = std::function<void(ListResult)>;
     /// Receives the outcome of a write.
     using Committed = std::function<void(CommitResult)>;
+    /// Receives the outcome of `use_view`.
+    using ViewUsed = std::function<void(detail::ViewResult)>;
 
     Store() = default;
     Store(Store const&) = delete;
@@ -202,6 +205,9 @@ public:
     virtual void commit(StoreWrite write, Committed done) = 0;
     /// Gives up the ownership of a row that was never written. Does nothing to other rows.
     virtual void release(StoreKey key) = 0;
+    /// Runs a query over the exposed fields of a grain type, or maintains them. It does not wait
+    /// for other requests and does not delay them, and it sees every commit that has been reported.
+    virtual void use_view(detail::ViewRequest const& request, ViewUsed done) = 0;
     /// Returns the types that have stored state. It blocks for a few index lookups per type,
     /// regardless of the number of rows.
     virtual std::vector<StoredType> types(StoreUser const& user) = 0;
@@ -227,9 +233,6 @@ public:
     /// Opens the table of cluster members. It has its own connection, so that commits cannot delay
     /// heartbeats. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
-    /// Returns the part of the store that runs queries. It lives as long as the store, and uses its
-    /// own connections, so that queries cannot delay commits.
-    virtual detail::ViewStore& views() = 0;
 };
 
 /// Returns an empty store whose rows are lost when it is destroyed.

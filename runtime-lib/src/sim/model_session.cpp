@@ -1,5 +1,7 @@
 #include "sim/model_session.hpp"
 
+#include "store/view/view_request.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -165,6 +167,14 @@ void ModelSession::due(std::int64_t from, std::int64_t until, std::size_t limit,
 {
     submit({}, false, std::move(done),
            [=](Store& rows, Listed const& report) { rows.due(from, until, limit, report); });
+}
+
+// The real stores give these requests their own connections. Here they share the faults of the
+// session, and FaultyStore lets other requests overtake them.
+void ModelSession::use_view(ViewRequest const& request, ViewUsed done)
+{
+    submit({}, false, std::move(done),
+           [request](Store& rows, ViewUsed const& report) { rows.use_view(request, report); });
 }
 
 // -- the queue

@@ -36,6 +36,7 @@ public:
     void release(StoreKey key) override;
     void list(StoreKey from, std::size_t limit, Listed done) override;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
+    void use_view(ViewRequest const& request, ViewUsed done) override;
     std::vector<StoredType> types(StoreUser const&) override { return {}; }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/forwarding_store.hpp"
+#include "store/view/view_request.hpp"
 
 namespace janus::detail {
 
@@ -43,6 +44,12 @@ public:
             --late_commits_;
             commit_now(write, done);
         });
+    }
+
+    // The request is delayed, so that a row may have been written since the backfill has read it.
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        maybe_delay([=, this] { store_->use_view(request, done); });
     }
 
     // A release must not overtake a delayed commit, which would then find no claim.

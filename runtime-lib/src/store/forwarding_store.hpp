@@ -26,6 +26,10 @@ public:
     {
         store_->due(from, until, limit, done);
     }
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        store_->use_view(request, std::move(done));
+    }
     std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
     bool is_shared() const override { return store_->is_shared(); }
     std::uint64_t owner() const override { return store_->owner(); }

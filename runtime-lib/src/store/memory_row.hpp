@@ -3,6 +3,8 @@
 
 #include <janus/store.hpp>
 
+#include "store/view/columns.hpp"
+
 namespace janus::detail {
 
 inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
@@ -18,6 +20,7 @@ inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
     } else {
         row.bytes = write.erase ? std::string() : write.bytes;
     }
+    row.columns = columns_after(write);
     row.checksum = write.checksum;
     row.next_reminder = write.next_reminder;
     row.write_id = write.write_id;

@@ -6,6 +6,7 @@
 #include "seams/lock.hpp"
 #include "store/member_table.hpp"
 #include "store/memory_row.hpp"
+#include "store/view/memory_view.hpp"
 
 namespace janus::detail {
 
@@ -93,6 +94,10 @@ public:
             }
             return found;
         }));
+    }
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        done(locked([&] { return use_view_in_memory(rows_, request); }));
     }
     std::vector<StoredType> types(StoreUser const&) override { return {}; } // starts empty
     bool is_shared() const override { return false; }

@@ -20,7 +20,13 @@ StoreWrite write_leading_to(StoreKey key, StoreRow row)
             .erase = !row.has_state,
             .checksum = row.checksum,
             .bytes = std::move(row.bytes),
-            .restores = true};
+            .restores = true,
+            .columns = std::move(row.columns)};
+}
+
+std::size_t payload_size(StoreWrite const& write)
+{
+    return write.bytes.size() + write.columns.indexed.size() + write.columns.plain.size();
 }
 
 } // namespace
@@ -48,7 +54,7 @@ RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
         old_.erase(known);
         std::size_t size = 0;
         for (StoreWrite const& write : row.writes) {
-            size += write.bytes.size() + sizeof(StoreWrite);
+            size += payload_size(write) + sizeof(StoreWrite);
         }
         if (auto& writes = row.writes; size > max_write_bytes) {
             writes.erase(writes.begin(), writes.begin() + (std::ssize(writes) + 1) / 2);
@@ -62,7 +68,7 @@ RecentWrites::Row& RecentWrites::touch(StoreKey const& key, std::size_t bytes)
 void RecentWrites::written(StoreWrite write, std::uint64_t owner)
 {
     bool const is_kept = write.bytes.size() <= max_write_bytes;
-    Row& row = touch(write.key, is_kept ? write.bytes.size() : 0);
+    Row& row = touch(write.key, is_kept ? payload_size(write) : 0);
     row.owner = owner;
     row.epoch = write.epoch;
     row.etag = write.expect_etag + 1;

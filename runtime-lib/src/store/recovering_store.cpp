@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "store/view/view_request.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -103,6 +105,19 @@ void RecoveringStore::release(StoreKey key)
     }
 }
 
+// The request has its own connection, so it can reach the new server in the middle of a recovery
+// that has begun after it was submitted.
+void RecoveringStore::use_view(ViewRequest const& request, ViewUsed done)
+{
+    std::uint64_t const recoveries = recoveries_;
+    if (access_ != Access::all) {
+        return done({.failure = {recovering}});
+    }
+    store_->use_view(request, [this, recoveries, done = std::move(done)](ViewResult result) {
+        done(recoveries == recoveries_ ? std::move(result) : ViewResult{.failure = {recovering}});
+    });
+}
+
 void RecoveringStore::stay_on(std::uint64_t timeline)
 {
     is_recording_ = timeline != 0;
@@ -124,6 +139,7 @@ void RecoveringStore::forget()
 void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recovery)> done)
 {
     access_ = Access::none;
+    ++recoveries_;
     // The empty listing is a barrier, which completes after all requests to the former server.
     store_->list({}, 0, [this, timeline, done = std::move(done)](ListResult const&) {
         store_->stay_on(timeline);

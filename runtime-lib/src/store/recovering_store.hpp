@@ -30,6 +30,8 @@ public:
     void claim(StoreClaim claim, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
+    // Fails until all members have written back, because the rows may lack commits until then.
+    void use_view(ViewRequest const& request, ViewUsed done) override;
     // Also starts to remember writes, unless the timeline is 0, because such a store has no
     // standby.
     void stay_on(std::uint64_t timeline) override;
@@ -53,6 +55,7 @@ private:
 
     std::atomic<Access> access_{Access::all};
     std::atomic<bool> is_recording_{false};
+    std::atomic<std::uint64_t> recoveries_{0}; // how many have begun
     Lock lock_;
     RecentWrites recent_;
 };

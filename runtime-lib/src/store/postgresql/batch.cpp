@@ -5,6 +5,7 @@
 
 #include "store/postgresql/schema.hpp"
 #include "store/postgresql/session.hpp"
+#include "store/view/columns.hpp"
 
 namespace janus::detail {
 
@@ -23,7 +24,13 @@ StoreRow row_in(Pipeline::Rows const& found, int row)
             .revision = static_cast<std::uint32_t>(found.number(4, row)),
             .checksum = found.number(6, row),
             .next_reminder = static_cast<std::int64_t>(found.number(8, row)),
-            .owner = found.number(0, row)};
+            .owner = found.number(0, row),
+            .columns = {std::string(found.bytes(10, row)), std::string(found.bytes(11, row))}};
+}
+
+Pipeline::Value json_or_null(std::string const& json)
+{
+    return json.empty() ? Pipeline::Value(nullptr) : json;
 }
 
 ListResult keys_in(Pipeline::Rows const& rows)
@@ -165,6 +172,7 @@ void Batch::queue_commits(Group const& commits)
     }
     KeyArrays const rows(keys_, commits);
     Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
+    Array indexed(Array::text), plain(Array::text);
     for (Request* const one : commits) {
         StoreWrite const& write = one->write;
         etags.add(write.expect_etag);
@@ -175,11 +183,13 @@ void Batch::queue_commits(Group const& commits)
         checksums.add(write.checksum);
         bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
         reminders.add(static_cast<std::uint64_t>(write.next_reminder));
+        indexed.add(json_or_null(columns_after(write).indexed));
+        plain.add(json_or_null(columns_after(write).plain));
         one->commit_result = result_of(write, false);
     }
     queue("replace_all",
           {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
-           reminders},
+           reminders, indexed, plain},
           [commits](Rows const& written) {
               for (int row = 0; row < written.count(); ++row) {
                   Request& one = *commits[written.number(0, row) - 1];
@@ -199,7 +209,9 @@ void Batch::queue_alone(Request& request)
                               : "replace",
               {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
                static_cast<std::uint64_t>(write.stored_at), write.checksum,
-               write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder},
+               write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,
+               json_or_null(columns_after(write).indexed),
+               json_or_null(columns_after(write).plain)},
               [&request](Rows const& written) {
                   request.commit_result = result_of(request.write, written.count() == 1);
               });

@@ -80,6 +80,7 @@ public:
     Pipeline(Pipeline const&) = delete;
     Pipeline& operator=(Pipeline const&) = delete;
 
+    void set_limits(Limits limits) { limits_ = std::move(limits); }
     /// Blocks until the login has succeeded.
     void connect();
     /// Returns the backend's process id as it was announced at login.
@@ -113,7 +114,7 @@ private:
     std::optional<std::vector<Rows>> take_results();
     void add_result(pg_result* result);
 
-    Limits const limits_;
+    Limits limits_;
     short awaited_ = POLLOUT;
     int transactions_in_flight_ = 0;
     std::vector<Rows> results_;

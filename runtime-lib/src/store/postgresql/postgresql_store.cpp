@@ -11,6 +11,7 @@
 #include "store/postgresql/connection_url.hpp"
 #include "store/postgresql/locked_rows.hpp"
 #include "store/postgresql/postgresql_members.hpp"
+#include "store/postgresql/postgresql_views.hpp"
 #include "store/postgresql/schema.hpp"
 #include "store/postgresql/session.hpp"
 
@@ -36,7 +37,7 @@ public:
     {
         try {
             session_.open();
-            if (create_tables(session_.server()) > postgresql_format) {
+            if (create_tables(session_.server()) > postgresql_format_with_views) {
                 throw PostgresError("it was written by a newer Janus", PostgresError::Kind::refused,
                                     "It was not changed. Build the program with that Janus.");
             }
@@ -99,6 +100,10 @@ public:
         throw StoreError(log_line_for(group_->finder.url(), error));
     }
 
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        views_.submit(request, std::move(done));
+    }
     std::uint64_t owner() const override { return renewed_owner_; }
     void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
@@ -283,6 +288,7 @@ private:
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;
     LockedRows locked_;
+    ViewThreads views_{[this] { return make_postgresql_views(group_, wanted_timeline_); }};
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { on_alarm(); }};
 };
 

@@ -5,8 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "seams/real_world.hpp"
-
 namespace janus::detail {
 
 namespace {
@@ -174,11 +172,6 @@ std::uint64_t backend_of(Pipeline& client)
 }
 
 } // namespace
-
-Duration time_since_boot()
-{
-    return nanoseconds(RealClock().boot_nanoseconds());
-}
 
 Primary PrimaryFinder::find(Pipeline::Limits const& limits)
 {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "seams/lock.hpp"
+#include "store/boot_time.hpp"
 #include "store/postgresql/pipeline.hpp"
 
 namespace janus::detail {
@@ -48,8 +49,5 @@ private:
     bool avoids_last_found_ = false;
     std::vector<Endpoint> session_poolers_; // the poolers whose mode has been checked
 };
-
-/// Returns the time on the monotonic clock, for the deadlines of the PostgreSQL store.
-Duration time_since_boot();
 
 } // namespace janus::detail

@@ -13,14 +13,15 @@ constexpr int process_bits = 22; // Linux process ids fit into 22 bits
 
 // The joins use `= ANY`, which forces the planner to look up each key. With `=`, PostgreSQL 15
 // scans the whole index if the table was small when it was analysed, and keeps that plan.
+// A row that is only claimed is hidden from queries, which would otherwise wait for its backfill.
 void prepare_lookups(Pipeline& server)
 {
     server.prepare("claim", R"(
         WITH c(type, key, new_owner, owner, epoch, spares) AS (
             SELECT * FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[],
                                  $6::int8[])),
-        made AS (INSERT INTO janus_grains (type, key, owner)
-                 SELECT type, key, new_owner FROM c WHERE owner = 0 AND epoch = 0
+        made AS (INSERT INTO janus_grains (type, key, owner, indexed_fields)
+                 SELECT type, key, new_owner, '{}' FROM c WHERE owner = 0 AND epoch = 0
                  ON CONFLICT DO NOTHING RETURNING type, key),
         taken AS (UPDATE janus_grains g SET owner = c.new_owner, epoch = g.epoch + 1 FROM c
                   WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key AND g.owner = c.owner
@@ -29,15 +30,16 @@ void prepare_lookups(Pipeline& server)
                   RETURNING g.type, g.key)
         SELECT * FROM made UNION ALL SELECT * FROM taken)");
     server.prepare("adopt", R"(
-        INSERT INTO janus_grains AS g (type, key, owner)
-        SELECT *, $3::int8 FROM unnest($1::text[], $2::bytea[])
+        INSERT INTO janus_grains AS g (type, key, owner, indexed_fields)
+        SELECT *, $3::int8, '{}' FROM unnest($1::text[], $2::bytea[])
         ON CONFLICT (type, key) DO UPDATE SET owner = $3, epoch = g.epoch + 1
         WHERE g.owner <> $3 AND pg_try_advisory_xact_lock_shared(g.owner))");
     server.prepare("read", R"(
         SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
             CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = g.type AND c.key = g.key), '') END, next_reminder, place
+                WHERE c.type = g.type AND c.key = g.key), '') END, next_reminder, place,
+            indexed_fields::text, plain_fields::text
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key)");
     server.prepare("release", R"(
@@ -79,7 +81,8 @@ void prepare_commits(Pipeline& server)
 {
     auto const guarded = [](std::string const& columns, std::string const& rest) {
         return "WITH written AS (UPDATE janus_grains SET etag = etag + 1, write_id = $6,"
-               " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11" +
+               " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11,"
+               " indexed_fields = $12::text::jsonb, plain_fields = $13::text::jsonb" +
                columns +
                " WHERE type = $1 AND key = $2 AND owner = $3 AND etag = $4 AND epoch = $5"
                " RETURNING etag)" +
@@ -93,10 +96,13 @@ void prepare_commits(Pipeline& server)
     std::string const restore = R"(
         WITH written AS (
             INSERT INTO janus_grains AS g (type, key, owner, epoch, etag, write_id, revision,
-                                           stored_at, checksum, bytes, next_reminder)
-            VALUES ($1, $2, $3, $5, $4::bigint + 1, $6, $7, $8, $9, $10, $11)
+                                           stored_at, checksum, bytes, next_reminder,
+                                           indexed_fields, plain_fields)
+            VALUES ($1, $2, $3, $5, $4::bigint + 1, $6, $7, $8, $9, $10, $11, $12::text::jsonb,
+                    $13::text::jsonb)
             ON CONFLICT (type, key) DO UPDATE SET etag = $4 + 1, write_id = $6, revision = $7,
-                stored_at = $8, checksum = $9, bytes = $10, next_reminder = $11
+                stored_at = $8, checksum = $9, bytes = $10, next_reminder = $11,
+                indexed_fields = excluded.indexed_fields, plain_fields = excluded.plain_fields
             WHERE g.etag <= $4 AND (g.etag = 0 OR g.epoch <= $5) RETURNING etag))" +
                                 drop_changes;
     std::string const append = guarded("", R"(
@@ -112,9 +118,12 @@ void prepare_commits(Pipeline& server)
             UPDATE janus_grains g SET etag = g.etag + 1, write_id = ($6::int8[])[place],
                 revision = ($7::int8[])[place], stored_at = ($8::int8[])[place],
                 checksum = ($9::int8[])[place], bytes = w.bytes,
-                next_reminder = ($11::int8[])[place]
+                next_reminder = ($11::int8[])[place], indexed_fields = w.indexed::jsonb,
+                plain_fields = w.plain::jsonb
             FROM (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($10::bytea[]),
-                         generate_series(1, cardinality($1))) AS w(type, key, bytes, place)
+                         unnest($12::text[]), unnest($13::text[]),
+                         generate_series(1, cardinality($1)))
+                AS w(type, key, bytes, indexed, plain, place)
             WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.owner = $3
                 AND g.etag = ($4::int8[])[place] AND g.epoch = ($5::int8[])[place]
             RETURNING g.type, g.key, w.place),
@@ -149,7 +158,8 @@ std::uint64_t create_tables(Pipeline& server)
                 type text COLLATE "C", key bytea, owner bigint NOT NULL,
                 epoch bigint NOT NULL DEFAULT 1, etag bigint NOT NULL DEFAULT 0,
                 write_id bigint, revision bigint, stored_at bigint, checksum bigint, bytes bytea,
-                next_reminder bigint, PRIMARY KEY (type, key)) WITH (fillfactor = 70))");
+                next_reminder bigint, indexed_fields jsonb, plain_fields jsonb,
+                PRIMARY KEY (type, key)) WITH (fillfactor = 70))");
         server.queue(R"(
             CREATE INDEX IF NOT EXISTS janus_reminders ON janus_grains (next_reminder)
             WHERE next_reminder > 0)");
@@ -162,7 +172,17 @@ std::uint64_t create_tables(Pipeline& server)
                      {postgresql_format});
     }
     server.queue("SELECT max(version) FROM janus_format");
-    return server.run().back().number(0);
+    server.queue("SELECT FROM pg_attribute"
+                 " WHERE attrelid = 'janus_grains'::regclass AND attname = 'plain_fields'");
+    std::vector<Pipeline::Rows> const results = server.run();
+    std::uint64_t const format = results[results.size() - 2].number(0);
+    if (format == postgresql_format && results.back().count() == 0) {
+        // All commits wait while this statement waits for its lock, so it must give up soon.
+        server.queue("SELECT set_config('lock_timeout', '2s', true)");
+        server.queue(add_field_columns_sql);
+        server.run();
+    }
+    return format;
 }
 
 // Makes a dummy write, because only a transaction that has written waits for the standbys.

@@ -70,6 +70,13 @@ KeyArrays::KeyArrays(StoredKeys const& stored, std::span<BatchingStore::Request*
     }
 }
 
+std::string stored_key_sql(std::string_view whole)
+{
+    return fmt::format(
+        "CASE WHEN length({0}) <= {1} THEN {0} ELSE substr({0}, 1, {1}) || sha256({0}) END", whole,
+        max_plain_key);
+}
+
 std::string whole_key_sql()
 {
     return fmt::format(R"(

@@ -48,5 +48,7 @@ struct KeyArrays {
 
 /// Returns an SQL expression for the whole key of a row of `janus_grains` that has the alias `g`.
 std::string whole_key_sql();
+/// Returns an SQL expression for the key under which a new row with the key `whole` is stored.
+std::string stored_key_sql(std::string_view whole);
 
 } // namespace janus::detail

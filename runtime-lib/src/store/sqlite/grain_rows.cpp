@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/key_hash.hpp"
+#include "store/view/columns.hpp"
 
 namespace janus::detail {
 
@@ -14,6 +15,27 @@ SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
 {
     statement.reset();
     return statement.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+}
+
+void bind_json(SqliteStatement& statement, int index, std::string_view json)
+{
+    if (json.empty()) {
+        statement.bind_null(index);
+    } else {
+        statement.bind(index, json);
+    }
+}
+
+// SQLite rewrites the entries of every index whose column is assigned, even if its value stays.
+std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields)
+{
+    return std::string("UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
+                       " stored_at = ?7, bytes = ?8, checksum = ?9, plain_fields = ?14") +
+           (sets_indexed_fields ? ", indexed_fields = ?13 WHERE"
+                                : " WHERE indexed_fields IS ?13 AND") +
+           " type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"
+           " AND next_reminder = ?10 AND bytes > x'' AND ?12 = " +
+           row_id;
 }
 
 ListResult keys_of(SqliteStatement& statement)
@@ -34,26 +56,24 @@ GrainRows::GrainRows(StoreFile& file)
     : file_(file), row_id_(file.has_row_ids() ? "rowid" : "1"), row_ids_(cached_row_ids),
       find_(file.connection(),
             ("SELECT " + row_id_ + " FROM grains WHERE type = ?1 AND key = ?2").c_str()),
-      select_(file.connection(),
-              "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
-              " next_reminder FROM grains WHERE type = ? AND key = ?"),
+      select_(
+          file.connection(),
+          "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
+          " next_reminder, indexed_fields, plain_fields FROM grains WHERE type = ? AND key = ?"),
       take_over_(file.connection(),
                  "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2"),
       insert_(file.connection(),
               "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
-              " bytes, checksum, next_reminder) VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)"
+              " bytes, checksum, next_reminder, indexed_fields, plain_fields)"
+              " VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?13, ?14)"
               " ON CONFLICT DO NOTHING"),
       update_(file.connection(),
               "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
-              " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10"
+              " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10,"
+              " indexed_fields = ?13, plain_fields = ?14"
               " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
-      update_plain_(
-          file.connection(),
-          ("UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
-           " stored_at = ?7, bytes = ?8, checksum = ?9 WHERE type = ?1 AND key = ?2 AND owner = ?4"
-           " AND etag = ?11 AND epoch = ?3 AND next_reminder = ?10 AND bytes > x'' AND ?12 = " +
-           row_id_)
-              .c_str()),
+      update_plain_(file.connection(), fast_update_sql(row_id_, false).c_str()),
+      update_indexed_(file.connection(), fast_update_sql(row_id_, true).c_str()),
       copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
                                         " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
       empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
@@ -120,6 +140,8 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     statement.bind(7, write.stored_at).bind(9, write.checksum).bind(10, write.next_reminder);
     write.erase ? statement.bind_null(8)
                 : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
+    bind_json(statement, 13, columns_after(write).indexed);
+    bind_json(statement, 14, columns_after(write).plain);
     if (write.expect_etag != 0) {
         statement.bind(11, write.expect_etag);
     }
@@ -137,7 +159,11 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
 bool GrainRows::try_fast_write(StoreWrite const& write)
 {
     std::int64_t& row_id = cached_row_id(write.key);
-    auto const update = [&] { return write_row(update_plain_.bind(12, row_id), write, false); };
+    auto const update = [&] {
+        return write_row(update_plain_.bind(12, row_id), write, false) ||
+               (!columns_after(write).indexed.empty() &&
+                write_row(update_indexed_.bind(12, row_id), write, false));
+    };
     if (row_id != 0 && update()) {
         return true;
     }
@@ -203,6 +229,7 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
     row.has_state = !select_.is_null(6);
     row.bytes = select_.bytes(6);
     row.checksum = static_cast<std::uint64_t>(select_.number(7));
+    row.columns = {select_.bytes(9), select_.bytes(10)};
     select_.reset();
     return row;
 }
@@ -239,9 +266,9 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&find_, &select_, &take_over_, &insert_, &update_, &update_plain_, &copy_to_piece_,
-          &empty_row_, &claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_, &list_,
-          &due_}) {
+         {&find_, &select_, &take_over_, &insert_, &update_, &update_plain_, &update_indexed_,
+          &copy_to_piece_, &empty_row_, &claimant_, &claim_, &release_, &pieces_, &add_piece_,
+          &drop_pieces_, &list_, &due_}) {
         statement->reset();
     }
 }

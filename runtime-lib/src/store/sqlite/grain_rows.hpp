@@ -59,7 +59,8 @@ private:
     SqliteStatement take_over_;
     SqliteStatement insert_;
     SqliteStatement update_;
-    SqliteStatement update_plain_; // for a row without pieces whose next reminder is unchanged
+    SqliteStatement update_plain_;   // for a row without pieces whose next reminder is unchanged
+    SqliteStatement update_indexed_; // like `update_plain_`, but also sets the indexed fields
     SqliteStatement copy_to_piece_;
     SqliteStatement empty_row_;
     SqliteStatement claimant_;

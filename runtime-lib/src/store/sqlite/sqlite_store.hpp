@@ -3,6 +3,7 @@
 
 #include "store/batching_store.hpp"
 #include "store/sqlite/grain_rows.hpp"
+#include "store/sqlite/sqlite_views.hpp"
 #include "store/sqlite/store_file.hpp"
 
 namespace janus::detail {
@@ -12,6 +13,10 @@ public:
     explicit SqliteStore(std::string const& path);
     ~SqliteStore() override { stop(); }
 
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        views_.submit(request, std::move(done));
+    }
     std::vector<StoredType> types(StoreUser const& user) override;
     std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
     void renew_owner() override { file_.renew_number(); }
@@ -38,6 +43,7 @@ private:
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;
+    ViewThreads views_{[this] { return make_sqlite_views(name()); }};
 };
 
 } // namespace janus::detail

@@ -19,8 +19,8 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t application_id = 0x4A4E5553; // "JNUS"
-constexpr std::int64_t format_version = 2;
+constexpr std::int64_t application_id = 0x4A4E5553;               // "JNUS"
+constexpr std::int64_t format_version = sqlite_format_with_views; // the newest one
 
 [[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& hint)
 {
@@ -110,6 +110,7 @@ void StoreFile::prepare(std::string const& path)
         if (connection_.number("PRAGMA user_version") < 2) {
             upgrade_to_pieces(path);
         }
+        add_field_columns();
         connection_.run("COMMIT");
     } catch (...) {
         connection_.try_run("ROLLBACK");
@@ -166,6 +167,15 @@ void StoreFile::add_optional_columns()
         connection_.run("ALTER TABLE processes ADD COLUMN program TEXT");
         connection_.run("ALTER TABLE processes ADD COLUMN types TEXT");
         connection_.run("ALTER TABLE processes ADD COLUMN first INTEGER");
+    }
+}
+
+void StoreFile::add_field_columns()
+{
+    if (connection_.number("SELECT count(*) FROM pragma_table_info('grains')"
+                           " WHERE name = 'indexed_fields'") == 0) {
+        connection_.run("ALTER TABLE grains ADD COLUMN indexed_fields TEXT");
+        connection_.run("ALTER TABLE grains ADD COLUMN plain_fields TEXT");
     }
 }
 

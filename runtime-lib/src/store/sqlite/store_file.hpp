@@ -11,6 +11,9 @@
 
 namespace janus::detail {
 
+/// The format of a file in which some program exposes fields. Other files have format 2.
+inline constexpr std::int64_t sqlite_format_with_views = 3;
+
 class StoreFile {
 public:
     explicit StoreFile(std::string const& path);
@@ -32,6 +35,7 @@ private:
     void use_write_ahead_log();
     void create_tables();
     void add_optional_columns();
+    void add_field_columns();
     void upgrade_to_pieces(std::string const& path);
     void take_number();
     void delete_claims_of_dead_processes();

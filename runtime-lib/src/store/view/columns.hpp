@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include <janus/detail/query/column_value.hpp>
+#include <janus/detail/store/column_value.hpp>
 #include <janus/grain_view.hpp>
 #include <janus/store.hpp>
 
@@ -19,6 +19,14 @@ inline constexpr std::string_view hidden_row = "{}";
 /// an entry of a PostgreSQL index.
 inline constexpr std::size_t max_indexed_text = 256;
 
+/// Returns the columns that a row has after `write`. With revision 0, the row has only hidden
+/// fields.
+inline StoreColumns const& columns_after(StoreWrite const& write)
+{
+    static StoreColumns const erased{std::string(hidden_row)};
+    return write.erase || write.revision == 0 ? erased : write.columns;
+}
+
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the type
 /// and the revision, so that a value is never read with another meaning than it was written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
@@ -29,17 +37,17 @@ std::string completeness_mark(GrainView const& view);
 /// that is not finite is null.
 ColumnValue as_indexed(ColumnValue value);
 /// Returns the JSON text of a value.
-std::string to_json(ColumnValue const& value);
+std::string column_json(ColumnValue const& value);
 
 /// Returns the columns of a row that has the given values.
-StoreColumns encode_columns(GrainView const& view, ColumnValues const& values);
+StoreColumns encode_columns(GrainView const& view, ColumnValues values);
 /// Adds the members of `other` that `columns` lacks. Both must describe the same state.
 void merge_columns(StoreColumns& columns, StoreColumns const& other);
 /// Returns a value for each column of `view`, or nothing for a column that the row lacks.
 std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
                                                        StoreColumns const& columns);
 /// Returns whether the row is neither hidden nor has `name` in its indexed object.
-bool lacks(StoreColumns const& columns, std::string_view name);
+bool lacks_column(StoreColumns const& columns, std::string_view name);
 
 /// Returns the names of the columns whose stored value differs from the one in `values`, for
 /// `janusc state verify`. A column that the row lacks does not differ, because it awaits backfill.

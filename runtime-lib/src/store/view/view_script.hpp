@@ -1,5 +1,5 @@
 #pragma once
-// The SQL that creates the indexes and the view of a grain type, for `janusc schema sql`.
+// The statements that create, replace and drop the indexes and the SQL view of a grain type.
 
 #include <cstdint>
 #include <string>
@@ -11,9 +11,22 @@ namespace janus::detail {
 
 enum class SqlEngine : std::uint8_t { sqlite, postgresql };
 
-/// Returns the statements, without semicolons, that create what a program would create for `view`.
-/// Run them one by one, outside a transaction, on a store that has its tables. They can be
-/// repeated.
+/// Describes an index or a view that some version of the program has created for a grain type.
+struct SchemaObject {
+    std::string name;
+    bool is_view = false;
+    bool is_usable = false; ///< The index is valid, or the view has the present definition.
+};
+
+/// Returns a query that yields the fields of one `SchemaObject` in each row.
+std::string schema_objects_sql(GrainView const& view, SqlEngine engine);
+/// Returns the statements that turn the `existing` objects into those that `view` needs.
+std::vector<std::string> schema_changes(GrainView const& view, SqlEngine engine,
+                                        std::vector<SchemaObject> const& existing);
+
+/// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
+/// program would create for `view`. Run them one by one, outside a transaction, on a store that has
+/// its tables. They can be repeated.
 std::vector<std::string> view_script(GrainView const& view, SqlEngine engine);
 
 } // namespace janus::detail

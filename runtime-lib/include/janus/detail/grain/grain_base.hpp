@@ -11,7 +11,7 @@
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/cell.hpp>
-#include <janus/detail/query/column_value.hpp>
+#include <janus/detail/store/column_value.hpp>
 #include <janus/grain_view.hpp>
 #include <janus/option.hpp>
 #include <janus/values/ask_error.hpp>

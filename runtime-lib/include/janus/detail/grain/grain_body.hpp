@@ -13,6 +13,7 @@
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/codec/state_parts.hpp>
+#include <janus/detail/grain/detached_body.hpp>
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/grain_ref.hpp>
@@ -67,11 +68,6 @@ concept HasReminderHook =
 // A grain with `on_returned` names the type of the hook's message as `returned` in its traits.
 template <class T>
 concept HasReturnHook = requires { typename actor_traits<T>::returned; };
-
-// A grain with a `view` in its traits returns references to its exposed fields from
-// `janus_columns`.
-template <class T>
-concept HasView = requires { actor_traits<T>::view; };
 
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
@@ -300,44 +296,6 @@ Body* make_grain_body(Cell& cell, GrainActivation& activation, std::string const
     return new GrainBody<T>(cell, activation, std::move(*decoded));
 }
 
-template <class T> class DetachedBody final : public DetachedGrain {
-    using Key = typename actor_traits<T>::key;
-
-public:
-    explicit DetachedBody(Key key) : key_(std::move(key)), actor_(std::make_from_tuple<T>(key_)) {}
-    static std::unique_ptr<DetachedGrain> make(std::string const& key)
-    {
-        Option<Key> decoded = janus::decode<Key>(key);
-        return decoded.is_some() ? std::make_unique<DetachedBody>(*std::move(decoded)) : nullptr;
-    }
-
-    void encode(StateWriter& writer) const override { writer.write_record(actor_); }
-    void decode(StateReader& reader) override { reader.read_record(actor_); }
-    void adopt(OldState const& old) override
-    {
-        CompatibleFieldReader fields(old);
-        actor_.serialize(fields, 0u);
-    }
-    std::uint32_t migrate([[maybe_unused]] std::uint32_t revision,
-                          [[maybe_unused]] OldState const& old) override
-    {
-        if constexpr (requires { actor_.migrate(revision, old); }) {
-            return actor_.migrate(revision, old);
-        } else {
-            return 0;
-        }
-    }
-    void expose(ColumnValues& values) const override
-    {
-        append_columns(values, key_);
-        append_columns(values, actor_.janus_columns());
-    }
-
-private:
-    Key const key_;
-    T actor_;
-};
-
 // Cuts the text of a long key short, and adds a checksum that tells such keys apart.
 std::string shorten_key_text(std::string text);
 
@@ -453,22 +411,6 @@ template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
 {
     if constexpr (HasReturnHook<T>) {
         return &ProtocolsOf<typename actor_traits<T>::returned>::list;
-    } else {
-        return nullptr;
-    }
-}
-
-template <class T>
-inline constexpr ExposedType exposed_type{actor_traits<T>::view, &DetachedBody<T>::make};
-
-template <class T> constexpr ExposedType const* exposed_type_of()
-{
-    if constexpr (HasView<T>) {
-        static_assert(persist_of<T>() != Persist::never, "only stored fields can be exposed");
-        static_assert(former_names_of<T>().empty(), "an index covers only one stored name");
-        static_assert(actor_traits<T>::view.type == actor_traits<T>::name &&
-                      actor_traits<T>::view.revision == revision_of<T>());
-        return &exposed_type<T>;
     } else {
         return nullptr;
     }

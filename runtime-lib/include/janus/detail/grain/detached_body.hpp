@@ -1,0 +1,81 @@
+#pragma once
+// `DetachedBody<T>` holds a grain's object outside any activation, so that the runtime can compute
+// the exposed fields of a stored row.
+
+#include <iterator>
+#include <memory>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include <janus/codec.hpp>
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/detail/grain/grain_base.hpp>
+#include <janus/detail/message/actor_traits.hpp>
+
+namespace janus::detail {
+
+// A grain with a `view` in its traits returns references to its exposed fields from
+// `janus_columns`.
+template <class T>
+concept HasView = requires { actor_traits<T>::view; };
+
+template <class T> class DetachedBody final : public DetachedGrain {
+    using Key = typename actor_traits<T>::key;
+
+public:
+    explicit DetachedBody(Key key) : key_(std::move(key)), actor_(std::make_from_tuple<T>(key_)) {}
+    static std::unique_ptr<DetachedGrain> make(std::string const& key)
+    {
+        Option<Key> decoded = janus::decode<Key>(key);
+        return decoded.is_some() ? std::make_unique<DetachedBody>(*std::move(decoded)) : nullptr;
+    }
+
+    void encode(StateWriter& writer) const override { writer.write_record(actor_); }
+    void decode(StateReader& reader) override { reader.read_record(actor_); }
+    void adopt(OldState const& old) override
+    {
+        CompatibleFieldReader fields(old);
+        actor_.serialize(fields, 0u);
+    }
+    std::uint32_t migrate([[maybe_unused]] std::uint32_t revision,
+                          [[maybe_unused]] OldState const& old) override
+    {
+        if constexpr (requires { actor_.migrate(revision, old); }) {
+            return actor_.migrate(revision, old);
+        } else {
+            return 0;
+        }
+    }
+    void expose(ColumnValues& values) const override
+    {
+        append_columns(values, key_);
+        append_columns(values, actor_.janus_columns());
+    }
+
+private:
+    Key const key_;
+    T actor_;
+};
+
+template <class T>
+inline constexpr ExposedType exposed_type{actor_traits<T>::view, &DetachedBody<T>::make};
+
+template <class T> constexpr ExposedType const* exposed_type_of()
+{
+    if constexpr (HasView<T>) {
+        using Traits = actor_traits<T>;
+        static_assert(Traits::view.type == Traits::name);
+        if constexpr (requires { Traits::revision; }) {
+            static_assert(Traits::view.revision == Traits::revision);
+        }
+        if constexpr (requires { Traits::former_names; }) {
+            static_assert(std::empty(Traits::former_names), "an index covers only one stored name");
+        }
+        return &exposed_type<T>;
+    } else {
+        return nullptr;
+    }
+}
+
+} // namespace janus::detail

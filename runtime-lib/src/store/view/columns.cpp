@@ -1,0 +1,220 @@
+#include "store/view/columns.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "store/checksum.hpp"
+#include "store/view/flat_json.hpp"
+#include "values/assertion.hpp"
+#include "values/utf8.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+std::string_view json_type(ColumnType type)
+{
+    switch (type) {
+    case ColumnType::boolean:
+        return "bool";
+    case ColumnType::u64:
+        return "u64";
+    case ColumnType::real:
+        return "real";
+    case ColumnType::text:
+        return "text";
+    case ColumnType::timestamp:
+        return "time";
+    case ColumnType::integer:
+    case ColumnType::opaque:
+        break;
+    }
+    return "int";
+}
+
+// One NUL in a document makes PostgreSQL refuse it, and SQLite cuts a text there.
+ColumnValue as_storable(ColumnValue value)
+{
+    if (auto* const text = std::get_if<std::string>(&value)) {
+        if (!is_utf8(*text) || text->find('\0') != std::string::npos) {
+            std::ranges::replace(*text, '\0', '\xFF');
+            *text = as_utf8(*text);
+        }
+    } else if (auto* const real = std::get_if<double>(&value)) {
+        if (!std::isfinite(*real)) {
+            return {};
+        }
+        *real += 0.0; // turns -0.0 into 0.0, as PostgreSQL would
+    }
+    return value;
+}
+
+template <class Number> std::optional<ColumnValue> parse_column_number(std::string_view json)
+{
+    Number number{};
+    auto const [end, error] = std::from_chars(json.data(), json.data() + json.size(), number);
+    if (error != std::errc() || end != json.data() + json.size()) {
+        return std::nullopt;
+    }
+    return number;
+}
+
+std::optional<ColumnValue> parse_column(ColumnType type, std::string_view json)
+{
+    if (json == "null") {
+        return ColumnValue();
+    }
+    switch (type) {
+    case ColumnType::boolean:
+        return json == "true";
+    case ColumnType::u64:
+        return parse_column_number<std::uint64_t>(json);
+    case ColumnType::real:
+        return parse_column_number<double>(json);
+    case ColumnType::text:
+        return unquote_json(json);
+    case ColumnType::timestamp:
+    case ColumnType::integer:
+    case ColumnType::opaque:
+        break;
+    }
+    return parse_column_number<std::int64_t>(json);
+}
+
+void merge_object(std::string& object, std::string const& other)
+{
+    std::string merged = object.empty() ? "{}" : object;
+    for (JsonMember const& member : members_of_json(other)) {
+        if (!find_json_member(object, member.name)) {
+            add_json_member(merged, member.name, member.value);
+        }
+    }
+    object = std::move(merged);
+}
+
+} // namespace
+
+std::string json_name(GrainView const& view, ViewColumn const& column)
+{
+    std::string name(column.name);
+    name.append(1, ':').append(json_type(column.type)).append(1, ':');
+    return name += std::to_string(view.revision);
+}
+
+std::string completeness_mark(GrainView const& view)
+{
+    std::string layout = std::to_string(view.revision);
+    for (ViewColumn const& column : view.columns) {
+        layout.append(1, ' ').append(column.name);
+        layout += static_cast<char>(column.type);
+        layout += static_cast<char>(column.role);
+    }
+    return fmt::format("#{:08x}", checksum_of(layout) & 0xFFFF'FFFF);
+}
+
+ColumnValue as_indexed(ColumnValue value)
+{
+    value = as_storable(std::move(value));
+    if (auto* const text = std::get_if<std::string>(&value);
+        text != nullptr && text->size() > max_indexed_text) {
+        std::size_t end = max_indexed_text;
+        while (((*text)[end] & 0xC0) == 0x80) {
+            --end; // a continuation byte of UTF-8
+        }
+        text->resize(end);
+    }
+    return value;
+}
+
+std::string column_json(ColumnValue const& value)
+{
+    auto const format = []<class T>(T const& held) -> std::string {
+        if constexpr (std::is_same_v<T, std::monostate>) {
+            return "null";
+        } else if constexpr (std::is_same_v<T, std::string>) {
+            return quote_json(held);
+        } else {
+            return fmt::to_string(held);
+        }
+    };
+    return std::visit(format, value);
+}
+
+// A text that is cut for its index is also stored whole, among the plain fields.
+StoreColumns encode_columns(GrainView const& view, ColumnValues values)
+{
+    JANUS_ASSERT(values.size() == view.columns.size());
+    constexpr std::size_t usual_size = 120; // saves the reallocations of a few short members
+    StoreColumns columns{"{}", "{}"};
+    columns.indexed.reserve(usual_size);
+    columns.plain.reserve(usual_size);
+    add_json_member(columns.indexed, completeness_mark(view), "0");
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        ViewColumn const& column = view.columns[i];
+        if (column.type == ColumnType::opaque) {
+            continue;
+        }
+        std::string const name = json_name(view, column);
+        ColumnValue value = as_storable(std::move(values[i]));
+        auto const* const text = std::get_if<std::string>(&value);
+        if (column.role != ColumnRole::indexed ||
+            (text != nullptr && text->size() > max_indexed_text)) {
+            add_json_member(columns.plain, name, column_json(value));
+        }
+        if (column.role == ColumnRole::indexed) {
+            add_json_member(columns.indexed, name, column_json(as_indexed(std::move(value))));
+        }
+    }
+    return columns;
+}
+
+void merge_columns(StoreColumns& columns, StoreColumns const& other)
+{
+    merge_object(columns.indexed, other.indexed);
+    merge_object(columns.plain, other.plain);
+}
+
+std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
+                                                       StoreColumns const& columns)
+{
+    std::vector<JsonMember> members = members_of_json(columns.plain);
+    std::ranges::copy(members_of_json(columns.indexed), std::back_inserter(members));
+    std::vector<std::optional<ColumnValue>> values;
+    for (ViewColumn const& column : view.columns) {
+        auto const member = std::ranges::find(members, json_name(view, column), &JsonMember::name);
+        if (column.type == ColumnType::opaque) {
+            values.emplace_back(ColumnValue());
+        } else if (member == members.end()) {
+            values.emplace_back();
+        } else {
+            values.push_back(parse_column(column.type, member->value));
+        }
+    }
+    return values;
+}
+
+bool lacks_column(StoreColumns const& columns, std::string_view name)
+{
+    return columns.indexed != hidden_row && !find_json_member(columns.indexed, name);
+}
+
+std::vector<std::string_view> find_stale_columns(GrainView const& view, ColumnValues const& values,
+                                                 StoreColumns const& stored)
+{
+    auto const plain = decode_columns(view, {.plain = stored.plain});
+    auto const indexed = decode_columns(view, {.indexed = stored.indexed});
+    std::vector<std::string_view> stale;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        bool const differs = (plain[i] && *plain[i] != as_storable(values[i])) ||
+                             (indexed[i] && *indexed[i] != as_indexed(values[i]));
+        if (differs && view.columns[i].type != ColumnType::opaque) {
+            stale.push_back(view.columns[i].name);
+        }
+    }
+    return stale;
+}
+
+} // namespace janus::detail

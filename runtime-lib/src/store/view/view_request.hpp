@@ -1,0 +1,87 @@
+#pragma once
+// The requests with which the runtime uses the exposed fields of a grain type; see
+// `Store::use_view` and docs/internals/queries.md.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include <janus/detail/store/column_value.hpp>
+#include <janus/grain_view.hpp>
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+/// Limits the time that a request other than `UpdateSchema` waits and runs.
+inline constexpr Duration view_request_timeout = seconds(5);
+
+/// Reads one page, ordered by the value of an indexed column and then by the key. It is refused
+/// with `not_ready` if some row lacks that column. All values must have passed `as_indexed`.
+struct SelectPage {
+    struct Position {
+        ColumnValue value;
+        std::string key;
+    };
+
+    std::size_t column = 0;                 ///< The position in `GrainView::columns`.
+    std::optional<ColumnValue> equals = {}; ///< May be null, and excludes `from` and `to`.
+    std::optional<ColumnValue> from = {};   ///< Inclusive, and never null.
+    std::optional<ColumnValue> to = {};     ///< Inclusive, and never null.
+    bool descending = false;
+    std::size_t limit = 0;
+    std::optional<Position> after = {}; ///< Null comes before all other values.
+};
+
+/// Lists the keys of rows that lack the view's `completeness_mark`, in the store's order.
+struct FindIncomplete {
+    std::optional<std::string> after;
+    std::size_t limit = 0;
+};
+
+/// Sets the columns of rows, whoever owns them. It skips a row that is locked, or that has been
+/// written since it was read.
+struct FillColumns {
+    struct Row {
+        std::string key;
+        std::uint64_t etag = 0;
+        std::uint64_t write_id = 0; ///< After a failover, an etag can stand for another state.
+        StoreColumns columns;
+    };
+
+    std::vector<Row> rows;
+};
+
+/// Creates the indexes and the SQL view that are missing or invalid, and drops those that another
+/// version has created for the grain type. It is refused with `not_ready` while another process
+/// does the same.
+struct UpdateSchema {};
+
+struct ViewRequest {
+    GrainView const& view; ///< Must outlive the store.
+    std::variant<SelectPage, FindIncomplete, FillColumns, UpdateSchema> operation;
+};
+
+struct ViewResult {
+    /// Says why a store that works has not carried out a request.
+    enum class Refusal : std::uint8_t {
+        none,
+        not_ready,
+        overloaded,
+        timed_out,
+        forbidden ///< The database has rejected a change to its schema; see `failure`.
+    };
+    struct Row {
+        std::string key;
+        StoreColumns columns = {}; ///< `FindIncomplete` leaves them empty.
+    };
+
+    StoreStatus status = StoreStatus::unavailable; ///< Either `done` or `unavailable`.
+    Refusal refusal = Refusal::none;
+    std::vector<Row> rows = {};
+    StoreFailure failure = {};
+};
+
+} // namespace janus::detail

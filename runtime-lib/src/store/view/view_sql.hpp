@@ -1,0 +1,75 @@
+#pragma once
+// ViewSql spells the SQL expressions of one view for one engine. Indexes, queries and the SQL view
+// all take them from here, because an index serves only an expression with the same spelling.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "store/view/view_request.hpp"
+#include "store/view/view_script.hpp"
+
+namespace janus::detail {
+
+/// A statement with two parameters, either of which it may leave unused. The first is a JSON object
+/// with the values to compare, and the second is a key.
+struct ViewStatement {
+    std::string sql;
+    std::string values = "{}";
+    std::string key = {};
+};
+
+struct ViewIndex {
+    std::string name;
+    std::string definition; ///< What follows the name in CREATE INDEX.
+};
+
+class ViewSql {
+public:
+    ViewSql(GrainView const& view, SqlEngine engine) : view_(view), engine_(engine) {}
+
+    /// Returns a statement that yields a row if some grain lacks the indexed column.
+    ViewStatement find_unready(std::size_t column) const;
+    /// Returns statements that each read one range of an index, and yield the key and both JSON
+    /// objects. Their rows, in this order and cut to the limit, are the page.
+    std::vector<ViewStatement> select(SelectPage const& page) const;
+    /// Returns a statement that yields keys.
+    ViewStatement find_incomplete(FindIncomplete const& search) const;
+
+    /// Returns how the names of the grain type's indexes begin, in every version of the program.
+    std::string name_prefix() const;
+    std::vector<ViewIndex> indexes() const;
+    /// Returns the SELECT statement that defines the SQL view.
+    std::string view_definition() const;
+
+private:
+    bool is_sqlite() const { return engine_ == SqlEngine::sqlite; }
+    std::string table() const;
+    std::string member(std::string_view object, std::string_view arrow,
+                       std::string_view name) const;
+    std::string comparable(ColumnType type, std::string_view object, std::string_view name) const;
+    std::string value_of(ViewColumn const& column) const;
+    std::string shown_value_of(ViewColumn const& column) const;
+    std::string key() const;
+    std::string values_parameter() const;
+    std::string key_parameter() const;
+    std::string is_shown() const;
+    std::string lacks(std::string_view name) const;
+    std::string select_rows(std::string_view columns) const;
+    ViewIndex index(std::string_view label, std::string const& columns,
+                    std::string const& condition) const;
+    ViewIndex index_of_lacking(std::string_view label, std::string_view name) const;
+    ViewStatement select_equal(SelectPage const& page, ColumnValue const& value,
+                               std::string const* after_key) const;
+    ViewStatement select_range(SelectPage const& page, ColumnValue const* after_value) const;
+
+    GrainView const& view_;
+    SqlEngine const engine_;
+};
+
+/// Encloses `text` in `quote`, which is `'` for a literal and `"` for a name.
+std::string quote_sql(std::string_view text, char quote);
+/// Returns eight hexadecimal digits that depend on `text`.
+std::string fingerprint_of(std::string_view text);
+
+} // namespace janus::detail
