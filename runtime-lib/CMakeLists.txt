@@ -34,6 +34,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
     src/session src/node src/remote src/sim)
   janus_compile_as_one(groups src/group)
+  janus_compile_as_one(queries src/query)
 endif()
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.

@@ -173,6 +173,7 @@ wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
 grain: values codec json calendar seams memory scheduler message actor task store wire
+query: values seams scheduler message actor task store grain
 transport: platform seams
 membership: values codec seams message task store peer
 placement: values seams message actor task grain peer membership
@@ -186,7 +187,7 @@ http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire session
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement rebalancing group session http wire
+node: platform membership placement rebalancing group session http wire query
 remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 
@@ -204,7 +205,8 @@ observe: log
 message: actor_ref mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
-store: store
+store: grain_view store
+query: query
 grain: grain grain_ref keyed_ask
 group: group
 supervision: os_process supervisor

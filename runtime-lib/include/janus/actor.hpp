@@ -26,6 +26,7 @@
 #include <janus/os_process.hpp>
 #include <janus/priority_queue.hpp>
 #include <janus/program.hpp>
+#include <janus/query.hpp>
 #include <janus/registry.hpp>
 #include <janus/remote.hpp>
 #include <janus/select.hpp>

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include <janus/detail/query/column_value.hpp>
+#include <janus/detail/store/column_value.hpp>
 #include <janus/grain.hpp>
 #include <janus/grain_view.hpp>
 
@@ -42,8 +42,8 @@ struct ViewRow {
 };
 
 // Implements `grain_query` without the types of the key and the fields.
-Task<Result<std::vector<ViewRow>>> query_rows(GrainType const& type, std::size_t column,
-                                              Query<ColumnValue, ViewRow> query);
+Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
+                                                     Query<ColumnValue, ViewRow> query);
 // Returns the error for a row that another version of the program has written.
 Error unreadable_row_error(GrainType const& type);
 
@@ -77,11 +77,11 @@ template <class Key, class Row> bool from_view_row(ViewRow const& found, Row& ro
 }
 
 template <class Key, class Row>
-Task<Result<List<Row>>> query_as(GrainType const& type, std::size_t column,
-                                 Query<ColumnValue, ViewRow> query)
+Task<Result<List<Row>, Error>> query_as(GrainType const& type, std::size_t column,
+                                        Query<ColumnValue, ViewRow> query)
 {
     auto querying = query_rows(type, column, std::move(query));
-    Result<std::vector<ViewRow>> found = co_await querying;
+    Result<std::vector<ViewRow>, Error> found = co_await querying;
     if (found.is_error()) {
         co_return std::move(found).failure();
     }
@@ -109,15 +109,15 @@ Task<Result<List<Row>>> query_as(GrainType const& type, std::size_t column,
 /// `none` if the field is an option.
 ///
 /// The task fails with one of these errors:
-/// - `NotReady`: some stored grains have not been indexed by this field yet. Try again later.
+/// - `NotReady`: after three seconds, some stored grains have still not been indexed by this field.
 /// - `InvalidQuery`: `limit` is above `max_query_limit`, a text is longer than `max_query_text`, a
 ///   float is not finite, a bound is `none`, or `equals` is combined with a bound.
 /// - `Overloaded`: too many queries of this node are waiting for the store.
-/// - `Timeout`: the store has not returned the page within five seconds.
+/// - `Timeout`: the store has taken longer than five seconds for the page.
 /// - `StorageFailed`: the store was unavailable for five seconds, or a row has a key or a value
 ///   that only another version of the program can read.
 template <class T, class V, class Row>
-Task<Result<List<Row>>> grain_query(std::size_t column, Query<V, Row> const& query)
+Task<Result<List<Row>, Error>> grain_query(std::size_t column, Query<V, Row> const& query)
 {
     using Key = typename actor_traits<T>::key;
     auto const erased = [](std::optional<V> const& value) {

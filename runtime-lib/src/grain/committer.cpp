@@ -11,6 +11,7 @@
 #include "grain/grain_reminders.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
+#include "store/view/columns.hpp"
 
 namespace janus::detail {
 
@@ -165,6 +166,13 @@ bool Committer::commit(Moment moment, bool includes_changes)
 
 void Committer::complete_row_write(StoreWrite& write)
 {
+    if (ExposedType const* const exposed = grain_.type().exposed;
+        exposed != nullptr && !write.erase) {
+        ColumnValues values;
+        values.reserve(exposed->view.columns.size());
+        state_.object->expose(values);
+        write.columns = encode_columns(exposed->view, std::move(values));
+    }
     write.key = row_of(grain_);
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();

@@ -20,6 +20,7 @@
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
 #include "store/recovering_store.hpp"
+#include "store/view/view_request.hpp"
 
 namespace janus::detail {
 
@@ -280,6 +281,12 @@ Store& GrainHost::store()
         warn_of_unread_state(runtime_.log(), *store_, program);
         if (store_->is_shared()) {
             publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
+        }
+        // The backfill does this too, but a short program could end before the backfill has run.
+        for (GrainType const* const type : types()) {
+            if (type->exposed != nullptr && routes == nullptr && store_->is_shared()) {
+                store_->use_view({type->exposed->view, UpdateSchema{}}, [](ViewResult const&) {});
+            }
         }
     }
     return *store_;

@@ -127,12 +127,16 @@ bool has_expiring_types(GrainHost const& host)
 void start_reminder_scan(GrainHost& host)
 {
     GrainTypes types = types_with_stored_reminders(host);
-    if (types.empty()) {
-        return;
+    if (!types.empty()) {
+        start_background_scan(host, std::make_unique<ReminderScan>(host, std::move(types)));
     }
+}
+
+void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan)
+{
     // It has no number, so that the numbers of the actors of the program do not depend on it.
     Cell& cell = open_cell(host.runtime().allocate_unused_cell(0));
-    cell.body = new ReminderScan(host, std::move(types));
+    cell.body = scan.release();
     cell.idleness.store(in_background, std::memory_order_relaxed);
     // Like the other services of the runtime, it is not listed or stopped with the actors.
     cell.owner.store(Owner::supervisor, std::memory_order_relaxed);

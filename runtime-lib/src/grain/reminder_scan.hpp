@@ -4,9 +4,15 @@
 // It also finds expired rows, which have their expiry time in place of a reminder.
 // A row whose outbox is not empty counts as overdue too.
 
+#include <memory>
+
 namespace janus::detail {
 
+class Body;
 class GrainHost;
+
+/// Runs `scan` as a service of the runtime, which does not keep the program alive.
+void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan);
 
 /// Returns true if some grain type expires. The scan is then needed even with a private store.
 bool has_expiring_types(GrainHost const& host);

@@ -16,12 +16,10 @@ namespace {
 
 // Returns why the decoded state cannot be used, or an empty string. A field that a newer revision
 // lacks must not get its default, because a schema migration has moved its value elsewhere.
-std::string decoding_problem(StateReader const& reader, LoadedRow const& loaded,
-                             GrainType const& type)
+std::string decoding_problem(StateReader const& reader, std::uint32_t revision,
+                             std::string const& dropped_field, GrainType const& type)
 {
-    std::uint32_t const revision = loaded.result.row.revision;
-    std::string const& lacking =
-        loaded.dropped_field.empty() ? reader.absent_field() : loaded.dropped_field;
+    std::string const& lacking = dropped_field.empty() ? reader.absent_field() : dropped_field;
     if (reader.failed() || revision <= type.revision ||
         (lacking.empty() && type.unknown != Unknown::refuse)) {
         return reader.reason();
@@ -30,13 +28,6 @@ std::string decoding_problem(StateReader const& reader, LoadedRow const& loaded,
                        "from before that version",
                        revision,
                        lacking.empty() ? "" : fmt::format(", which has no `{}`", lacking));
-}
-
-[[noreturn]] void fail_to_read(GrainType const& type, std::string_view reason)
-{
-    std::string const message =
-        fmt::format("the stored state of {} cannot be read: {}", type.name, reason);
-    throw EscapedError(Error("StorageFailed", String(message)));
 }
 
 // A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
@@ -66,26 +57,41 @@ void restore_posts(StateReader& reader, GrainState& state)
     }
 }
 
-// Runs the schema migration. Each step sees the result of the previous step, and fields that no
-// step carries over are dropped. Returns false if no step applies, in which case the state must be
-// compatible as it is.
-bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
+// Runs the schema migration. Each step sees the result of the previous step, which `encode`
+// returns, and fields that no step carries over are dropped. Returns false if no step applies, in
+// which case the state must be compatible as it is.
+template <class Object, class Encode>
+bool run_migration_steps(GrainType const& type, StoreRow const& row, Object& object, Encode encode)
 {
     OldState old(row.bytes);
-    state.reminders.read(old);
-    StateReader reader(std::string_view(row.bytes), Unknown::skip);
-    restore_posts(reader, state);
     bool has_stepped = false;
-    state.object->adopt(old);
+    object.adopt(old);
     for (std::uint32_t revision = row.revision; revision < type.revision;) {
-        std::uint32_t const next = state.object->migrate(revision, old);
+        std::uint32_t const next = object.migrate(revision, old);
         revision = next == 0 ? revision + 1 : next;
         if (next != 0) {
             has_stepped = true;
-            old.overlay(state.encoded());
+            old.overlay(encode());
         }
     }
     return has_stepped;
+}
+
+bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
+{
+    state.reminders.read(OldState(row.bytes));
+    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    restore_posts(reader, state);
+    return run_migration_steps(type, row, *state.object, [&] { return state.encoded(); });
+}
+
+void throw_if_unreadable(GrainType const& type, std::string const& problem)
+{
+    if (!problem.empty()) {
+        std::string const message =
+            fmt::format("the stored state of {} cannot be read: {}", type.name, problem);
+        throw EscapedError(Error("StorageFailed", String(message)));
+    }
 }
 
 } // namespace
@@ -124,9 +130,7 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     if (!row.has_fields()) {
         StateReader reader(std::string_view(row.bytes), Unknown::skip);
         restore_posts(reader, state);
-        if (reader.failed()) {
-            fail_to_read(type, reader.reason());
-        }
+        throw_if_unreadable(type, reader.reason());
         return;
     }
     state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
@@ -139,13 +143,30 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     restore_posts(reader, state);
     state.object->decode(reader);
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
-    if (std::string const problem = decoding_problem(reader, loaded, type); !problem.empty()) {
-        fail_to_read(type, problem);
-    }
+    throw_if_unreadable(type, decoding_problem(reader, row.revision, loaded.dropped_field, type));
     if (reader.saw_unknown()) {
         report_unknown_fields(grain, reader);
     }
     state.unknown = reader.take_unknown();
+}
+
+void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
+{
+    throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
+    StateReader reader(std::string_view(row.bytes), type.unknown);
+    // The hidden fields are read only so that they do not count as unknown.
+    Reminders().read(reader);
+    Option<StoredPosts> posts;
+    reader.read_field(StoredPosts::tag, posts);
+    auto const encode = [&] {
+        StateWriter writer;
+        object.encode(writer);
+        return writer.take();
+    };
+    if (row.revision >= type.revision || !run_migration_steps(type, row, object, encode)) {
+        object.decode(reader);
+        throw_if_unreadable(type, decoding_problem(reader, row.revision, {}, type));
+    }
 }
 
 } // namespace janus::detail

@@ -14,4 +14,8 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
 /// program cannot read it.
 void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
 
+/// Decodes a row that has the grain's fields into a new object, as an activation would. Throws if
+/// the row cannot be read.
+void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object);
+
 } // namespace janus::detail

@@ -19,6 +19,7 @@
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
+#include "query/backfill.hpp"
 #include "scheduler/stack_guard.hpp"
 #include "seams/interrupts.hpp"
 #include "supervision/actor_tree.hpp"
@@ -124,6 +125,7 @@ ClusterMember& Node::join(Clock& clock)
     open_admin_port();
     cluster_->start();
     start_reminder_scan(*grains_);
+    start_backfills(*grains_);
     return *cluster_;
 }
 

@@ -11,6 +11,7 @@
 #include "message/runtime.hpp"
 #include "node/cluster_member.hpp"
 #include "node/node.hpp"
+#include "query/backfill.hpp"
 
 namespace janus {
 
@@ -110,6 +111,9 @@ ActorSystem::ActorSystem(Options options, Seams seams)
     // for expiry.
     if (seams.executor == nullptr || detail::has_expiring_types(node_->grains())) {
         detail::start_reminder_scan(node_->grains());
+    }
+    if (seams.executor == nullptr) {
+        detail::start_backfills(node_->grains());
     }
 }
 

@@ -64,6 +64,9 @@ enum class PlantedBug : std::uint8_t {
     acknowledges_post_early,
     keeps_refused_turn,
     ignores_call_key,
+
+    // -- queries
+    ignores_incomplete_index,
 };
 
 // The simulator's implementation of `Faults` also implements this interface.

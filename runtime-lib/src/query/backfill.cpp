@@ -1,0 +1,151 @@
+#include "query/backfill.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/spawn.hpp>
+
+#include "grain/reminder_scan.hpp"
+#include "message/runtime.hpp"
+#include "query/row_columns.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A query that finds its index incomplete waits for longer than this; see `readiness_timeout`.
+constexpr Duration backfill_interval = seconds(1);
+// A missing permission lasts, so the attempts to change the schema are rare.
+constexpr Duration schema_retry_interval = seconds(60);
+// The reads of one page take half of a batch of the store.
+constexpr std::size_t backfill_page_size = 128;
+
+class Backfill final : public Body {
+public:
+    Backfill(GrainHost& host, GrainType const& type)
+        : host_(host), type_(type), view_(type.exposed->view)
+    {}
+
+    std::string_view name() const noexcept override { return "backfill"; }
+    Behaviour run() override
+    {
+        while (!host_.is_stopping()) {
+            Store* const store = try_to_open_store();
+            if (store != nullptr && host_.routes == nullptr && !store->is_shared()) {
+                co_return; // Every row in such a store was written by this process.
+            }
+            if (store != nullptr && is_responsible()) {
+                Task<> updating = update_schema(*store);
+                co_await updating;
+                Task<> filling = fill_all(*store);
+                co_await filling;
+            } else {
+                schema_due_ = Duration();
+            }
+            auto sleeping = sleep(backfill_interval);
+            co_await sleeping;
+        }
+    }
+
+private:
+    // The first grain that is activated reports the error.
+    Store* try_to_open_store()
+    try {
+        return &host_.store();
+    } catch (StoreError const&) {
+        return nullptr;
+    }
+
+    bool is_responsible() const
+    {
+        return !host_.is_stopping() &&
+               (host_.routes == nullptr || host_.routes->scans_reminders_of(type_));
+    }
+    Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
+
+    Task<> update_schema(Store& store)
+    {
+        if (!schema_due_ || now() < *schema_due_) {
+            co_return;
+        }
+        auto updating = call_view(store, {view_, UpdateSchema{}});
+        ViewResult const result = co_await updating;
+        if (result.status == StoreStatus::done) {
+            schema_due_.reset();
+        } else if (result.refusal == ViewResult::Refusal::forbidden) {
+            schema_due_ = now() + schema_retry_interval;
+            host_.report_once(
+                LogLevel::warning,
+                fmt::format("the indexes or the view of {} cannot be created; `janusc schema sql` "
+                            "prints their statements. {}",
+                            type_.name, result.failure.text));
+        }
+    }
+
+    // Makes one pass over the incomplete rows. After each page it pauses for as long as the page
+    // has taken, so that it leaves the store at least half of the time.
+    Task<> fill_all(Store& store)
+    {
+        FindIncomplete search{.after = {}, .limit = backfill_page_size};
+        while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
+            Duration const start = now();
+            auto searching = call_view(store, {view_, search});
+            ViewResult const found = co_await searching;
+            if (found.status != StoreStatus::done && !schema_due_) {
+                schema_due_ = Duration(); // a failover may have lost an index
+            }
+            if (found.rows.empty()) {
+                co_return;
+            }
+            Task<> filling = fill_page(store, found.rows);
+            co_await filling;
+            if (found.rows.size() < search.limit) {
+                co_return;
+            }
+            search.after = found.rows.back().key;
+            auto pausing = sleep(now() - start);
+            co_await pausing;
+        }
+    }
+
+    // A row that fails here stays incomplete, so the next pass finds it again.
+    Task<> fill_page(Store& store, std::vector<ViewResult::Row> const& rows)
+    {
+        std::vector<std::string> keys;
+        for (ViewResult::Row const& row : rows) {
+            keys.push_back(row.key);
+        }
+        auto reading = read_rows(store, type_, keys);
+        std::vector<LoadResult> results = co_await reading;
+        FillColumns fill;
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            StoreRow& row = results[i].row;
+            if (results[i].status == StoreStatus::done) {
+                fill.rows.push_back({keys[i], row.etag, row.write_id, {}});
+                fill.rows.back().columns = compute_columns(host_, type_, keys[i], std::move(row));
+            } else if (results[i].failure.is_row_specific) {
+                host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
+                                                results[i].failure);
+            }
+        }
+        auto filling = call_view(store, {view_, std::move(fill)});
+        co_await filling;
+    }
+
+    GrainHost& host_;
+    GrainType const& type_;
+    GrainView const& view_;
+    std::optional<Duration> schema_due_ = Duration(); // empty while the schema is known to be right
+};
+
+} // namespace
+
+void start_backfills(GrainHost& host)
+{
+    for (GrainType const* const type : host.types()) {
+        if (type->exposed != nullptr) {
+            start_background_scan(host, std::make_unique<Backfill>(host, *type));
+        }
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,14 @@
+#pragma once
+// The backfill brings the store up to date with the fields that the program exposes. It creates the
+// indexes and the SQL views, and computes the columns of the rows that another version of the
+// program, or a tool, has written. docs/internals/queries.md describes it.
+
+namespace janus::detail {
+
+class GrainHost;
+
+/// Starts one backfill for each grain type that exposes fields. It works while this node scans the
+/// type's reminders, and ends when the node stops its grains. Call it once, from any thread.
+void start_backfills(GrainHost& host);
+
+} // namespace janus::detail
