@@ -78,6 +78,7 @@ if(TARGET runtime_tests)
     runtime/files runtime/calendar)
   janus_compile_as_one(grains runtime/grain runtime/store runtime/node runtime/program)
   janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/wire runtime/net)
+  janus_compile_as_one(queries runtime/query)
   target_include_directories(runtime_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
 endif()
 

@@ -11,6 +11,7 @@ add_executable(sim_cluster cluster.cpp ../runtime/cluster/workload.cpp
   ../runtime/cluster/group_workload.cpp
   ../runtime/cluster/session_workload.cpp
   ../runtime/cluster/post_workload.cpp
+  ../runtime/query/query_workload.cpp
   ../runtime/cluster/upgrade.cpp ../runtime/wire/sample_messages.cpp)
 foreach(program sim_supervision sim_cluster)
   janus_own_target(${program})

@@ -11,6 +11,7 @@
 #include "../runtime/cluster/session_workload.hpp"
 #include "../runtime/cluster/upgrade.hpp"
 #include "../runtime/cluster/workload.hpp"
+#include "../runtime/query/query_workload.hpp"
 #include "program/number_option.hpp"
 
 namespace {
@@ -27,6 +28,8 @@ constexpr std::uint64_t remote_children_every = 5;
 constexpr std::uint64_t sessions_every = 4;
 // Each of these seeds also runs grains that post to each other.
 constexpr std::uint64_t posts_every = 4;
+// Each of these seeds also runs queries while an index is added.
+constexpr std::uint64_t queries_every = 4;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
@@ -57,6 +60,11 @@ std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug
     if (seed % posts_every == 2) {
         if (std::string const found = world_test::run_posts(seed, planted, log); !found.empty()) {
             return "with posts, " + found;
+        }
+    }
+    if (seed % queries_every == 3) {
+        if (std::string const found = world_test::run_queries(seed, planted, log); !found.empty()) {
+            return "with queries, " + found;
         }
     }
     std::string const problem = world_test::run_workload(seed, planted, log);
