@@ -132,6 +132,19 @@ std::string post_traits(cpp::Actor const& actor)
     return facts;
 }
 
+std::string view_traits(cpp::Actor const& actor)
+{
+    if (!actor.view) {
+        return {};
+    }
+    return list_text(fmt::format("static constexpr std::array<janus::ViewColumn, {}> columns{{{{",
+                                 actor.view->columns.size()),
+                     actor.view->columns, "}};", 4) +
+           fmt::format(
+               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns}};\n",
+               actor.view->name);
+}
+
 std::string block(std::string text)
 {
     return text.empty() ? text : std::move(text) + "\n";
@@ -164,6 +177,10 @@ std::string actor_class_text(cpp::Actor const& actor)
     }
     if (std::string const fields = session_fields(actor.state); !fields.empty()) {
         open += "\n" + render("session.hpp.in", {{"fields", fields}});
+    }
+    if (actor.view) {
+        open += "\n" + list_text("auto janus_columns() const { return std::tie(",
+                                 actor.view->members, "); }", 4);
     }
     std::string functions;
     for (cpp::Function const& function : actor.functions) {
@@ -213,7 +230,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
             facts += "static constexpr bool durable = false;\n";
         }
     }
-    facts += post_traits(actor) + signature_traits(actor);
+    facts += post_traits(actor) + view_traits(actor) + signature_traits(actor);
     if (!actor.mailbox.empty()) {
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);

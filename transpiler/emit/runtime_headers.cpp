@@ -41,6 +41,7 @@ constexpr std::array headers{
            " Cache DeactivationReason OldState Persist Unknown activate deactivate grain "
            "GrainSchema grain_* key_in_namespace state_unchanged "},
     Header{"grain_ref.hpp", " GrainRef post_id "},
+    Header{"grain_view.hpp", " ColumnRole ColumnType GrainView ViewColumn "},
     Header{"group.hpp", " Group GroupEvent "},
     Header{"http.hpp", " Handling Http* http_* "},
     Header{"json.hpp", " Json* json_parse json_pretty json_stringify to_json "},
@@ -51,6 +52,7 @@ constexpr std::array headers{
     Header{"os_process.hpp", " OsOutput OsProcess os_process "},
     Header{"priority_queue.hpp", " PriorityQueue "},
     Header{"program.hpp", " NotSimulable first_value run_program "},
+    Header{"query.hpp", " Query grain_query "},
     Header{"registry.hpp", " DelayedMessage cancel demonitor link monitor register_name send_after "
                            "trap_exits unlink unregister_name whereis "},
     Header{"remote.hpp", " NodeChoice child_on pool_on spawn_on start_child_on "},

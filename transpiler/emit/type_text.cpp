@@ -113,6 +113,19 @@ std::string record_text(std::string const& name, std::string const& head, cpp::L
     return render("struct.hpp.in", values);
 }
 
+/// Returns the function through which a query reads and writes the fields of a row.
+std::string row_fields_text(cpp::DataType const& type)
+{
+    if (!type.is_row) {
+        return {};
+    }
+    std::vector<std::string> names;
+    for (cpp::Field const& field : type.fields) {
+        names.push_back(field.name);
+    }
+    return "\n" + list_text("auto janus_fields() { return std::tie(", names, "); }", 4);
+}
+
 std::vector<std::string> case_names(cpp::DataType const& type)
 {
     std::vector<std::string> names;
@@ -331,7 +344,8 @@ std::string type_text(cpp::DataType const& type)
         return record_text(type.name, type.template_head, type.doc, type.fields,
                            type.has_custom_equality
                                ? own_equality_text(type.name, type.fields)
-                               : equality_text(type.name, type.fields, type.defers_equality));
+                               : equality_text(type.name, type.fields, type.defers_equality),
+                           row_fields_text(type));
     case cpp::DataKind::sum:
         return sum_text(type);
     case cpp::DataKind::enumeration:

@@ -83,6 +83,7 @@ struct DataType {
     bool foreign = false;             // declared in C++, so only its `type_info` is generated
     bool has_custom_equality = false; // with `janus_equal`
     bool defers_equality = false;     // its fields can only be compared once all types are known
+    bool is_row = false;              // queries fill in its fields through `janus_fields`
 };
 
 /// A member of an `Impl`, spelled as code outside of every namespace sees it.
@@ -102,6 +103,13 @@ struct Impl {
     std::string template_head;
     std::string specialisation; // "janus::Impl<shapes::Shape, shapes::Disc>"
     std::vector<ImplMethod> methods;
+};
+
+/// The fields that a grain exposes to queries and to SQL.
+struct View {
+    std::string name;                 // of the SQL view, or empty
+    std::vector<std::string> columns; // the initialisers of `janus::ViewColumn`
+    std::vector<std::string> members; // the exposed members of the class, without the key
 };
 
 struct Actor {
@@ -148,6 +156,7 @@ struct Actor {
     std::string schema;           // JSON; empty unless it is a grain that stores something
     std::vector<std::string> former_names;
     std::string stored_name;
+    std::optional<View> view;
 };
 
 /// One entry of a supervisor's list, with its comments.

@@ -1,6 +1,7 @@
 #include "semantics/analyze.hpp"
 
 #include "semantics/analyse/atomic_turns.hpp"
+#include "semantics/analyse/backfilled_fields.hpp"
 #include "semantics/analyse/c_functions.hpp"
 #include "semantics/analyse/captures.hpp"
 #include "semantics/analyse/dropped_values.hpp"
@@ -31,6 +32,7 @@
 #include "semantics/check/supervisors.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/declare/annotation_places.hpp"
+#include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
@@ -376,6 +378,9 @@ std::unique_ptr<Program> Analysis::run()
         declare_module(environment_, declarations_, environment_.scopes[at], *inputs_[at].syntax,
                        inputs_[at].entry, named && environment_.options.tests);
     }
+    for (auto const& declared : declarations_.actors) {
+        declare_row(environment_, *declared.entity, *declared.syntax, *declared.scope);
+    }
     for (std::size_t at = 0; at < inputs_.size(); ++at) {
         select_names(environment_.scopes[at], inputs_[at]);
     }
@@ -397,6 +402,7 @@ std::unique_ptr<Program> Analysis::run()
     check_sent_values(*program_, environment_.diagnostics);
     check_posted_messages(*program_, environment_.diagnostics);
     check_atomic_turns(*program_, environment_.diagnostics);
+    check_backfilled_fields(*program_, environment_.diagnostics);
     check_outside_actors(*program_, environment_.diagnostics);
     check_c_functions(*program_, environment_.diagnostics);
     check_imported_methods(*program_, environment_.diagnostics);

@@ -93,6 +93,8 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
         return send(expression);
     case Intrinsic::ask:
         return ask(expression);
+    case Intrinsic::query:
+        return query(made);
     case Intrinsic::self_ref:
         return cpp::call(fmt::format("janus::self<{}>", module_.spell_class(*shape_.actor)), {});
     case Intrinsic::stop_self: {

@@ -28,6 +28,7 @@ private:
     cpp::Expr spawn(semantics::Expr& expression);
     cpp::Expr send(semantics::Expr& expression);
     cpp::Expr ask(semantics::Expr& expression);
+    cpp::Expr query(semantics::IntrinsicCall& made);
     cpp::Expr log(semantics::Expr& expression);
     cpp::Expr child(semantics::Expr& expression);
     cpp::Expr library_call(semantics::IntrinsicCall& made);

@@ -1,7 +1,9 @@
-// Lowers `send`, `post` and `ask`.
+// Lowers `send`, `post`, `ask` and queries.
 #include "lowering/bodies/intrinsic.hpp"
 
 #include "lowering/bodies/parts.hpp"
+
+#include <algorithm>
 
 #include <fmt/format.h>
 
@@ -72,6 +74,45 @@ cpp::Expr Intrinsics::ask(Expr& expression)
                                 fmt::format("janus::Asking<{}>", content),
                                 AwaitNames::of_request(name_hint(message)), expression.type,
                                 reply_value);
+}
+
+cpp::Expr Intrinsics::query(IntrinsicCall& made)
+{
+    // These members of `janus::Query` are in the order of the intrinsic's arguments.
+    static constexpr char const* members[] = {".equals",     ".from",  ".to",
+                                              ".descending", ".limit", ".after"};
+    ResultVariable const rows = parts_.calls.take_result_variable();
+    std::vector<Operand> written;
+    for (Expr* argument : made.arguments) {
+        if (argument) {
+            written.push_back(
+                {argument, argument->kind == ExprKind::integer ? use_pass : use_read});
+        }
+    }
+    std::ranges::sort(written, {}, [](Operand const& one) { return one.expression->span.begin; });
+    std::vector<cpp::Expr> const values = operands(written, OperandOrder::unspecified);
+    std::vector<cpp::Expr> initialisers;
+    for (std::size_t at = 0; at < made.arguments.size(); ++at) {
+        auto const given = std::ranges::find(written, made.arguments[at], &Operand::expression);
+        if (given != written.end()) {
+            initialisers.push_back(
+                cpp::binary("=", cpp::name(members[at]),
+                            values[static_cast<std::size_t>(given - written.begin())]));
+        }
+    }
+    auto const& fields = made.actor->row->fields;
+    auto const field = std::ranges::find(fields, made.text, &Field::name);
+    TypeRef const row = made.type->arguments[0]->arguments[0];
+    std::string const method = fmt::format("by_{}", made.text);
+    std::string const selection = names_.make(temporary_name(method, "query"));
+    std::string const type =
+        fmt::format("janus::Query<{}, {}>", module_.spell(field->type), module_.spell(row));
+    add(cpp::declare(type + " const", selection, cpp::construct("", std::move(initialisers))));
+    cpp::Expr task = cpp::call(
+        fmt::format("janus::grain_query<{}>", module_.spell(*made.actor, made.type_arguments)),
+        {cpp::name(std::to_string(field - fields.begin())), cpp::name(selection)});
+    return parts_.calls.awaited(std::move(task), "auto", AwaitNames::of_call(method), made.type,
+                                rows);
 }
 
 } // namespace janus::lowering

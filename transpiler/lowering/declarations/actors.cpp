@@ -9,6 +9,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/schema.hpp"
+#include "semantics/program/view.hpp"
 
 #include <algorithm>
 
@@ -360,6 +361,9 @@ private:
         // Reminders are stored with the state, even if there is no other state.
         made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder);
         post_traits();
+        if (actor_.row) {
+            made_.view = view();
+        }
         made_.revision = std::to_string(actor_.options.revision);
         if (actor_.options.persist_interval_ms) {
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
@@ -373,6 +377,22 @@ private:
         static constexpr std::string_view modes[] = {"", "interval", "deactivate", "manual",
                                                      "never"};
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];
+    }
+
+    cpp::View view() const
+    {
+        cpp::View made;
+        made.name = actor_.options.view;
+        for (ViewColumn const& column : view_columns(actor_)) {
+            made.columns.push_back(
+                fmt::format("{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}}}", column.name,
+                            column.type, column.role));
+        }
+        for (ExposedField const& column : actor_.columns) {
+            auto const field = std::ranges::find(actor_.state_locals, column.name, &Local::name);
+            made.members.push_back(module_.names.member(*field));
+        }
+        return made;
     }
 
     void post_traits()

@@ -53,6 +53,7 @@ public:
         cpp::DataType made = start(declared, declared.generics);
         made.kind = cpp::DataKind::structure;
         made.has_custom_equality = has_custom_equality(declared.methods);
+        made.is_row = declared.is_row;
         module_.hidden = field_names(module_, declared.fields);
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, module_.hidden));

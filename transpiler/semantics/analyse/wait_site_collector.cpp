@@ -21,6 +21,8 @@ std::string_view waiting_intrinsic(IntrinsicCall const& call)
     switch (call.intrinsic) {
     case Intrinsic::ask:
         return "`ask`";
+    case Intrinsic::query:
+        return "a query";
     case Intrinsic::start_supervisor:
         return "starting a supervisor";
     case Intrinsic::spawn_remote:

@@ -6,6 +6,7 @@ static bool waits_as_intrinsic(IntrinsicCall const& call)
 {
     switch (call.intrinsic) {
     case Intrinsic::ask:
+    case Intrinsic::query:
     case Intrinsic::start_supervisor:
     case Intrinsic::spawn_remote:
     case Intrinsic::start_child:

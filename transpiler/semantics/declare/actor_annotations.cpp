@@ -1,6 +1,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 
 #include "semantics/advice/option_words.hpp"
+#include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/declare/type_reader.hpp"
@@ -259,6 +260,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
             return wrong(annotation, "write `@idempotency(keep: 3600000)`");
         }
         actor_.options.key_retention_ms = positive_time(first, annotation.span);
+    } else if (name == "view") {
+        read_view_name(environment_, actor_, annotation);
     } else if (name == "evolve") {
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
             actor_.options.refuses_unknown = *at == 1;
@@ -284,9 +287,9 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
 void AnnotationReader::read(ast::Annotation const& annotation)
 {
     std::string_view const name = annotation.name.text;
-    static std::vector<std::string_view> const grains{"lifecycle", "persist", "revision",
-                                                      "evolve",    "name",    "was",
-                                                      "placement", "retry",   "idempotency"};
+    static std::vector<std::string_view> const grains{
+        "lifecycle", "persist",   "revision", "evolve",      "name",
+        "was",       "placement", "retry",    "idempotency", "view"};
     if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
     }
@@ -440,9 +443,10 @@ FieldAnnotations read_field_annotations(Environment& environment,
         } else if (name == "memory") {
             made.tag = read_memory_tag(environment, annotation);
         } else {
-            if (name != "was" && name != "tag") {
-                unknown_annotation(environment, annotation,
-                                   {"transient", "persist", "memory", "was", "tag"});
+            if (name != "was" && name != "tag" && !exposes_field(annotation)) {
+                unknown_annotation(
+                    environment, annotation,
+                    {"transient", "persist", "memory", "was", "tag", "index", "column"});
             }
             continue;
         }

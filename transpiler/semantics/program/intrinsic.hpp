@@ -15,11 +15,14 @@ enum class Intrinsic : std::uint8_t {
     start_supervisor, // arguments for `supervisor`; suspends
     grain_reference,  // the key of the grain `actor`
     activate_grain,   // the key of the grain `actor`
-    send,             // target, message; suspends if `in_loop`; `text` is "publish" for a group
-    try_send,         // target, message
-    post,             // a `GrainRef`, message
-    send_after,       // milliseconds, target, message
-    ask,              // target, case, timeout in milliseconds or null, [key]; suspends
+    /// Value, from, to, descending, limit, after, each of which may be null; suspends. Lists the
+    /// rows of the grain `actor` by its indexed field `text`.
+    query,
+    send,       // target, message; suspends if `in_loop`; `text` is "publish" for a group
+    try_send,   // target, message
+    post,       // a `GrainRef`, message
+    send_after, // milliseconds, target, message
+    ask,        // target, case, timeout in milliseconds or null, [key]; suspends
     self_ref,
     stop_self,    // [reason]
     cluster_idle, // suspends

@@ -65,6 +65,7 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::start_supervisor: return "start_supervisor";
     case Intrinsic::grain_reference: return "grain_reference";
     case Intrinsic::activate_grain: return "activate_grain";
+    case Intrinsic::query: return "query";
     case Intrinsic::send: return "send";
     case Intrinsic::post: return "post";
     case Intrinsic::try_send: return "try_send";

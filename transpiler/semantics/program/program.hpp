@@ -69,6 +69,7 @@ struct Struct : Entity {
     bool builtin = false;  // declared by the prelude for the runtime class `cpp_name`
     bool is_value = false; // a built-in whose copies are independent, unlike a handle's
     bool implied = false;  // created from a literal; its type parameters are implicit
+    bool is_row = false;   // declared by the compiler for the results of a grain's queries
 };
 
 struct Case {
@@ -268,6 +269,16 @@ struct ActorOptions {
     std::optional<std::int64_t> reductions; // from `@reductions`; loop iterations per turn
     /// From `@pledge`; forbidden abilities such as "net_connect".
     std::vector<std::string_view> pledges;
+    std::string_view view; // from `@view`; the name of the SQL view, or empty
+    Span view_span;
+};
+
+/// A stored field of a grain that `@index` or `@column` exposes to queries and to the SQL view.
+struct ExposedField {
+    std::string_view name;
+    Span span;
+    TypeRef type = nullptr;
+    bool is_indexed = false;
 };
 
 struct Actor : Entity {
@@ -297,6 +308,8 @@ struct Actor : Entity {
     TypeRef cache_value = nullptr;
     bool posts = false;         // calls `post`, or has the hook `on_returned`
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
+    std::vector<ExposedField> columns;
+    Struct* row = nullptr; // holds the key and the columns; null if the grain exposes no field
 
     /// Returns true for a grain that is stored even without fields, so that it can use posts.
     [[nodiscard]] bool needs_row_for_posts() const

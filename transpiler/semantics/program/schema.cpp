@@ -3,6 +3,7 @@
 #include "diagnostics/render.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
+#include "semantics/program/view.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -238,6 +239,21 @@ bool stores_something(Actor const& actor)
             !SchemaWriter().fields(actor.state, {}).empty());
 }
 
+/// Returns the member `view`, followed by a comma, or nothing if the grain exposes no field.
+std::string view_member(Actor const& grain)
+{
+    Texts columns;
+    for (ViewColumn const& column : view_columns(grain)) {
+        columns.push_back(
+            formed(column.name, {json_string(column.type), json_string(column.role)}));
+    }
+    if (columns.empty()) {
+        return {};
+    }
+    return fmt::format("\n  \"view\": {{\"name\": {}, \"columns\": [\n    {}]}},",
+                       json_string(grain.options.view), fmt::join(columns, ",\n    "));
+}
+
 /// `more` holds further members of the JSON object, each followed by a comma.
 std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_view more)
 {
@@ -258,13 +274,13 @@ std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_v
     return fmt::format(R"({{
   "name": {}, "was": {}, "revision": {}, "migrates": {},
   "key": {},
-  "state": ["struct"{}{}],{}
+  "state": ["struct"{}{}],{}{}
   "types": {{{}}}
 }})",
                        json_string(actor.options.stored_name), json_array(older),
                        actor.options.revision, json_array(migrates), formed("tuple", key),
-                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "), more,
-                       fmt::join(types, ","));
+                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
+                       view_member(actor), more, fmt::join(types, ","));
 }
 
 } // namespace

@@ -2,7 +2,8 @@
 //! `janusc schema` and `janusc state`.
 //!
 //!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
-//!               stores: bool, messages: ["actor", protocol…], session: type, types}
+//!               stores: bool, messages: ["actor", protocol…], session: type, types,
+//!               view: {name, columns: [[name, column type, role]…]}}
 //!   type     = "i64" | "String" | … | a key of `types`
 //!            | ["option" | "list" | "set" | "map" | "reply", element] | ["array", element, length]
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]

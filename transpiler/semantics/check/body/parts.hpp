@@ -29,6 +29,7 @@
 #include "semantics/check/messages/group_calls.hpp"
 #include "semantics/check/messages/messages.hpp"
 #include "semantics/check/messages/own_actor.hpp"
+#include "semantics/check/messages/queries.hpp"
 #include "semantics/check/messages/receives.hpp"
 #include "semantics/check/messages/spawning.hpp"
 #include "semantics/check/messages/supervisor_calls.hpp"
@@ -92,6 +93,7 @@ struct Parts {
     Receives receives{body, *this};
     SupervisorCalls supervisor_calls{body, *this};
     GroupCalls group_calls{body, *this};
+    Queries queries{body, *this};
 
     Tasks tasks{body, *this};
     Channels channels{body, *this};

@@ -55,6 +55,9 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
             return parts_.spawning.grain_reference(named, expression.arguments, expression.span,
                                                    false);
         }
+        if (Expr* made = parts_.queries.query(actor, expression, name)) {
+            return made;
+        }
         if (actor.grain && actor.parameters.empty()) {
             Expr* only = parts_.spawning.grain_reference(named, {}, name.span, false);
             return call_method(only, name, {only, expression.arguments, expression.span}, nullptr);

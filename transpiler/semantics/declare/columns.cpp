@@ -1,0 +1,295 @@
+#include "semantics/declare/columns.hpp"
+
+#include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/declarations.hpp"
+#include "semantics/program/view.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+namespace janus::semantics {
+
+namespace {
+
+// PostgreSQL silently cuts longer names, which could make two of them equal.
+constexpr std::size_t max_sql_name_bytes = 63;
+
+// These tables and indexes of an SQLite store lack the prefix `janus_`.
+constexpr std::string_view store_tables[] = {"grains",  "claims",     "pieces",   "processes",
+                                             "members", "heartbeats", "reminders"};
+
+ast::Annotation const* exposing_annotation(ast::ActorMember const& member)
+{
+    if (!member.state) {
+        return nullptr;
+    }
+    auto const found = std::ranges::find_if(member.state->annotations, exposes_field);
+    return found == member.state->annotations.end() ? nullptr : &*found;
+}
+
+/// Returns a span that points at a name without covering it. The comments around the name then
+/// stay with its declaration, and do not move to the row in the generated code.
+Span start_of(Span name)
+{
+    name.end = name.begin;
+    return name;
+}
+
+class ColumnResolver {
+public:
+    ColumnResolver(Environment& environment, Actor& actor, TypeContext const& context)
+        : environment_(environment), actor_(actor), context_(context)
+    {}
+
+    void run(ast::Actor const& syntax)
+    {
+        ast::Annotation const* first = nullptr;
+        for (ast::ActorMember const& member : syntax.members) {
+            if (ast::Annotation const* const annotation = exposing_annotation(member)) {
+                first = first ? first : annotation;
+                field(*member.state, *annotation);
+            }
+        }
+        if (!first && !actor_.options.view.empty()) {
+            refuse(actor_.options.view_span, "this view would show no field",
+                   "write `@index` or `@column` before each field that the view should show");
+        }
+        if (first && actor_.grain) {
+            check_grain(*first);
+            fill_row();
+        }
+    }
+
+private:
+    void refuse(Span span, std::string message, std::string help)
+    {
+        environment_.report(
+            Diagnostic{Code::P0010, span, std::move(message)}.suggest(std::move(help)));
+    }
+
+    void check_annotations(ast::StateField const& syntax, ast::Annotation const& first)
+    {
+        for (ast::Annotation const& annotation : syntax.annotations) {
+            if (exposes_field(annotation) && &annotation != &first) {
+                refuse(annotation.span,
+                       fmt::format("this field already has `@{}`", first.name.text),
+                       "keep only one annotation; a field with `@index` is a column too");
+            }
+        }
+        if (!first.arguments.empty()) {
+            environment_.report(
+                Diagnostic{Code::S2001, first.span,
+                           fmt::format("`@{}` takes no arguments", first.name.text)}
+                    .suggest("remove them; to make a value unique, use it as the key of a grain"));
+        }
+    }
+
+    void field(ast::StateField const& syntax, ast::Annotation const& annotation)
+    {
+        std::string_view const word = annotation.name.text;
+        if (!actor_.grain) {
+            return refuse(annotation.span, fmt::format("`@{}` can only be used in a grain", word),
+                          fmt::format("declare `grain {}`", actor_.name));
+        }
+        check_annotations(syntax, annotation);
+        auto const* const var = ast::get_if<ast::Var>(syntax.statement);
+        if (!var) {
+            return refuse(
+                annotation.span,
+                fmt::format("`@{}` needs a stored field, but a `let` is not stored", word),
+                "declare it with `var`");
+        }
+        MemoryTag tag = MemoryTag::none;
+        ExposedField column{var->name.text, var->name.span, environment_.error_type(),
+                            word == "index"};
+        if (var->type) {
+            column.type = TypeReader{environment_, context_}.read_tagged(var->type, tag);
+        } else {
+            environment_.report(
+                Diagnostic{Code::S2002, column.span,
+                           fmt::format("a field with `@{}` needs a written type", word)}
+                    .suggest(fmt::format("write it as in `var {}: i64`", column.name)));
+        }
+        FieldAnnotations const storage =
+            read_field_annotations(environment_, syntax.annotations, tag);
+        if (storage.tag != MemoryTag::none ||
+            (!storage.persists && actor_.options.memory != MemoryTag::none)) {
+            refuse(annotation.span,
+                   fmt::format("`@{}` needs a stored field, but `{}` is not stored", word,
+                               column.name),
+                   storage.tag == MemoryTag::none
+                       ? "write `@persist` before the field, to exempt it from `@memory`"
+                       : "remove its `@transient` or its memory tag");
+        }
+        if (column.type->kind != TypeKind::error && !is_column_type(column.type)) {
+            environment_.report(
+                Diagnostic{Code::S2001, var->type->span,
+                           fmt::format("a field of type `{}` cannot have `@{}`",
+                                       to_string(column.type), word)}
+                    .note("a column holds a number of up to 64 bits, a `bool`, a `String`, a "
+                          "`Timestamp`, an enum without fields, or an option of one of these")
+                    .suggest("keep the value that you search by in a field of its own"));
+        }
+        actor_.columns.push_back(column);
+    }
+
+    void check_grain(ast::Annotation const& first)
+    {
+        std::string_view const word = first.name.text;
+        if (actor_.options.persist == Persist::never) {
+            refuse(first.span,
+                   fmt::format("`@{}` needs a stored field, but `{}` has `@persist(.none)`", word,
+                               actor_.name),
+                   "remove `@persist(.none)`; queries and views read only the store");
+        } else if (!actor_.generics.empty()) {
+            refuse(first.span, fmt::format("`@{}` is not available in a generic grain", word),
+                   "declare a grain without type parameters for each type that you query");
+        } else if (!actor_.options.former_names.empty()) {
+            refuse(first.span,
+                   fmt::format("`@{}` is not available in a grain with `@was`, because its states "
+                               "are stored under two names",
+                               word),
+                   fmt::format("if no state has the new name yet, replace `@was` with "
+                               "`@name(\"{}\")`",
+                               actor_.options.former_names.front()));
+        } else if (word == "column" && actor_.options.view_span.empty() &&
+                   std::ranges::none_of(actor_.columns, &ExposedField::is_indexed)) {
+            refuse(
+                first.span,
+                fmt::format("nothing can read this column, because `{}` has no index and no view",
+                            actor_.name),
+                "write `@index` instead, or write `@view(\"name\")` before the grain");
+        }
+    }
+
+    void fill_row()
+    {
+        for (Local const* const part : actor_.parameters) {
+            add_to_row(part->name, part->span, part->type);
+        }
+        for (ExposedField const& column : actor_.columns) {
+            add_to_row(column.name, column.span, column.type);
+        }
+    }
+
+    void add_to_row(std::string_view name, Span span, TypeRef type)
+    {
+        auto const lower = [](unsigned char letter) { return std::tolower(letter); };
+        for (Field const& earlier : actor_.row->fields) {
+            if (std::ranges::equal(earlier.name, name, {}, lower, lower)) {
+                return environment_.report(
+                    Diagnostic{Code::S0008, span,
+                               fmt::format("`{}` has two columns named `{}`", actor_.name, name)}
+                        .at(earlier.span, "the other column is declared here")
+                        .suggest("rename one of them; SQL ignores the case of letters"));
+            }
+        }
+        if (name.size() > max_sql_name_bytes) {
+            refuse(span, "this name is too long for a column",
+                   fmt::format("choose a name of at most {} bytes", max_sql_name_bytes));
+        }
+        actor_.row->fields.push_back({name, start_of(span), type});
+    }
+
+    Environment& environment_;
+    Actor& actor_;
+    TypeContext const& context_;
+};
+
+bool is_plain_sql_name(std::string_view name)
+{
+    return !name.empty() && name.size() <= max_sql_name_bytes && name[0] >= 'a' &&
+           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == name.npos;
+}
+
+} // namespace
+
+bool exposes_field(ast::Annotation const& annotation)
+{
+    return annotation.name.text == "index" || annotation.name.text == "column";
+}
+
+void declare_row(Environment& environment, Actor& grain, ast::Actor const& syntax,
+                 ModuleScope& scope)
+{
+    if (!grain.grain || std::ranges::none_of(syntax.members, exposing_annotation)) {
+        return;
+    }
+    Struct& row = environment.program.structs.emplace_back();
+    row.name = environment.keep(fmt::format("{}Row", grain.name));
+    row.span = grain.span;
+    row.declaration = start_of(grain.span);
+    row.module = grain.module;
+    row.visible = grain.visible;
+    row.is_row = true;
+    grain.row = &row;
+    if (Symbol const other = scope.find_own(row.name)) {
+        environment.report(
+            Diagnostic{Code::S0008, other.span,
+                       fmt::format("`{}` is the name of the rows of `{}`", row.name, grain.name)}
+                .at(grain.span, "this grain has a field with `@index` or `@column`")
+                .suggest("choose another name"));
+        return;
+    }
+    Symbol symbol;
+    symbol.kind = SymbolKind::structure;
+    symbol.structure = &row;
+    symbol.span = row.span;
+    symbol.visible = row.visible;
+    scope.names.emplace(row.name, symbol);
+    Declaration declaration;
+    declaration.kind = Declaration::Kind::structure;
+    declaration.structure = &row;
+    grain.module->declarations.push_back(declaration);
+}
+
+void read_view_name(Environment& environment, Actor& grain, ast::Annotation const& annotation)
+{
+    auto const refuse = [&](std::string message, std::string help) {
+        environment.report(
+            Diagnostic{Code::S2001, annotation.span, std::move(message)}.suggest(std::move(help)));
+    };
+    if (!grain.options.view_span.empty()) {
+        return refuse("this grain already has a view", "keep only one `@view`");
+    }
+    grain.options.view_span = annotation.span;
+    std::string_view const name = annotation_text(&annotation);
+    if (annotation.arguments.size() != 1 || annotation.arguments[0].name || name.empty()) {
+        return refuse("invalid arguments for `@view`", "write `@view(\"accounts\")`");
+    }
+    if (!is_plain_sql_name(name)) {
+        return refuse(fmt::format("`{}` is not a valid name for a view", name),
+                      fmt::format("use at most {} of the characters a-z, 0-9 and _, and begin "
+                                  "with a letter",
+                                  max_sql_name_bytes));
+    }
+    for (std::string_view const prefix : {"janus_", "pg_", "sqlite_"}) {
+        if (name.starts_with(prefix)) {
+            return refuse(fmt::format("names that begin with `{}` are reserved", prefix),
+                          "choose another name for the view");
+        }
+    }
+    if (std::ranges::count(store_tables, name) != 0) {
+        return refuse(fmt::format("the store has a table named `{}`", name),
+                      "choose another name for the view");
+    }
+    for (Actor const& other : environment.program.actors) {
+        if (other.options.view == name) {
+            return environment.report(Diagnostic{
+                Code::S0008, annotation.span, fmt::format("the view `{}` is declared twice", name)}
+                                          .at(other.options.view_span, "first declared here")
+                                          .suggest("give each grain a view of its own"));
+        }
+    }
+    grain.options.view = name;
+}
+
+void resolve_columns(Environment& environment, Actor& actor, ast::Actor const& syntax,
+                     TypeContext const& context)
+{
+    ColumnResolver{environment, actor, context}.run(syntax);
+}
+
+} // namespace janus::semantics

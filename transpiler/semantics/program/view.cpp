@@ -1,0 +1,59 @@
+#include "semantics/program/view.hpp"
+
+#include "semantics/program/value_parts.hpp"
+
+namespace janus::semantics {
+
+namespace {
+
+constexpr std::string_view opaque_column = "opaque";
+
+std::string_view column_type_of(TypeRef declared)
+{
+    TypeRef const type = without_option(declared);
+    if (is_integer(type) && integer_bits(type) <= 64) {
+        return integer_bits(type) == 64 && !is_signed_integer(type) ? "u64" : "integer";
+    }
+    if (is_float(type)) {
+        return "real";
+    }
+    if (type->kind == TypeKind::boolean) {
+        return "boolean";
+    }
+    bool const is_enum =
+        type->kind == TypeKind::variants && type->variants->payload_free && !is_flags(type);
+    if (is_enum || is_library_type(type, {"String"})) {
+        return "text";
+    }
+    return is_library_type(type, {"Timestamp"}) ? "timestamp" : opaque_column;
+}
+
+} // namespace
+
+TypeRef without_option(TypeRef type)
+{
+    return type->kind == TypeKind::option ? type->arguments[0] : type;
+}
+
+bool is_column_type(TypeRef type)
+{
+    return column_type_of(type) != opaque_column;
+}
+
+std::vector<ViewColumn> view_columns(Actor const& grain)
+{
+    std::vector<ViewColumn> columns;
+    if (grain.columns.empty()) {
+        return columns;
+    }
+    for (Local const* const part : grain.parameters) {
+        columns.push_back({part->name, column_type_of(part->type), "key"});
+    }
+    for (ExposedField const& field : grain.columns) {
+        columns.push_back(
+            {field.name, column_type_of(field.type), field.is_indexed ? "indexed" : "plain"});
+    }
+    return columns;
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,26 @@
+//! Describes the columns that a grain exposes, in the terms of the runtime's `grain_view.hpp`.
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+#include <string_view>
+#include <vector>
+
+namespace janus::semantics {
+
+struct ViewColumn {
+    std::string_view name;
+    std::string_view type; // the name of a `janus::ColumnType`
+    std::string_view role; // the name of a `janus::ColumnRole`
+};
+
+/// Returns `T` for `?T`, and any other type unchanged.
+TypeRef without_option(TypeRef type);
+
+/// Returns whether a field of this type may have `@index` or `@column`.
+bool is_column_type(TypeRef type);
+
+/// Returns the parts of the key followed by the exposed fields, or nothing if no field is exposed.
+std::vector<ViewColumn> view_columns(Actor const& grain);
+
+} // namespace janus::semantics
