@@ -11,7 +11,7 @@
 namespace janus::lowering {
 namespace {
 
-constexpr std::array<std::string_view, 119> owned_names{
+constexpr std::array<std::string_view, 121> owned_names{
     // C++
     "alignas",
     "alignof",
@@ -113,6 +113,8 @@ constexpr std::array<std::string_view, 119> owned_names{
     "main",
     "std",
     "janus",
+    "janus_columns",
+    "janus_fields",
     "boost",
     "fmt",
     // macros
