@@ -1,8 +1,9 @@
-// janus-state implements `janusc state`, `cluster`, `cert` and `schema diff`. It is a separate
+// janus-state implements `janusc state`, `cluster`, `cert` and most of `schema`. It is a separate
 // program because the transpiler does not link the runtime. janusc parses the options and runs:
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
 //   janus-state text|json diff OLD.json NEW.json
+//   janus-state text|json sql ENGINE SCHEMAS.json
 //   janus-state text cert CLUSTER FOLDER
 
 #include <algorithm>
@@ -14,6 +15,7 @@
 
 #include "commands.hpp"
 #include "schema_diff.hpp"
+#include "schema_view.hpp"
 
 namespace janus::tool {
 
@@ -76,6 +78,10 @@ int run(std::span<std::string const> words)
 {
     if (words.size() == 4 && words[1] == "diff") {
         return diff(words[2], words[3], words[0] == "json");
+    }
+    if (words.size() == 4 && words[1] == "sql") {
+        print_view_scripts(schemas_in(words[3]), words[2], words[0] == "json");
+        return 0;
     }
     if (words.size() == 4 && words[1] == "cert") {
         return make_certificates(words[2], words[3]);

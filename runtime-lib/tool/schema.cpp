@@ -122,11 +122,13 @@ std::vector<Member> const& Type::members() const
         static json::value const no_fields = json::array(1, "struct");
         std::size_t const parts = one.as_array().size();
         bool const is_value = one.at(1).is_number();
+        std::string const stored_name = string_of(one.at(parts > 2 ? 2 : 0));
         members_.push_back({string_of(one.at(0)),
-                            detail::field_tag(string_of(one.at(parts > 2 ? 2 : 0))),
+                            detail::field_tag(stored_name),
                             {is_value ? no_fields : one.at(1), *types_, is_in_key_},
                             is_value ? one.at(1).as_int64() : 0,
-                            parts > 3});
+                            parts > 3,
+                            stored_name});
     }
     return members_;
 }

@@ -77,6 +77,7 @@ struct Member {
     Type type;               // a struct without fields for a case of an enum or flags
     std::int64_t number = 0; // the value of a case of an enum or flags
     bool has_default = false;
+    std::string stored_name = {}; // the name or the "#TAG" that `tag` is derived from
 };
 
 struct Protocol {

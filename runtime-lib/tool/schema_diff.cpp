@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "message_diff.hpp"
+#include "schema_view.hpp"
 
 namespace janus::tool {
 
@@ -296,6 +297,7 @@ std::vector<Difference> differences(json::array const& older, json::array const&
         compare_keys(before, now, all);
         if (before.stores()) {
             compare_states(before, now, all);
+            compare_views(before, now, all);
         }
         if (before.has_session()) {
             compare_sessions(before, now, all);

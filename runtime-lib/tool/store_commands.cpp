@@ -5,10 +5,13 @@
 
 #include <fstream>
 #include <iostream>
+#include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "grain/schemas.hpp"
+#include "schema_view.hpp"
 #include "state_json.hpp"
 #include "store/checksum.hpp"
 
@@ -17,6 +20,15 @@ namespace janus::tool {
 namespace {
 
 using Keys = OpenStore::Keys;
+
+void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
+                   std::string const& problem)
+{
+    json::value const parts = json_of_key(command.store.schema_of(key.type), key.key);
+    report << (command.as_json ? text_of({{"type", key.type}, {"key", parts}, {"problem", problem}})
+                               : fmt::format("{} {}: {}", key.type, text_of(parts), problem))
+           << '\n';
+}
 
 // Visits the intact rows, reports the damaged ones to `report`, and returns how many are damaged.
 std::size_t for_each_row(Command const& command, std::ostream& report,
@@ -28,13 +40,7 @@ std::size_t for_each_row(Command const& command, std::ostream& report,
         for (LoadResult const& found : command.store.read(keys)) {
             if (found.status != StoreStatus::done) {
                 ++damaged;
-                json::value const parts = json_of_key(command.store.schema_of(key->type), key->key);
-                report << (command.as_json ? text_of({{"type", key->type},
-                                                      {"key", parts},
-                                                      {"problem", found.failure.text}})
-                                           : fmt::format("{} {}: {}", key->type, text_of(parts),
-                                                         found.failure.text))
-                       << '\n';
+                report_damage(command, report, *key, found.failure.text);
             } else if (found.row.has_state) { // a row without state was erased after the listing
                 visit(*key, found.row);
             }
@@ -111,11 +117,28 @@ int verify(Command const& command)
 {
     std::size_t intact = 0;
     std::size_t unverified = 0; // stored before there were checksums
-    std::size_t const damaged =
-        for_each_row(command, std::cout, [&](StoreKey const& key, StoreRow const& row) {
-            (row.checksum != 0 ? intact : unverified) +=
-                detail::is_runtime_row_type(key.type) ? 0U : 1U;
-        });
+    std::size_t stale = 0;
+    std::map<std::string, SchemaView> views;
+    auto const check = [&](StoreKey const& key, StoreRow const& row) {
+        if (detail::is_runtime_row_type(key.type)) {
+            return;
+        }
+        if (!views.contains(key.type)) {
+            views.try_emplace(key.type, command.store.schema_of(key.type));
+        }
+        auto const columns = views.at(key.type).find_stale_columns(key, row);
+        if (columns.empty()) {
+            ++(row.checksum != 0 ? intact : unverified);
+            return;
+        }
+        ++stale;
+        report_damage(command, std::cout, key,
+                      fmt::format("queries see a wrong value for `{}`; `set` any field to have the "
+                                  "columns computed again",
+                                  fmt::join(columns, "`, `")));
+    };
+    std::size_t const unreadable = for_each_row(command, std::cout, check);
+    std::size_t const damaged = unreadable + stale;
     print_counts(command, {{"intact", intact}, {"unverified", unverified}, {"damaged", damaged}});
     return damaged == 0 ? 0 : 1;
 }

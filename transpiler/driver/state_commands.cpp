@@ -48,6 +48,29 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
     return !out.fail();
 }
 
+/// Returns the path of a file with the schemas of a program, or an empty string after an error. The
+/// file is anonymous, so that it survives the exec of janus-state and needs no cleanup.
+std::string schema_file(CommandLine const& line, Words const& files)
+{
+    int const held = platform::open_anonymous_file();
+    std::string path = platform::path_of_descriptor(held);
+    if (std::ofstream out{path}; !write_schemas(line, files, out)) {
+        return {};
+    }
+    ::lseek(held, 0, SEEK_SET); // on macOS, reopening the path shares this file position
+    return path;
+}
+
+int print_sql(CommandLine const& line)
+{
+    Words const& words = line.operands;
+    if (words.size() < 2 || (words[0] != "sqlite" && words[0] != "postgresql")) {
+        return fail("usage: janusc schema sql sqlite|postgresql FILE...");
+    }
+    std::string const path = schema_file(line, Words(words.begin() + 1, words.end()));
+    return path.empty() ? 2 : exec_tool(line, {words[0], path});
+}
+
 } // namespace
 
 int state_command(CommandLine const& line)
@@ -63,6 +86,9 @@ int schema_command(CommandLine const& line)
     if (line.action == "show" && !line.operands.empty()) {
         return write_schemas(line, line.operands, std::cout) ? 0 : 2;
     }
+    if (line.action == "sql") {
+        return print_sql(line);
+    }
     if (line.operands.size() != 2) {
         return fail("usage: janusc schema show FILE..., or janusc schema diff OLD NEW");
     }
@@ -71,14 +97,10 @@ int schema_command(CommandLine const& line)
         if (!file.ends_with(".jan")) {
             continue;
         }
-        // An anonymous file survives the exec of janus-state and needs no cleanup.
-        int const held = platform::open_anonymous_file();
-        std::string const path = platform::path_of_descriptor(held);
-        if (std::ofstream out{path}; !write_schemas(line, {file}, out)) {
+        file = schema_file(line, {file});
+        if (file.empty()) {
             return 2;
         }
-        ::lseek(held, 0, SEEK_SET); // on macOS, reopening the path shares this file position
-        file = path;
     }
     return exec_tool(line, files);
 }

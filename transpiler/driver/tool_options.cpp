@@ -57,7 +57,7 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
         "  outbox return TYPE KEY... NUMBER     makes the receiver return a post\n"
         "  dead ls [TYPE]              lists the returned posts that no hook has taken\n"
         "  dead retry|drop TYPE KEY... NUMBER   posts such a dead letter again, or deletes it\n"
-        "  verify                      reads all states and compares their checksums\n"
+        "  verify                      checks the checksums and columns of all states\n"
         "  dump > FILE                 writes a backup, even while programs run\n"
         "  restore FILE                adds the states that the store lacks\n\n"
         "Exit codes: 0 success, 1 some states are damaged, 2 the command failed.");
@@ -125,15 +125,17 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
         add_tool(app, "schema", "Show what grains store, or what a new version would lose",
-                 {"show", "diff"}, line, format);
+                 {"show", "diff", "sql"}, line, format);
     command.callback([&line] { line.command = Command::schema; });
     command.add_option("--module-root", line.options.load.module_root, "As for compile")
         ->type_name("DIR");
     command.add_option("-I", line.options.load.include_folders, "As for compile")
         ->allow_extra_args(false)
         ->type_name("DIR");
-    command.footer("  show FILE...   prints the schemas of a program as JSON\n"
-                   "  diff OLD NEW   compares two Janus files, or two such JSON files\n\n"
+    command.footer("  show FILE...        prints the schemas of a program as JSON\n"
+                   "  diff OLD NEW        compares two Janus files, or two such JSON files\n"
+                   "  sql ENGINE FILE...  prints the statements that create the indexes and\n"
+                   "                      views of a program; ENGINE is sqlite or postgresql\n\n"
                    "Exit codes: 0 success, 1 data would be lost, 2 the command failed.");
 }
 

@@ -1,0 +1,189 @@
+#include "schema_view.hpp"
+
+#include <algorithm>
+#include <iostream>
+
+#include <fmt/format.h>
+
+#include "commands.hpp"
+#include "state_json.hpp"
+#include "store/view/columns.hpp"
+#include "store/view/view_script.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using detail::ColumnValue;
+
+// These are in the order of `ColumnType` and `ColumnRole`.
+constexpr std::string_view column_types[] = {"boolean", "integer",   "u64",   "real",
+                                             "text",    "timestamp", "opaque"};
+constexpr std::string_view column_roles[] = {"key", "plain", "indexed"};
+
+template <class Enum>
+Enum enum_named(std::span<std::string_view const> names, json::value const& name)
+{
+    auto const found = std::ranges::find(names, std::string_view(name.as_string()));
+    if (found == names.end()) {
+        throw Problem(fmt::format(
+            "the schema has a column of the unknown kind {}; use a newer janusc", text_of(name)));
+    }
+    return static_cast<Enum>(found - names.begin());
+}
+
+// Converts a decoded field to the value of its column. Returns nothing if the field has another
+// type than the schema says, or is a case that the schema lacks.
+std::optional<ColumnValue> column_value_of(ColumnType column, Type const& declared,
+                                           json::value const& value)
+{
+    Type const type = declared.form() == "option" ? declared.element() : declared;
+    bool const is_not_finite = column == ColumnType::real && value.is_string();
+    if (value.is_null() || is_not_finite) {
+        return ColumnValue();
+    }
+    if (column == ColumnType::boolean && value.is_bool()) {
+        return value.get_bool();
+    }
+    if (column == ColumnType::real && value.is_double()) {
+        return value.get_double();
+    }
+    if (column == ColumnType::u64 &&
+        (value.is_uint64() || (value.is_int64() && value.get_int64() >= 0))) {
+        return value.to_number<std::uint64_t>();
+    }
+    if ((column == ColumnType::integer || column == ColumnType::timestamp) && value.is_int64()) {
+        return value.get_int64();
+    }
+    if (column != ColumnType::text || !value.is_string()) {
+        return std::nullopt;
+    }
+    if (type.form() != "enum") {
+        return string_of(value);
+    }
+    Member const* const held = member_named(type, value.get_string());
+    return held != nullptr ? std::optional<ColumnValue>(held->stored_name) : std::nullopt;
+}
+
+ViewColumn const* column_named(GrainView const& view, std::string_view name)
+{
+    auto const found = std::ranges::find(view.columns, name, &ViewColumn::name);
+    return found == view.columns.end() ? nullptr : &*found;
+}
+
+} // namespace
+
+SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
+{
+    json::value const* const view =
+        schema_.facts.is_null() ? nullptr : schema_.facts.as_object().if_contains("view");
+    if (view == nullptr) {
+        return;
+    }
+    for (json::value const& column : view->at("columns").as_array()) {
+        columns_.push_back({column.at(0).as_string(),
+                            enum_named<ColumnType>(column_types, column.at(1)),
+                            enum_named<ColumnRole>(column_roles, column.at(2))});
+    }
+    view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
+             static_cast<std::uint32_t>(schema_.revision()), columns_};
+}
+
+std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,
+                                                             StoreRow const& row) const
+{
+    if (columns_.empty() || row.revision != view_.revision) {
+        return {};
+    }
+    Type const key_type = schema_.key();
+    Type const state_type = schema_.state();
+    json::value const parts = json_of_key(schema_, key.key);
+    json::value state;
+    try {
+        state = json_of_record(state_type, row.bytes);
+    } catch (Problem const&) {
+        return {}; // A version with another schema has written the row.
+    }
+    bool const has_key = parts.is_array() && parts.get_array().size() == key_type.members().size();
+    detail::ColumnValues values;
+    std::vector<std::string_view> skipped;
+    for (ViewColumn const& column : columns_) {
+        std::size_t const at = values.size();
+        json::value const* const field = state.as_object().if_contains(column.name);
+        std::optional<ColumnValue> value;
+        if (column.role == ColumnRole::key && has_key) {
+            value = column_value_of(column.type, key_type.members()[at].type, parts.at(at));
+        } else if (column.role != ColumnRole::key && field != nullptr) {
+            value =
+                column_value_of(column.type, member_named(state_type, column.name)->type, *field);
+        }
+        if (!value) {
+            skipped.push_back(column.name);
+        }
+        values.push_back(value.value_or(ColumnValue()));
+    }
+    std::vector<std::string_view> stale = detail::find_stale_columns(view_, values, row.columns);
+    std::erase_if(stale,
+                  [&](std::string_view name) { return std::ranges::count(skipped, name) != 0; });
+    return stale;
+}
+
+void compare_views(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    SchemaView const older(before);
+    SchemaView const newer(now);
+    auto const note = [&](ViewColumn const& column, std::string text) {
+        all.push_back({false, fmt::format("{}.{}", now.name(), column.name), std::move(text)});
+    };
+    for (ViewColumn const& column : newer.view().columns) {
+        ViewColumn const* const earlier = column_named(older.view(), column.name);
+        bool const is_kept = earlier != nullptr && earlier->role == column.role &&
+                             earlier->type == column.type && before.revision() == now.revision();
+        if (column.role == ColumnRole::indexed && !is_kept) {
+            note(column, fmt::format("gets a new index; `by_{}` fails with NotReady until all "
+                                     "stored grains are in it",
+                                     column.name));
+        }
+    }
+    bool const keeps_view = older.view().name == newer.view().name;
+    for (ViewColumn const& column : older.view().columns) {
+        ViewColumn const* const later = column_named(newer.view(), column.name);
+        if (column.role == ColumnRole::indexed &&
+            (later == nullptr || later->role != column.role)) {
+            note(column,
+                 fmt::format("loses its index; `by_{}` may fail on old nodes during the upgrade",
+                             column.name));
+        }
+        if (later == nullptr && keeps_view && !older.view().name.empty()) {
+            note(column, fmt::format("is no longer in the view `{}`", older.view().name));
+        }
+    }
+    if (!keeps_view && !older.view().name.empty()) {
+        all.push_back({false, now.name(),
+                       fmt::format("no longer has the view `{}`; check the reports that read it",
+                                   older.view().name)});
+    }
+}
+
+void print_view_scripts(json::array const& schemas, std::string_view engine, bool as_json)
+{
+    using detail::SqlEngine;
+    for (json::value const& facts : schemas) {
+        SchemaView const exposed(Schema{facts});
+        GrainView const& view = exposed.view();
+        if (view.columns.empty()) {
+            continue;
+        }
+        if (!as_json) {
+            std::cout << "-- " << view.type << '\n';
+        }
+        for (std::string const& statement : detail::view_script(
+                 view, engine == "sqlite" ? SqlEngine::sqlite : SqlEngine::postgresql)) {
+            std::cout << (as_json ? text_of({{"type", view.type}, {"sql", statement}})
+                                  : statement + ';')
+                      << '\n';
+        }
+    }
+}
+
+} // namespace janus::tool
