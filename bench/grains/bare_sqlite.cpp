@@ -90,9 +90,10 @@ void grow(sqlite3* database, std::string const& count)
     run(database,
         ("PRAGMA journal_mode=OFF; WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT " +
          count +
-         ") INSERT INTO grains SELECT type, CAST(1000000000 + i AS BLOB), etag, epoch, owner, "
-         "write_id,"
-         " revision, stored_at, bytes, checksum, 0"
+         ") INSERT INTO grains"
+         " (type, key, etag, epoch, owner, write_id, revision, stored_at, bytes, checksum)"
+         " SELECT type, CAST(1000000000 + i AS BLOB), etag, epoch, owner, write_id,"
+         " revision, stored_at, bytes, checksum"
          " FROM (SELECT * FROM grains WHERE type = 'grains.Tally' LIMIT 1), n")
             .c_str());
 }
