@@ -1,0 +1,132 @@
+#!/usr/bin/env bash
+# Measures what `@index` costs a turn, and how long a query takes for a page of 100 rows out of ten
+# million grains, on SQLite and on PostgreSQL. Ten million grains need about 7 GB in /var/tmp.
+#   queries.sh BUILD [--rounds N] [--json FILE] [--grains N]
+set -euo pipefail
+
+here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
+source "$here/../workloads.sh"
+build=$1 grains=10000000 options=()
+shift
+while (($# > 0)); do
+    if [[ $1 == --grains ]]; then grains=${2:-} && shift; else options+=("$1"); fi
+    shift || break
+done
+[[ $grains =~ ^[1-9][0-9]{3,7}$ ]] ||
+    { echo "bench: --grains takes a number from 1000 to 99999999" >&2 && exit 2; }
+read_comparison --with-json "$build" --rounds 3 "${options[@]}"
+janusc="${builds[now]}/bin/janusc"
+cities=$((grains / 1000))
+
+work="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)"
+postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$server" "${@:2}"; }
+trap 'postgresql kill >/dev/null || true; rm -rf "$work" "$server"' EXIT
+cd "$work"
+
+sed -E -e '/ \/\/indexed$/d' -e 's/@(index|column) //' "$here/queries.jan" >queries.jan
+"$janusc" build queries.jan -o plain
+"$janusc" build "$here/queries.jan" -o indexed
+
+sql() { # reads the statements from standard input
+    if [[ $engine == sqlite ]]; then
+        sqlite3 -bail "$JANUS_STORE"
+    else
+        PGOPTIONS='-c client_min_messages=warning -c maintenance_work_mem=512MB' \
+            psql -XqAt -v ON_ERROR_STOP=1 "$JANUS_STORE"
+    fi
+}
+
+create_indexes() { "$janusc" schema sql "$engine" "$here/queries.jan" | sql; }
+
+# Leaves a store with one grain.
+new_store() { # PROGRAM
+    if [[ $engine == sqlite ]]; then
+        rm -f store.db*
+    else
+        sql <<<'DROP SCHEMA public CASCADE; CREATE SCHEMA public'
+    fi
+    "./$1" first
+    [[ $1 == plain ]] || create_indexes
+}
+
+# The two programs alternate, so that a change in the machine's speed affects both.
+turns() { # TITLE WORKLOAD TARGET
+    local round program plain indexed ratio
+    rm -f ./*.rates
+    for ((round = 0; round < rounds; ++round)); do
+        for program in plain indexed; do
+            new_store $program
+            "./$program" "$2" >>$program.rates
+        done
+    done
+    plain=$(compute "$(median <plain.rates)") indexed=$(compute "$(median <indexed.rates)")
+    ratio=$(compute "$indexed / $plain" 2)
+    printf "$format" "$1" "$indexed" "$plain" "$ratio" "$3"
+    printf '{"name": "%s: %s", "per second": %s, "without annotations": %s, "ratio": %s}\n' \
+        "$engine" "$1" "$indexed" "$plain" "$ratio" >>"$json"
+}
+
+# Both functions copy the one stored grain, with other keys and columns. The states stay the same,
+# because a query does not read them. The balances are scattered over the table. The indexes are
+# dropped first, because building them afterwards is much faster.
+fill_sqlite() {
+    sql <<<"SELECT 'DROP INDEX ' || name || ';' FROM sqlite_master
+            WHERE type = 'index' AND name GLOB 'janus_*'" >drop.sql
+    sql <drop.sql
+    sql >/dev/null <<<"PRAGMA journal_mode = OFF;
+        WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT $grains - 1)
+        INSERT INTO grains ($copied, key, indexed_fields, plain_fields)
+        SELECT $copied, CAST(substr(key, 1, length(key) - 8) || printf('%08d', i) AS BLOB),
+            json_set(indexed_fields, '\$.\"city:text:1\"', CAST(i % $cities AS TEXT),
+                '\$.\"balance:int:1\"', i * $scatter % $grains),
+            json_set(plain_fields, '\$.\"owner:text:1\"', printf('%08d', i))
+        FROM (SELECT * FROM grains WHERE type = 'queries.Account' LIMIT 1) CROSS JOIN n;
+        PRAGMA journal_mode = WAL"
+    create_indexes
+}
+
+fill_postgresql() {
+    sql <<<"SELECT 'DROP INDEX ' || indexname || ';' FROM pg_indexes
+            WHERE indexname ~ '^janus_[0-9a-f]{8}_'" >drop.sql
+    sql <drop.sql
+    sql <<<"INSERT INTO janus_grains ($copied, key, indexed_fields, plain_fields)
+        SELECT $copied, substr(key, 1, length(key) - 8) || lpad(i::text, 8, '0')::bytea,
+            indexed_fields || jsonb_build_object('city:text:1', (i % $cities)::text,
+                'balance:int:1', i * $scatter % $grains),
+            plain_fields || jsonb_build_object('owner:text:1', lpad(i::text, 8, '0'))
+        FROM janus_grains, generate_series(1::bigint, $grains - 1) i WHERE type = 'queries.Account'"
+    create_indexes
+    sql <<<'VACUUM ANALYZE janus_grains; CHECKPOINT'
+}
+
+pages() { # TITLE WORKLOAD
+    local round time
+    time=$(for ((round = 0; round < rounds; ++round)); do
+        ./indexed "$2" "$grains" "$cities" || exit
+    done | median)
+    printf "$format" "$1" "$(compute "$time" 2)" "" "" 5
+    printf '{"name": "%s: %s", "grains": %s, "milliseconds": %s}\n' \
+        "$engine" "$1" "$grains" "$time" >>"$json"
+}
+
+measure() {
+    printf "$format" "$engine: turns of 200 callers" "per second" "no index" ratio target
+    turns "no indexed field changes" visit 0.9
+    turns "an indexed field changes" deposit 0.6
+    new_store indexed
+    "fill_$engine"
+    printf "$format" "$engine: a page of 100 out of $grains" milliseconds "" "" target
+    pages "a page with one value" city
+    pages "a page of a range" balance
+}
+
+format='%-44s%14s%12s%8s%8s\n'
+copied='type, etag, epoch, owner, write_id, revision, stored_at, bytes, checksum, next_reminder'
+scatter=1000003 # a prime, so that the balances are all different
+
+export JANUS_STORE=store.db
+engine=sqlite measure
+rm -f store.db*
+postgresql start || exit 0
+JANUS_STORE="postgresql:///postgres?user=janus&host=$server"
+engine=postgresql measure
