@@ -24,7 +24,7 @@ inline constexpr std::size_t max_indexed_text = 256;
 inline StoreColumns const& columns_after(StoreWrite const& write)
 {
     static StoreColumns const erased{std::string(hidden_row)};
-    return write.erase || write.revision == 0 ? erased : write.columns;
+    return write.erase || write.revision == no_fields_revision ? erased : write.columns;
 }
 
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the type
