@@ -21,5 +21,12 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/demo survives kill -9"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/kill_demo.sh" "$<TARGET_FILE:demo>" 20)
 add_test(NAME "${JANUS_TEST_PREFIX}examples/job_queue"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/job_queue.sh" "$<TARGET_FILE:job_queue>")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/wallet.sh" "$<TARGET_FILE:wallet>")
+if(NOT JANUS_SANITIZE)
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
+    COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h
+            "${PROJECT_SOURCE_DIR}/examples/wallet/main.jan")
+endif()
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS run TIMEOUT 300)
