@@ -61,7 +61,12 @@ enum class PlantedBug : std::uint8_t {
     ignores_post_mark,
     ignores_post_floor,
     prunes_needed_mark,
+    delivers_unstored_clock,
+    skips_post,
+    blocks_oldest_post,
+    delivers_post_early,
     acknowledges_post_early,
+    reports_outbox_early,
     keeps_refused_turn,
     ignores_call_key,
 

@@ -101,7 +101,12 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
           std::pair{PlantedBug::ignores_post_mark, "credited twice"},
           std::pair{PlantedBug::ignores_post_floor, "credited twice"},
           std::pair{PlantedBug::prunes_needed_mark, "money is not conserved"},
+          std::pair{PlantedBug::delivers_unstored_clock, "credited twice"},
+          std::pair{PlantedBug::skips_post, "money is not conserved"},
+          std::pair{PlantedBug::blocks_oldest_post, "an outbox is stuck"},
+          std::pair{PlantedBug::delivers_post_early, "money is not conserved"},
           std::pair{PlantedBug::acknowledges_post_early, "money is not conserved"},
+          std::pair{PlantedBug::reports_outbox_early, "money is not conserved"},
           std::pair{PlantedBug::keeps_refused_turn, "money is not conserved"}}) {
         CAPTURE(bug, complaint);
         std::uint64_t seed = 1;

@@ -262,7 +262,8 @@ private:
     {
         for (std::size_t index = 0; index < keyed_.size() && is_sound(); ++index) {
             bool has_succeeded = false;
-            for (int attempt = 0; attempt < 5 && !has_succeeded; ++attempt) {
+            for (int attempt = 0; attempt < 10 && !has_succeeded; ++attempt) {
+                pass(janus::seconds(attempt)); // a poisonous post may have filled the outbox
                 has_succeeded =
                     world_.node(world_.living().front()).run([&] { return ask_keyed(index); });
             }
@@ -284,6 +285,10 @@ private:
         }
         auto const& [number, post] = *oldest;
         PostDelivery delivery{origin_of(sender), sender.posts.clock};
+        if (world_.settings().faults.planted ==
+            janus::detail::PlantedBug::delivers_unstored_clock) {
+            delivery.clock = sim_.clock.wall_nanoseconds() / 1'000;
+        }
         delivery.posts.push({number, post.crashes, post.message});
         auto const receiver = janus::decode<std::tuple<std::int64_t>>(post.receiver.key.view());
         copies_.push_back({std::get<0>(*receiver), std::move(delivery)});

@@ -70,4 +70,5 @@ template <> struct janus::actor_traits<world_test::Wallet> {
     static constexpr bool posts = true;
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t max_post_attempts = 3;
+    static constexpr std::uint32_t max_outbox_posts = 5;
 };

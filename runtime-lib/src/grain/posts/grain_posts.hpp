@@ -43,7 +43,7 @@ public:
     Option<String> id_of_turn() const;
 
     /// Returns true if the grain must take no ordinary message, because its outbox is full.
-    bool is_full() const { return posts_.is_full(); }
+    bool is_full() const { return posts_.is_full(grain_.type()); }
     /// Wakes the cell soon, so that it sees the requests behind the messages that it leaves
     /// waiting.
     void poll_mailbox_soon();

@@ -84,7 +84,7 @@ Option<AskError> KeyedCalls::find_overload() const
     if (request().is_abandoned()) {
         return AskError{AskError::Timeout{}};
     }
-    if (state_.is_full()) {
+    if (state_.is_full(grain_.type())) {
         return AskError{AskError::MailboxFull{}};
     }
     if (!state_.has_space_for_replies()) {

@@ -4,10 +4,9 @@
 
 #include <fmt/format.h>
 
-#include <janus/detail/scheduler/current.hpp>
-
 #include "grain/grain_activation.hpp"
 #include "grain/posts/crashed_posts.hpp"
+#include "grain/posts/early_effects.hpp"
 #include "grain/posts/stored_message.hpp"
 #include "message/runtime.hpp"
 #include "store/checksum.hpp"
@@ -78,7 +77,9 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     }
     // The oldest post of the whole cluster passes this check everywhere, so a cycle of full
     // outboxes cannot deadlock.
-    if (state_.is_full() && post.number > std::get<0>(*state_.stored().outbox.begin())) {
+    if (state_.is_full(grain_.type()) &&
+        (post.number > std::get<0>(*state_.stored().outbox.begin()) ||
+         grain_.runtime().should_inject(PlantedBug::blocks_oldest_post))) {
         return PostReceipt{PostReceipt::blocked, mark, {}, String("its own outbox is full")};
     }
     LoadedMessage loaded =
@@ -93,12 +94,10 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
 
 void PostReceiver::send_receipt(PostReceipt receipt)
 {
-    EffectBuffer* const effects = current().effects;
-    if (grain_.runtime().should_inject(PlantedBug::acknowledges_post_early)) {
-        current().effects = nullptr;
+    {
+        EarlyEffects const planted(grain_.runtime(), PlantedBug::acknowledges_post_early);
+        deliveries_.front().reply.send(std::move(receipt));
     }
-    deliveries_.front().reply.send(std::move(receipt));
-    current().effects = effects;
     deliveries_.pop_front();
     busy_since_.reset();
     chosen_ = nullptr;

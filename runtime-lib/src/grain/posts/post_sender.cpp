@@ -24,7 +24,7 @@ void PostSender::poll()
         sequence = sequence->second.poll() ? sequences_.erase(sequence) : std::next(sequence);
     }
     cleaning_.poll();
-    if (state_.is_changed() || state_.is_full()) {
+    if (state_.is_changed() || state_.is_full(grain_.type())) {
         remove_handled();
     }
 }

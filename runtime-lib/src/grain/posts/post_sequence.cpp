@@ -41,7 +41,7 @@ PolledTask<> PostSequence::deliver_all()
         Option<String> failure;
         {
             PostDelivery delivery = next_delivery();
-            PostNumber const last = pending_[static_cast<std::size_t>(delivery.posts.len() - 1)];
+            PostNumber const last = delivery.posts.last()->number;
             RuntimeAsk<PostReceipt> const ask(grain_, oldest().receiver, std::move(delivery),
                                               timeout_);
             co_await until([&] { return ask.is_done(); });
@@ -66,6 +66,9 @@ PostDelivery PostSequence::next_delivery() const
     StoredPosts const& stored = state_.stored();
     GrainId const sender{stored.sender_type, Bytes(std::string_view(grain_.key()))};
     PostDelivery delivery{{sender, oldest().receiver.type}, stored.clock};
+    if (grain_.runtime().should_inject(PlantedBug::delivers_unstored_clock)) {
+        delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
+    }
     bool const is_alone = backoff_ != Duration() || oldest().crashes != 0;
     std::size_t bytes = 0;
     for (PostNumber const number : pending_) {
@@ -78,6 +81,9 @@ PostDelivery PostSequence::next_delivery() const
             break;
         }
         delivery.posts.push({number, post.crashes, post.message});
+    }
+    if (delivery.posts.len() > 1 && grain_.runtime().should_inject(PlantedBug::skips_post)) {
+        delivery.posts.remove(0);
     }
     return delivery;
 }

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include <janus/detail/grain/grain_base.hpp>
+
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -11,7 +13,6 @@ namespace janus::detail {
 namespace {
 
 // A row must stay well below 16 MiB, because larger writes are not repeated after a failover.
-constexpr std::int64_t max_outbox_posts = 10'000;
 constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
 constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
 
@@ -102,9 +103,9 @@ void PostState::cancel_recovery()
     is_changed_ |= std::exchange(stored_.recover_at, 0) != 0;
 }
 
-bool PostState::is_full() const
+bool PostState::is_full(GrainType const& type) const
 {
-    return stored_.outbox.len() >= max_outbox_posts || outbox_bytes_ >= max_outbox_bytes;
+    return stored_.outbox.len() >= type.max_outbox_posts || outbox_bytes_ >= max_outbox_bytes;
 }
 
 // Raising the clock makes every post newer than the post that caused it; see `PostReceiver`.

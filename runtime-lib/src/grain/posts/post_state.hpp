@@ -11,6 +11,8 @@
 
 namespace janus::detail {
 
+struct GrainType;
+
 class PostState {
 public:
     explicit PostState(StoredPosts stored = {});
@@ -36,7 +38,7 @@ public:
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();
     /// Returns true if the outbox is so large that the grain must not take more work.
-    bool is_full() const;
+    bool is_full(GrainType const& type) const;
 
     // -- As a receiver
 

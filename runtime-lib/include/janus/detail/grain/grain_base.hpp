@@ -87,6 +87,7 @@ struct GrainType {
     bool has_session;                // some field is tagged `Session.Replicated`
     bool posts;                      // the grain's code calls `GrainRef::post`
     std::uint32_t max_post_attempts; // `@retry(times: n)`
+    std::uint32_t max_outbox_posts;  // the outbox is full at this length
     Duration key_retention;          // `@idempotency(keep: …)`
     // Lists the message types that `on_returned` takes. It is null if there is no such hook.
     Protocols (*returned_protocols)();

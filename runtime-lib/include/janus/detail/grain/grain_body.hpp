@@ -388,6 +388,16 @@ template <class T> constexpr std::span<std::string_view const> writing_messages_
     }
 }
 
+// Only tests lower this limit, so that their outboxes fill up.
+template <class T> constexpr std::uint32_t max_outbox_posts_of()
+{
+    if constexpr (requires { actor_traits<T>::max_outbox_posts; }) {
+        return actor_traits<T>::max_outbox_posts;
+    } else {
+        return 10'000;
+    }
+}
+
 // With the delays between them, ten attempts take almost nine minutes.
 template <class T> constexpr std::uint32_t max_post_attempts_of()
 {
@@ -452,6 +462,7 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          HasSession<T>,
                                          Posts<T>,
                                          max_post_attempts_of<T>(),
+                                         max_outbox_posts_of<T>(),
                                          key_retention_of<T>(),
                                          returned_protocols_of<T>(),
                                          expiry_of<T>(),
