@@ -17,6 +17,11 @@ janus::Behaviour Account::run(janus::Mailbox<AccountMsg>& inbox)
     }
 }
 
+void Account::on_activate()
+{
+    janus::println(bank, "/", owner);
+}
+
 void Account::handle(AccountMsg& message)
 {
     switch (janus::which(message)) {

@@ -77,6 +77,7 @@ public:
     }
 
     janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox);
+    void on_activate();
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
