@@ -45,18 +45,20 @@ TEST_CASE("a query waits until every node has written back after a failover", "[
     settings.replication = janus::detail::Replication::asynchronous;
     Cluster sim(1, settings);
     REQUIRE(sim.world.run_until_stable());
+    auto const write_all = [&](std::int64_t score) {
+        for (std::int64_t key = 0; key < 6; ++key) {
+            auto const node = static_cast<std::size_t>(key % 3);
+            REQUIRE(sim.world.node(node).run([=] { return tell_player<1>(key, score); }));
+        }
+    };
+    write_all(1);
     auto const fail_over = sim.world.store().copy_to_standby();
-    for (std::int64_t key = 1; key <= 6; ++key) {
-        REQUIRE(sim.world.node(static_cast<std::size_t>(key % 3)).run([=] {
-            return tell_player<1>(key, key);
-        }));
-    }
-    sim.world.freeze(1, janus::milliseconds(1'500));
-    sim.world.freeze(2, janus::milliseconds(1'500));
+    write_all(2);
+    // The other two nodes recover meanwhile, but do not yet declare this one dead.
+    sim.world.freeze(2, janus::seconds(2));
     fail_over();
-    REQUIRE(sim.world.store().rows().empty());
     CHECK(sim.world.node(0).run([] { return find_players<1>(by_score); }) ==
-          "1=1 2=2 3=3 4=4 5=5 6=6");
+          "0=2 1=2 2=2 3=2 4=2 5=2");
     CHECK(sim.finish() == "");
 }
 
