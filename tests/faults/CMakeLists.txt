@@ -2,7 +2,7 @@
 
 add_executable(faults_service)
 set_target_properties(faults_service PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
-janus_add_sources(faults_service SOURCES service.jan listeners.jan load.jan)
+janus_add_sources(faults_service SOURCES service.jan accounts.jan listeners.jan load.jan)
 
 set(python python3 -B)
 set(lab ${python} "${CMAKE_CURRENT_SOURCE_DIR}/faults.py" --programs "$<TARGET_FILE_DIR:janusc>")

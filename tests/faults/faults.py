@@ -85,6 +85,8 @@ def run_scenario(scenario, programs, ignores_times):
     if lab.workload:
         print("  " + history.summary(lab.workload.calls))
         Path("history.log").write_text("".join(f"{call}\n" for call in lab.workload.calls))
+    if lab.transfers:
+        Path("transfers.log").write_text("".join(f"{each}\n" for each in lab.transfers.transfers))
     return problems
 
 

@@ -5,7 +5,9 @@ import unittest
 import group_workload
 import history
 import linearizability
+import transfers
 from history import Call
+from transfers import Statement, Transfer
 
 APPEND_7 = ["call append 0 7", "done append 0 7 1"]
 
@@ -85,6 +87,43 @@ class Groups(unittest.TestCase):
         self.assertIn("different orders", self.check(a="1 4 2 3", b="1 2 4 3"))
         self.assertIn("after a later item", self.check(a="gap 2 1 gap"))
         self.assertIn("twice", self.check(a="1 2 3 4 9 9"))
+
+
+class Transfers(unittest.TestCase):
+    def check(self, payer, payee, responses=("ok 1",), exempt=()):
+        """The account a pays 1, 2 and 10 to b. `responses` belong to the first transfer."""
+        requested = [
+            Transfer(amount, "a", "b", responses=list(each))
+            for amount, each in ((1, responses), (2, ["ok 2"]), (10, ["ok 3"]))
+        ]
+        statements = {"a": Statement.parse(payer), "b": Statement.parse(payee)}
+        return " ".join(transfers.violations(requested, statements, set(exempt)))
+
+    def test_a_transfer_is_deposited_or_refunded_once(self):
+        self.assertEqual("", self.check("-3;1 2 10;;10", "3;;1 2;"))
+        for expected, payer, payee in [
+            ("is -1 instead of 0", "-3;1 2 10;;10", "2;;2;"),
+            ("is 4 instead of 0", "-3;1 2 10;;10", "7;;1 2;"),
+            ("0 times in the deposits", "-3;1 2 10;;10", "2;;2;"),
+            ("2 times in the deposits", "-3;1 2 10;;10", "4;;1 1 2;"),
+            ("0 times in the withdrawals", "-2;2 10;;10", "2;;2;"),
+            ("2 times in the withdrawals", "-4;1 2 10 1;;10", "4;;1 2 1;"),
+            ("0 times in the refunds", "-13;1 2 10;;", "3;;1 2;"),
+            ("further entries", "-3;1 2 10;;10", "13;;1 2 10;"),
+            ("not in the order", "-3;1 2 10;;10", "3;;2 1;"),
+            ("never requested", "-3;1 2 10;;10", "10;;1 2 7;"),
+        ]:
+            self.assertIn(expected, self.check(payer, payee))
+
+    def test_the_responses_agree_with_the_statements(self):
+        statements = "-3;1 2 10;;10", "3;;1 2;"
+        self.assertEqual("", self.check(*statements, ["refused Overloaded", "ok 1", "ok 1"]))
+        self.assertIn("its responses were", self.check(*statements, ["ok 1", "ok 4"]))
+        self.assertIn("was refused", self.check(*statements, ["refused Overloaded"]))
+
+    def test_only_an_exempt_transfer_may_be_lost(self):
+        self.assertEqual("", self.check("-3;1 2 10;;10", "2;;2;", exempt=[1]))
+        self.assertIn("is -2 instead of 0", self.check("-3;1 2 10;;10", "0;;;", exempt=[1]))
 
 
 class Recovery(unittest.TestCase):

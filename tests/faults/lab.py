@@ -10,6 +10,7 @@ import history
 from database import Database
 from network import Network
 from processes import Failure, Process, run, wait_until
+from transfers import TransferWorkload
 from workload import SERVICE_PORT, Workload, request
 
 CLUSTER_PORT = 7000
@@ -63,6 +64,7 @@ class Lab:
         self._fault_time = time.monotonic()
         run(programs / "janusc", "cert", "lab", "tls")
         self.start(*settings.nodes)
+        self.transfers = TransferWorkload(self, settings.nodes) if settings.nodes else None
         if settings.starts_workload:
             self.start_workload()
 
@@ -120,6 +122,25 @@ class Lab:
 
     def succeeds(self, node, path):
         return self.call(node, path).startswith("ok")
+
+    def serving_nodes(self):
+        """Returns the nodes that get requests, as behind a load balancer."""
+        return self.workload.nodes if self.workload else self._settings.nodes
+
+    def call_any_node(self, path):
+        """Repeats the call until it succeeds through some node, and returns its result."""
+        result = None
+
+        def has_succeeded():
+            nonlocal result
+            for node in self.serving_nodes():
+                status, _, result = self.call(node, path).partition(" ")
+                if status == "ok":
+                    return True
+            return False
+
+        wait_until(has_succeeded, f"a call of {path} succeeds")
+        return result
 
     def doctor(self, node):
         """Returns what `janusc cluster doctor` prints on the node's machine."""
@@ -204,9 +225,11 @@ class Lab:
         self.expect(all(call.status == "ok" for call in calls), history.summary(calls))
 
     def finish(self):
-        """Ends the workload, and returns the violations of safety in its history."""
-        if self.workload is None:
-            return []
+        """Ends the workloads, and returns the violations of safety in their histories."""
+        found = self._finish_lists() if self.workload else []
+        return found + (self.transfers.finish() if self.transfers else [])
+
+    def _finish_lists(self):
         self.workload.stop()
         found = []
 
@@ -221,15 +244,4 @@ class Lab:
         return found
 
     def _items(self, grain):
-        items = []
-
-        def has_read():
-            for node in self.workload.nodes:
-                status, *words = self.call(node, "/items/" + grain).split()
-                if status == "ok":
-                    items.extend(map(int, words))
-                    return True
-            return False
-
-        wait_until(has_read, f"{grain} can be read")
-        return items
+        return [int(word) for word in self.call_any_node("/items/" + grain).split()]

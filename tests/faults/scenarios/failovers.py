@@ -52,6 +52,7 @@ def asynchronous_failover_with_node(lab):
     lab.network.cut(["primary"], ["standby"])
     sleep(1.5)
     fail_over(lab, "b")
+    lab.transfers.exempt_earlier_transfers()
     lab.start_workload(places_grains=False)
     lab.expect_recovery("it is promoted, and a node is dead", within=9, through="ac")
 

@@ -87,7 +87,7 @@ def rolling_upgrade(lab):
 @scenario()
 def migrations(lab):
     """Grains migrate at random, about twenty times a second."""
-    for grain in random.choices(lab.grains(with_copies=True), k=200):
+    for grain in random.choices(lab.grains(with_copies=True) + lab.transfers.accounts, k=200):
         lab.call(random.choice("abc"), f"/migrate/{grain}/{random.choice('abc')}")
         sleep(0.05)
     lab.expect_no_failed_call()

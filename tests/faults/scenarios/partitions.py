@@ -25,6 +25,9 @@ def one_link(lab):
 @scenario(starts_workload=False)
 def one_idle_link(lab):
     """A link fails for 15 s while only one end has something to send, in each direction."""
+    # The transfers would keep the links busy, so they run only before and after the faults.
+    sleep(1)
+    lab.transfers.is_paused = True
     for node in "abc":
         lab.place(node, node)
     pairs = [("a", "b"), ("c", "a")]
@@ -38,6 +41,8 @@ def one_idle_link(lab):
         wait_until(lambda: complaint in lab.doctor(caller), "doctor reports the link")
         lab.heal()
         wait_until(lambda: lab.succeeds(caller, f"/items/{host}"), "the link works again", 15)
+    lab.transfers.is_paused = False
+    sleep(1)
     wait_until(lambda: "no problems" in lab.doctor("a"), "doctor finds no problem")
 
 
