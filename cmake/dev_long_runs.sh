@@ -69,9 +69,32 @@ command_soak() {
     "$root/build/$preset/bin/soak" --seconds "$seconds" --seed "$seed"
 }
 
+crash_posts() { # PRESET [--store sqlite|postgresql] [--kills N]
+    local preset="$1" kills=20 engine=""
+    shift
+    while (($# > 0)); do
+        case "$1" in
+        --kills) kills="${2:-}" ;;
+        --store) engine="${2:-none}" ;;
+        *) fail "crash: unknown argument '$1' (see ./dev --help)" 2 ;;
+        esac
+        shift 2 || break
+    done
+    [[ "$kills" =~ ^[1-9][0-9]*$ ]] || fail "crash: --kills needs a number" 2
+    [[ "$engine" =~ ^(sqlite|postgresql|)$ ]] || fail "crash: --store is sqlite or postgresql" 2
+    [[ "$engine" == sqlite ]] || packages+=(postgresql)
+    set_up_for "$preset"
+    build "$preset" janus_installed
+    JANUS_KILLS="$kills" bash "$root/tests/cluster/posts.sh" "$root/build/$preset/bin" "$engine"
+}
+
 command_crash() {
     local preset=gcc
     ! choose_build "${1:-}" || shift
+    if [[ "${1:-}" == posts ]]; then
+        crash_posts "$preset" "${@:2}"
+        return
+    fi
     packages+=(python3)
     set_up_for "$preset"
     build "$preset" crash_ledgers
