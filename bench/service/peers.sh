@@ -5,21 +5,13 @@
 #   peers.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/counter.sh" "$@"
-packages="${builds[now]}/service-packages" peers=()
-export NODE_PATH=$packages/node_modules PATH=$packages/node/bin:$PATH
+source "$here/../npm_peers.sh"
 
-# Without their installation scripts, the packages cannot report the installation to their makers.
-[[ -d $NODE_PATH/workerd ]] || npm install --silent --ignore-scripts --prefix "$packages" \
-    workerd@1.20261211.1 @restatedev/restate-server@1.8.1 @restatedev/restate-sdk@1.17.2 ||
-    echo "bench: npm could not install workerd and Restate, so the table omits them" >&2
-has_new_node() { node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)'; }
-has_new_node || micromamba create --quiet --yes --prefix "$packages/node" --override-channels \
-    --channel conda-forge nodejs=24 >/dev/null ||
-    echo "bench: Restate needs Node 22 or later, or micromamba, so the table omits it" >&2
-hash -r
-if [[ -d $NODE_PATH/workerd ]]; then
+peers=()
+if install_npm_peers "${builds[now]}/service-packages" workerd@1.20261211.1 \
+    "${restate_packages[@]}"; then
     peers=(workerd)
-    ! has_new_node || peers+=(restate)
+    ! provide_new_node || peers+=(restate)
 fi
 
 post() { curl --silent --fail --output /dev/null -X POST "http://127.0.0.1:$1" "${@:2}"; }
