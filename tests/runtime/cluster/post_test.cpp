@@ -89,6 +89,13 @@ TEST_CASE("posts take effect exactly once under all faults", "[cluster]")
 }
 
 #if !JANUS_SANITIZED
+// In this run, nearly all outboxes are full when the faults end. With a backoff of up to a minute
+// between full outboxes, the posts took more than the workload's 150 seconds to arrive.
+TEST_CASE("a cycle of full outboxes drains quickly", "[cluster]")
+{
+    CHECK(run_posts(162) == "");
+}
+
 TEST_CASE("planted bugs of posts are found", "[cluster]")
 {
     using janus::detail::PlantedBug;

@@ -17,6 +17,7 @@ struct PostReceipt {
         handled,  ///< The posts up to `number` are committed.
         returned, ///< The same, but the post `number` itself was returned with `error`.
         blocked,  ///< The same as `handled`, but the next post must wait because of `reason`.
+        full,     ///< The same as `blocked`, because the receiver's own outbox is full.
         crashed,  ///< The handler of the post `number` has crashed. Nothing is acknowledged.
         stale     ///< The delivery's clock is not above the floor, which is `number`.
     };

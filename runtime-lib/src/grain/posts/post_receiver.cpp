@@ -80,7 +80,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     if (state_.is_full(grain_.type()) &&
         (post.number > std::get<0>(*state_.stored().outbox.begin()) ||
          grain_.runtime().should_inject(PlantedBug::blocks_oldest_post))) {
-        return PostReceipt{PostReceipt::blocked, mark, {}, String("its own outbox is full")};
+        return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
     }
     LoadedMessage loaded =
         load_message(grain_.runtime(), post.message, protocols_of(*grain_.type().kind));

@@ -21,6 +21,9 @@ constexpr Duration max_delivery_timeout = minutes(60);
 // A migration delays a post only briefly, and a receiver that is away costs one attempt a minute.
 constexpr Duration min_delivery_backoff = milliseconds(50);
 constexpr Duration max_delivery_backoff = minutes(1);
+// In a cycle of full outboxes, only the oldest post can advance. Each step then takes one backoff.
+constexpr Duration max_backoff_while_full = seconds(1);
+constexpr Duration min_logged_delay = minutes(1);
 
 } // namespace
 
@@ -39,6 +42,7 @@ PolledTask<> PostSequence::deliver_all()
             co_await until([&] { return after_crash.has_ended(); });
         }
         Option<String> failure;
+        Duration max_backoff = max_delivery_backoff;
         {
             PostDelivery delivery = next_delivery();
             PostNumber const last = delivery.posts.last()->number;
@@ -48,12 +52,15 @@ PolledTask<> PostSequence::deliver_all()
             Result<PostReceipt> const receipt = ask.result();
             if (receipt.is_ok()) {
                 failure = on_receipt(*receipt, last);
+                if (receipt->kind == PostReceipt::full) {
+                    max_backoff = max_backoff_while_full;
+                }
             } else {
                 failure = on_failure(receipt.error());
             }
         }
         if (failure.is_some()) {
-            Countdown const pause(grain_, next_backoff(*failure));
+            Countdown const pause(grain_, next_backoff(*failure, max_backoff));
             report_delay();
             co_await until([&] { return pause.has_ended(); });
         }
@@ -157,13 +164,16 @@ void PostSequence::count_crash(PostNumber number)
 }
 
 // The delay is randomised, so that the senders of one receiver do not all retry at the same time.
-Duration PostSequence::next_backoff(String const& reason)
+Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
 {
     Runtime& runtime = grain_.runtime();
     runtime.metrics.posts.increment("delayed");
-    bool const was_reported = backoff_ == max_delivery_backoff;
-    backoff_ = std::clamp(backoff_ * 2, min_delivery_backoff, max_delivery_backoff);
-    if (backoff_ == max_delivery_backoff && !was_reported) {
+    if (backoff_ == Duration()) {
+        log_at_ = grain_.now() + min_logged_delay;
+    }
+    backoff_ = std::clamp(backoff_ * 2, min_delivery_backoff, max_backoff);
+    if (log_at_ && grain_.now() >= *log_at_) {
+        log_at_.reset();
         runtime.warn(fmt::format("the post {} from {} cannot be delivered to {}, because {}. It is "
                                  "kept and retried; `janusc state outbox ls` lists such posts",
                                  text_of_message(oldest().message), grain_.text(),

@@ -42,14 +42,15 @@ private:
     String on_failure(AskError const& error);
     void report_delay();
     void count_crash(PostNumber number);
-    Duration next_backoff(String const& reason);
+    Duration next_backoff(String const& reason, Duration max_backoff);
 
     GrainContext const& grain_;
     PostState& state_;
     AcknowledgedPosts& acknowledged_;
     std::deque<PostNumber> pending_;
     Duration timeout_;
-    Duration backoff_; // zero unless the last delivery has failed
+    Duration backoff_;               // zero unless the last delivery has failed
+    std::optional<Duration> log_at_; // when the present series of failures is logged
     std::optional<AgeMetric::Item> delayed_post_;
     PolledTask<> task_;
 };
