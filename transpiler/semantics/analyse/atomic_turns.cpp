@@ -20,11 +20,29 @@ namespace {
 using diagnostics::Code;
 using diagnostics::Diagnostic;
 
-/// Describes what a piece of code may do if it starts with an unchanged state.
+// Deeper calls are not followed, so that a long chain of functions cannot exhaust the stack.
+constexpr int max_call_depth = 64;
+
+/// Describes the turn at one point of its code.
+struct TurnState {
+    bool is_reachable = true;
+    std::optional<Span> change = {}; // is set if the state has changed on every path to this point
+};
+
+TurnState joined(TurnState const& one, TurnState const& other)
+{
+    if (!one.is_reachable || !other.is_reachable) {
+        return one.is_reachable ? one : other;
+    }
+    return {true, other.change ? one.change : std::nullopt};
+}
+
+/// Describes what a piece of code does if it starts with an unchanged state.
 struct TurnEffects {
-    std::optional<Span> change;           // a change that may be uncommitted when the code ends
+    TurnState at_end;
     bool waits = false;                   // the code may commit the changes of its caller
-    std::optional<Span> late_wait;        // the first wait that may follow a change
+    bool reloads = false;                 // the code may discard the changes of its caller
+    std::optional<Span> late_wait;        // the first wait that certainly follows a change
     std::optional<Span> change_before_it; // that change
 };
 using FunctionEffects = std::map<Function const*, TurnEffects>;
@@ -32,14 +50,14 @@ using FunctionEffects = std::map<Function const*, TurnEffects>;
 /// Follows the control flow of one body.
 class FlowWalker final : public Visitor {
 public:
-    FlowWalker(Actor const& grain, FunctionEffects& functions)
-        : grain_(grain), functions_(functions)
+    FlowWalker(Actor const& grain, FunctionEffects& functions, int call_depth = 0)
+        : grain_(grain), functions_(functions), call_depth_(call_depth)
     {}
 
     TurnEffects effects_of(Expr*& body)
     {
         visit(body);
-        merge(std::exchange(change_at_jump_[nullptr], {}));
+        found_.at_end = joined(state_, at_return_);
         return found_;
     }
 
@@ -56,16 +74,17 @@ public:
             return visit_match(as<Match>(*slot));
         case ExprKind::select:
             return visit_select(as<Select>(*slot));
+        case ExprKind::nursery:
+            return visit_alternatives({as<NurseryBlock>(*slot).body, nullptr});
         case ExprKind::catch_:
-            visit(as<Catch>(*slot).operand);
-            return visit_alternatives({as<Catch>(*slot).handler, nullptr});
+            return visit_optional(as<Catch>(*slot).operand, as<Catch>(*slot).handler);
         case ExprKind::coalesce:
-            visit(as<Coalesce>(*slot).operand);
-            return visit_alternatives({as<Coalesce>(*slot).otherwise, nullptr});
+            return visit_optional(as<Coalesce>(*slot).operand, as<Coalesce>(*slot).otherwise);
+        case ExprKind::option_chain:
+            return visit_optional(as<OptionChain>(*slot).operand, as<OptionChain>(*slot).body);
         case ExprKind::and_:
         case ExprKind::or_:
-            visit(as<Logical>(*slot).left);
-            return visit_alternatives({as<Logical>(*slot).right, nullptr});
+            return visit_optional(as<Logical>(*slot).left, as<Logical>(*slot).right);
         default:
             for_each_child(*slot, *this);
             apply(*slot);
@@ -75,46 +94,50 @@ public:
     {
         if (slot->kind == StmtKind::for_) {
             visit(as<For>(*slot).iterable);
-            visit_loop(*slot, nullptr, as<For>(*slot).body);
+            visit_loop(as<For>(*slot).body, Repeats::certainly);
         } else if (slot->kind == StmtKind::while_) {
-            visit_loop(*slot, as<While>(*slot).condition, as<While>(*slot).body);
+            if (Expr*& condition = as<While>(*slot).condition) {
+                visit(condition);
+            }
+            visit_loop(as<While>(*slot).body, Repeats::unless_changed);
         } else if (slot->kind != StmtKind::defer) {
             for_each_child(*slot, *this);
             if (slot->kind == StmtKind::assign && is_stored(*as<Assign>(*slot).target)) {
-                merge(slot->span);
+                note_change(slot->span);
             }
         }
     }
 
 private:
-    void merge(std::optional<Span> change)
-    {
-        found_.change = found_.change ? found_.change : change;
-    }
+    // A change may be what ends a `while` loop.
+    enum class Repeats : std::uint8_t { certainly, unless_changed };
 
     // A null branch does nothing.
     void visit_alternatives(std::vector<Expr*> branches)
     {
-        std::optional<Span> const before = found_.change;
-        std::optional<Span> after;
+        TurnState const before = state_;
+        TurnState after{.is_reachable = false};
         for (Expr*& branch : branches) {
-            found_.change = before;
+            state_ = before;
             if (branch) {
                 visit(branch);
             }
-            after = after ? after : found_.change;
+            after = joined(after, state_);
         }
-        found_.change = after;
+        state_ = after;
+    }
+
+    void visit_optional(Expr*& always, Expr* sometimes)
+    {
+        visit(always);
+        visit_alternatives({sometimes, nullptr});
     }
 
     void visit_match(Match& match)
     {
         visit(match.value);
         std::vector<Expr*> bodies(match.exhaustive ? 0 : 1);
-        for (MatchArm& arm : match.arms) {
-            if (arm.guard) {
-                visit(arm.guard);
-            }
+        for (MatchArm const& arm : match.arms) {
             bodies.push_back(arm.body);
         }
         visit_alternatives(std::move(bodies));
@@ -129,19 +152,16 @@ private:
         visit_alternatives(std::move(bodies));
     }
 
-    // The body is visited again if a change reaches the next iteration.
-    void visit_loop(Stmt const& loop, Expr* condition, Expr* body)
+    // The loop may run no iteration, so only a change before it is certain afterwards.
+    void visit_loop(Expr*& body, Repeats repeats)
     {
-        for (bool is_last = false; !is_last;) {
-            bool const was_changed = found_.change.has_value();
-            if (condition) {
-                visit(condition);
-            }
-            visit_alternatives({body, nullptr});
-            merge(std::exchange(change_at_continue_[&loop], {}));
-            is_last = was_changed || !found_.change;
+        TurnState const before = state_;
+        visit(body);
+        if (repeats == Repeats::certainly && state_.is_reachable && state_.change &&
+            !before.change) {
+            visit(body);
         }
-        merge(std::exchange(change_at_jump_[&loop], {}));
+        state_ = {before.is_reachable, found_.reloads ? std::nullopt : before.change};
     }
 
     void apply(Expr const& done)
@@ -150,21 +170,12 @@ private:
             apply_intrinsic(as<IntrinsicCall>(done));
         } else if (done.kind == ExprKind::call) {
             apply_call(as<Call>(done));
-        } else if (done.kind == ExprKind::propagate) {
-            note_jump(change_at_jump_[nullptr]);
-        } else if (done.kind == ExprKind::return_ || done.kind == ExprKind::break_) {
-            note_jump(change_at_jump_[as<Jump>(done).loop]);
-        } else if (done.kind == ExprKind::continue_) {
-            note_jump(change_at_continue_[as<Jump>(done).loop]);
+        } else if (done.kind == ExprKind::propagate || done.kind == ExprKind::return_) {
+            at_return_ = joined(at_return_, state_);
         }
         if (done.type && done.type->kind == TypeKind::never) {
-            found_.change.reset();
+            state_.is_reachable = false;
         }
-    }
-
-    void note_jump(std::optional<Span>& at_target) const
-    {
-        at_target = at_target ? at_target : found_.change;
     }
 
     void apply_intrinsic(IntrinsicCall const& call)
@@ -173,8 +184,8 @@ private:
         Intrinsic const which = call.intrinsic;
         if (which == ask || which == receive_message) {
             note_wait(call.span);
-        } else if (which == post || which == remind || which == remind_cron || which == forget) {
-            merge(call.span);
+        } else if (which == post || which == remind) {
+            note_change(call.span);
         }
     }
 
@@ -184,41 +195,57 @@ private:
         if (function.cpp_name == "janus::grain_save") {
             note_wait(call.span);
         } else if (function.cpp_name == "janus::grain_reload") {
-            found_.change.reset();
+            note_reload();
         } else if (function.cpp_name == "janus::grain_erase") {
-            merge(call.span);
-        } else if (function.body) {
+            note_change(call.span);
+        } else if (function.body && call_depth_ < max_call_depth) {
             // A recursive call finds the empty entry, and so counts as having no effect.
             auto const [entry, is_new] = functions_.try_emplace(&function);
             if (is_new) {
-                entry->second = FlowWalker(grain_, functions_).effects_of(function.body);
+                entry->second =
+                    FlowWalker(grain_, functions_, call_depth_ + 1).effects_of(function.body);
             }
             apply_effects(entry->second, call.span);
         }
-        if (std::ranges::any_of(changed_arguments(call),
+        // A result, such as that of `pop`, may report that nothing has changed.
+        if (call.type->kind == TypeKind::void_ &&
+            std::ranges::any_of(changed_arguments(call),
                                 [&](Expr const* argument) { return is_stored(*argument); })) {
-            merge(call.span);
+            note_change(call.span);
         }
     }
 
     void apply_effects(TurnEffects const& callee, Span call)
     {
+        if (callee.reloads) {
+            note_reload();
+        }
         if (callee.waits) {
             note_wait(call);
         }
-        if (!found_.late_wait) {
+        if (!found_.late_wait && state_.is_reachable) {
             found_.late_wait = callee.late_wait;
             found_.change_before_it = callee.change_before_it;
         }
-        merge(callee.change);
+        if (callee.at_end.change) {
+            note_change(*callee.at_end.change);
+        }
+    }
+
+    void note_change(Span span) { state_.change = state_.change.value_or(span); }
+
+    void note_reload()
+    {
+        found_.reloads = true;
+        state_.change.reset();
     }
 
     void note_wait(Span span)
     {
         found_.waits = true;
-        if (found_.change && !found_.late_wait) {
+        if (state_.is_reachable && state_.change && !found_.late_wait) {
             found_.late_wait = span;
-            found_.change_before_it = found_.change;
+            found_.change_before_it = state_.change;
         }
     }
 
@@ -233,10 +260,10 @@ private:
 
     Actor const& grain_;
     FunctionEffects& functions_;
+    int const call_depth_;
     TurnEffects found_;
-    // These map a loop to a change that has reached a jump. The null loop stands for `return`.
-    std::map<Stmt const*, std::optional<Span>> change_at_jump_;
-    std::map<Stmt const*, std::optional<Span>> change_at_continue_;
+    TurnState state_;
+    TurnState at_return_{.is_reachable = false};
 };
 
 /// Collects the calls of `post`, and of `ask` with a key, that name the case of their message.

@@ -3,7 +3,8 @@
 //! and a retry of the turn would then repeat it.
 //!
 //! The pass sees the messages whose case is written in the call, and follows calls of named
-//! functions. The runtime checks all other turns.
+//! functions. It reports a wait only if every path to it makes a change. The runtime checks the
+//! rest.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
