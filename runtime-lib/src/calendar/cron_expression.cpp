@@ -95,7 +95,7 @@ std::optional<CronExpression::Values> cron_range(std::string_view text, CronFiel
     }
     // A step that is longer than its range is a mistake, as in `*/90` for every 90 minutes.
     std::optional<unsigned> const step =
-        slash == text.npos ? 1 : cron_number(text.substr(slash + 1), 1, *last - *first);
+        slash == text.npos ? 1 : cron_number(text.substr(slash + 1), 1, *last - *first + 1);
     if (*first > *last || !step) {
         return std::nullopt;
     }

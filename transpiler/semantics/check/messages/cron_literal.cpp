@@ -70,7 +70,7 @@ bool add_cron_range(std::string_view text, CronField const& field, std::set<int>
         last = last_sunday;
     }
     std::optional<int> const step =
-        slash == text.npos ? 1 : cron_number(text.substr(slash + 1), 1, *last - *first);
+        slash == text.npos ? 1 : cron_number(text.substr(slash + 1), 1, *last - *first + 1);
     if (*first > *last || !step) {
         return false;
     }
