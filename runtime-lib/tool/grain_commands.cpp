@@ -11,6 +11,7 @@
 #include "codec/change_log.hpp"
 #include "grain/posts/stored_posts.hpp"
 #include "grain/schemas.hpp"
+#include "grain/stored_state.hpp"
 #include "seams/real_world.hpp"
 #include "state_json.hpp"
 
@@ -173,8 +174,13 @@ int set(Command const& command)
 int remove(Command const& command)
 {
     StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
-    StoreRow row = with_state(command.store.own({&key, 1})[0]);
-    row.has_state = keep_only_posts(row);
+    StoreRow row = command.store.own({&key, 1})[0];
+    // The posts of a damaged row cannot be trusted. A wrong mark would swallow later posts.
+    bool const is_damaged = row.has_state && !detail::StoredState().load(row);
+    if (!is_damaged) {
+        row = with_state(std::move(row));
+    }
+    row.has_state = !is_damaged && keep_only_posts(row);
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }

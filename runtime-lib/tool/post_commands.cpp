@@ -38,6 +38,14 @@ std::string field_of_posts(StoredPosts const& posts)
     return writer.take();
 }
 
+void replace_posts(StoreRow& row, StoredPosts const& posts)
+{
+    std::string operations;
+    detail::append_replace(operations, std::array{StoredPosts::tag}, field_of_posts(posts));
+    detail::fold_changes(row.bytes += detail::change_of(operations, false));
+    row.next_reminder = posts.next_activation(row.next_reminder);
+}
+
 void print_post(Command const& command, StoreKey const& sender, PostNumber number,
                 StoredPost const& post)
 {
@@ -107,10 +115,7 @@ int change_post(Command const& command, PostTable table,
         throw Problem(fmt::format("this grain has no such post {}; `ls` lists the posts", number));
     }
     change(posts, number, *post);
-    std::string operations;
-    detail::append_replace(operations, std::array{StoredPosts::tag}, field_of_posts(posts));
-    detail::fold_changes(row.bytes += detail::change_of(operations, false));
-    row.next_reminder = posts.next_activation(row.next_reminder);
+    replace_posts(row, posts);
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }
@@ -164,11 +169,15 @@ int manage_dead_letters(Command const& command)
                        });
 }
 
+void carry_over_posts(StoreRow const& replaced, StoreRow& restored)
+{
+    if (Option<StoredPosts> const posts = posts_in(replaced); posts.is_some()) {
+        replace_posts(restored, *posts);
+    }
+}
+
 bool keep_only_posts(StoreRow& row)
 {
-    if (detail::fold_changes(row.bytes) == detail::Folded::damaged) {
-        return false;
-    }
     Option<StoredPosts> const posts = posts_in(row);
     if (posts.is_some()) {
         row.bytes = field_of_posts(*posts);

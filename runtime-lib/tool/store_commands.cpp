@@ -179,11 +179,15 @@ int restore(Command const& command)
         for (std::size_t i = 0; i < present.size(); ++i) {
             std::size_t const is_grain = detail::is_runtime_row_type(page.keys[i].type) ? 0 : 1;
             grains += is_grain;
-            if (present[i].status == StoreStatus::done && !present[i].row.has_state) {
+            StoreRow const& row = present[i].row;
+            bool const is_missing =
+                !row.has_state || (!row.has_fields() && page.rows[i].has_fields());
+            if (present[i].status == StoreStatus::done && is_missing) {
                 restored += is_grain;
                 missing.keys.push_back(page.keys[i]);
                 missing.rows.push_back(page.rows[i]);
-                missing.rows.back().etag = present[i].row.etag;
+                missing.rows.back().etag = row.etag;
+                carry_over_posts(row, missing.rows.back());
             }
         }
         auto row = missing.rows.begin();

@@ -119,4 +119,21 @@ run state rm shop.Order 3
 list outbox
 (($(grep -c Gift output) == 60)) || fail "removing the state has lost posts"
 
+# A restore brings back the fields of a removed grain, and leaves its present posts.
+run state dump
+mv output large.dump
+run state rm shop.Order 1
+run state restore large.dump
+grep -q '^1 restored' output || fail "the removed grain is not restored"
+list outbox
+(($(grep -c 'Order .1.' output) == 2)) || fail "restoring the state has changed its posts"
+
+# The posts of a damaged row must not get a valid checksum, even if the row has nothing else.
+run state rm shop.Order 1
+LC_ALL=C sed -i 's/moon/noon/g' large.db
+run state rm shop.Order 1
+expect_code 0
+list outbox
+! grep -q 'Order .1.' output || fail "damaged posts have survived"
+
 finish
