@@ -9,6 +9,7 @@
 #include <janus/mailbox.hpp>
 
 #include "grain/grain_host.hpp"
+#include "grain/posts/post_messages.hpp"
 #include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
@@ -106,9 +107,41 @@ void refuse_new_asks(Cell& cell)
     refuse_new_asks_if(cell, [](Envelope&) { return true; });
 }
 
-void refuse_all_asks(Cell& cell, AskError const& error)
+void refuse_all_asks(Cell& cell)
 {
-    drop_messages_if(cell, &cell.queue, error, &is_ask);
+    drop_messages_if(cell, &cell.queue, AskError{AskError::StorageFailed{false}}, &is_ask);
+}
+
+// A grain that is written in C++ lists no writing messages, so nothing is known about its asks.
+bool is_read(GrainType const& type, Envelope& message)
+{
+    return is_ask(message) && !message.operations->is_for_runtime &&
+           !type.writing_messages.empty() && !may_write(type, message);
+}
+
+void refuse_while_outbox_is_full(GrainContext const& grain)
+{
+    bool is_behind_send = false;
+    auto const is_refused = [&](Envelope& message) {
+        is_behind_send = is_behind_send || !is_ask(message);
+        return is_ask(message) && (is_behind_send || !is_read(grain.type(), message));
+    };
+    drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::MailboxFull{}},
+                     is_refused);
+}
+
+bool has_activating_message(Cell& cell)
+{
+    auto const is_query = [](Envelope& message) {
+        return message.operations == &payload_operations<OutboxQuery>;
+    };
+    while (has_message(cell)) {
+        if (!is_query(*cell.queue)) {
+            return true;
+        }
+        drop_messages_if(cell, &cell.queue, AskError{AskError::ActorDead{}}, is_query);
+    }
+    return false;
 }
 
 void drop_all_sends(GrainContext const& grain, AskError const& error)

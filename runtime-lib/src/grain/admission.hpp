@@ -15,8 +15,20 @@ namespace janus::detail {
 /// Sends and older asks stay in the mailbox.
 void refuse_new_asks(Cell& cell);
 
-/// Fails all asks in the mailbox with `error`.
-void refuse_all_asks(Cell& cell, AskError const& error = {AskError::StorageFailed{false}});
+/// Fails all asks in the mailbox with `StorageFailed`.
+void refuse_all_asks(Cell& cell);
+
+/// Returns true if the message is an ask whose handler certainly neither changes the state nor
+/// posts.
+bool is_read(GrainType const& type, Envelope& message);
+
+/// Fails the asks to a grain whose outbox is full with `MailboxFull`. Reads stay, unless they are
+/// behind a send, which has to wait.
+void refuse_while_outbox_is_full(GrainContext const& grain);
+
+/// Returns true if an inactive grain has a message for which it must be activated. Refuses the
+/// queries of mark pruning, because `on_activate` could bring an erased grain back.
+bool has_activating_message(Cell& cell);
 
 /// Turns the sends in the mailbox into dead letters, except those of timers.
 void drop_all_sends(GrainContext const& grain, AskError const& error);

@@ -155,7 +155,9 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     }
     is_activation_requested_ = reminders.take_activation_request() || is_activation_requested_;
     // The gate may refuse or drop the messages for which the grain is needed.
-    auto const is_needed = [this] { return has_message(cell()) || is_activation_requested_; };
+    auto const is_needed = [this] {
+        return has_activating_message(cell()) || is_activation_requested_;
+    };
     if (is_needed() && !try_acquire_store_permit() && is_needed()) {
         return Step::wait;
     }

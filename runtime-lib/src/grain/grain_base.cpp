@@ -21,7 +21,8 @@ GrainActivation& own_activation()
 {
     Cell& cell = current_cell();
     if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
-        panic("P004", "only a grain has stored state");
+        panic("P004",
+              "only a grain has stored state, reminders and posts; its tasks cannot use them");
     }
     return activation_of(cell);
 }

@@ -8,7 +8,7 @@ namespace janus::detail {
 
 std::string GrainState::encoded()
 {
-    return encode(posts.get());
+    return encode(used_posts());
 }
 
 std::string GrainState::encode(PostState const* with_posts)
@@ -29,7 +29,7 @@ void GrainState::show(StateParts& parts)
 {
     object->show(parts);
     reminders.show(parts);
-    if (posts) {
+    if (used_posts() != nullptr) {
         parts.show(StoredPosts::tag, posts->stored());
     }
 }
@@ -55,15 +55,15 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         newer_revision = 0;
     }
     std::optional<StoreWrite> write;
-    if ((includes_changes || (erased && posts)) && has_changed(moment)) {
+    if ((includes_changes || (erased && used_posts() != nullptr)) && has_changed(moment)) {
         row.contents.write(*this, moment, write.emplace());
         reminders_changed = false;
         write->next_reminder = reminders.earliest();
-        if (posts) {
-            if (stores_only_posts() &&
-                (!reminders.is_empty() || *posts->unstored_fields != encode(nullptr))) {
-                posts->unstored_fields.reset();
-            }
+        if (stores_only_posts() &&
+            (!reminders.is_empty() || *posts->unstored_fields != encode(nullptr))) {
+            posts->unstored_fields.reset();
+        }
+        if (used_posts() != nullptr) {
             posts->note_written();
             write->next_reminder = posts->stored().next_activation(write->next_reminder);
         }
@@ -88,6 +88,9 @@ void GrainState::reload()
     }
     object->decode(reader);
     unknown = reader.take_unknown();
+    if (posts && row.stored_at.is_none()) {
+        posts->unstored_fields = encode(nullptr);
+    }
 }
 
 void GrainState::erase(bool is_durable)
@@ -103,7 +106,7 @@ void GrainState::erase(bool is_durable)
         erased_ = std::make_unique<std::string>(encode(nullptr));
     }
     // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
-    if (posts) {
+    if (used_posts() != nullptr) {
         posts->mark_changed();
     }
 }

@@ -67,6 +67,9 @@ public:
     bool is_untouched = false;
 
 private:
+    // Returns the posts if they belong into the row. A request alone must not change the encoding,
+    // because its atomic turn would take that for a change of its handler.
+    PostState* used_posts() const { return posts && !posts->is_unused() ? posts.get() : nullptr; }
     std::string encode(PostState const* with_posts);
 
     std::unique_ptr<std::string> erased_; // the encoded fields as `erase` left them

@@ -379,7 +379,8 @@ Incarnation::Step Incarnation::step_for_posts(Moment moment, bool is_committing)
         }
         return Step::begin_post;
     }
-    if (posts_->is_full() && has_message(cell) && !idle_.is_deactivation_requested()) {
+    if (posts_->is_full() && has_message(cell) && !is_read(grain_.type(), *cell.queue) &&
+        !idle_.is_deactivation_requested()) {
         posts_->poll_mailbox_soon();
         state_.is_untouched = true; // no code of the grain runs before the next check
         return Step::wait;

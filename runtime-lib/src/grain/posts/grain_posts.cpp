@@ -38,7 +38,8 @@ void GrainPosts::add(GrainId const& receiver, Envelope& message)
     if (receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
-    posts_.add({receiver, store_message(message)}, type.name, wall_time(grain_));
+    posts_.add({receiver, store_message(message, max_stored_message_bytes)}, type.name,
+               wall_time(grain_));
 }
 
 void GrainPosts::accept(Envelope& request)
@@ -99,7 +100,7 @@ void GrainPosts::take_requests_from_mailbox()
             accept(*envelope);
         }
     }
-    refuse_all_asks(cell, AskError{AskError::MailboxFull{}});
+    refuse_while_outbox_is_full(grain_);
 }
 
 void GrainPosts::poll_mailbox_soon()
@@ -183,6 +184,7 @@ void GrainPosts::clean_up()
 {
     if (!is_in_turn()) {
         sender_.clean_up();
+        posts_.expire_replies(Timestamp::from_milliseconds(wall_time(grain_).millis()));
     }
 }
 

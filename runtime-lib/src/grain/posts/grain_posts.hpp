@@ -42,7 +42,8 @@ public:
     /// Implements `post_id`.
     Option<String> id_of_turn() const;
 
-    /// Returns true if the grain must take no ordinary message, because its outbox is full.
+    /// Returns true if the grain must take no ordinary message but reads, because its outbox is
+    /// full.
     bool is_full() const { return posts_.is_full(grain_.type()); }
     /// Wakes the cell soon, so that it sees the requests behind the messages that it leaves
     /// waiting.
@@ -52,7 +53,7 @@ public:
     /// later.
     bool is_idle() const;
 
-    /// Removes the handled posts before the last commit of a deactivation.
+    /// Removes the handled posts and the expired replies before the last commit of a deactivation.
     void clean_up();
     /// Notifies the waiting senders and callers that the incarnation has ended. A caller whose
     /// handler was running gets `error`.

@@ -36,6 +36,10 @@ Duration with_jitter(Runtime& runtime, Duration backoff)
 
 Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Duration timeout)
 {
+    // This is an error and not a panic, because a client may have chosen the size.
+    if (call.message.bytes.view().size() > max_stored_message_bytes) {
+        co_return AskError{AskError::Failed{String("MessageTooLarge")}};
+    }
     Runtime& runtime = current_runtime();
     Duration const deadline = milliseconds(request_deadline(current_cell(), timeout));
     auto const time_left = [&] { return deadline - milliseconds(runtime.elapsed_milliseconds()); };
@@ -71,8 +75,8 @@ Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, 
     if (grain.cell != nullptr && !grain.is_grain()) {
         panic("P004", "only a grain can be asked with a key, because a plain actor stores nothing");
     }
-    return repeat_call(ActorRef<KeyedCall>(grain), {std::move(key), store_message(*message)},
-                       timeout);
+    return repeat_call(ActorRef<KeyedCall>(grain),
+                       {std::move(key), store_message(*message, SIZE_MAX)}, timeout);
 }
 
 } // namespace janus::detail

@@ -1,9 +1,15 @@
 #include "grain/posts/mark_pruning.hpp"
 
+#include <array>
 #include <list>
 
+#include <janus/codec.hpp>
+
+#include "grain/grain_host.hpp"
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/runtime_ask.hpp"
+#include "grain/store_reply.hpp"
+#include "grain/stored_state.hpp"
 
 namespace janus::detail {
 
@@ -11,7 +17,7 @@ namespace {
 
 // A few marks cost less than the queries that would remove them.
 constexpr std::int64_t max_unpruned_marks = 8;
-// This bounds the burst of queries, each of which may activate a sender.
+// This bounds the burst of queries.
 constexpr std::size_t max_queries_per_round = 4'096;
 // Every commit encodes all marks, so they must not accumulate. The interval doubles after each
 // round that removes nothing.
@@ -19,28 +25,67 @@ constexpr Duration min_pruning_interval = milliseconds(100);
 constexpr Duration max_pruning_interval = minutes(1);
 constexpr Duration outbox_query_timeout = seconds(5);
 
+OutboxQuery query_about(GrainContext const& grain, PostOrigin const& origin)
+{
+    return {origin.sender.type, {origin.receiver_type, id_of(grain).key}};
+}
+
 struct PendingQuery {
     PendingQuery(GrainContext const& grain, PostOrigin const& asked)
-        : origin(asked),
-          ask(grain, asked.sender,
-              OutboxQuery{asked.sender.type, {asked.receiver_type, id_of(grain).key}},
-              outbox_query_timeout)
+        : origin(asked), ask(grain, asked.sender, query_about(grain, asked), outbox_query_timeout)
     {}
 
     PostOrigin origin;
     RuntimeAsk<OutboxReport> ask;
 };
 
+// Computes the report of an inactive sender from its row. An outdated row does no harm, because it
+// yields what the sender would have reported earlier.
+PolledTask<Option<OutboxReport>> read_report(GrainContext const& grain, PostOrigin const& origin)
+{
+    std::array const names{with_present_name(grain.host(), origin.sender), origin.sender};
+    for (GrainId const& name : names) {
+        StoreReply<LoadResult> reply(grain.cell());
+        grain.host().store().read({name.type.to_std(), std::string(name.key.view())},
+                                  reply.callback());
+        LoadResult found = co_await reply;
+        if (found.status != StoreStatus::done || !StoredState().load(found.row)) {
+            break;
+        }
+        Option<StoredPosts> posts;
+        StateReader reader(std::string_view(found.row.bytes), Unknown::skip);
+        reader.read_field(StoredPosts::tag, posts);
+        if (posts.is_some() && !reader.failed()) {
+            co_return report_of(*posts, query_about(grain, origin));
+        }
+    }
+    co_return none;
+}
+
+PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, PendingQuery const& query)
+{
+    co_await until([&] { return query.ask.is_done(); });
+    Result<OutboxReport> const reply = query.ask.result();
+    if (reply.is_ok()) {
+        co_return *reply;
+    }
+    if (which(reply.error()) != AskError::Case::ActorDead) {
+        co_return none;
+    }
+    PolledTask<Option<OutboxReport>> reading = read_report(grain, query.origin);
+    co_return co_await reading;
+}
+
 // Returns whether the mark was removed. A post that was handled after the report was made has
 // raised the mark to at least `oldest`, so a late report removes nothing that is still needed.
-bool try_to_prune(GrainContext const& grain, PostState& state, PendingQuery const& query)
+bool try_to_prune(GrainContext const& grain, PostState& state, PostOrigin const& origin,
+                  OutboxReport const& report)
 {
-    Result<OutboxReport> const report = query.ask.result();
-    if (report.is_error() || (state.stored().marks.at(query.origin).number >= report->oldest &&
-                              !grain.runtime().should_inject(PlantedBug::prunes_needed_mark))) {
+    if (state.stored().marks.at(origin).number >= report.oldest &&
+        !grain.runtime().should_inject(PlantedBug::prunes_needed_mark)) {
         return false;
     }
-    state.prune_mark(query.origin, report->clock);
+    state.prune_mark(origin, report.clock);
     return true;
 }
 
@@ -55,8 +100,10 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
     }
     bool has_pruned = false;
     for (; !queries.empty(); queries.pop_front()) {
-        co_await until([&] { return queries.front().ask.is_done(); });
-        has_pruned |= try_to_prune(grain, state, queries.front());
+        PolledTask<Option<OutboxReport>> waiting = await_report(grain, queries.front());
+        Option<OutboxReport> const report = co_await waiting;
+        has_pruned |=
+            report.is_some() && try_to_prune(grain, state, queries.front().origin, *report);
     }
     co_return has_pruned;
 }

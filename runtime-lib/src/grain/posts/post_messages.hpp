@@ -76,7 +76,8 @@ struct OutboxReport {
     }
 };
 
-/// Asks a sender what it may still deliver, so that the receiver can forget its mark.
+/// Asks a sender what it may still deliver, so that the receiver can forget its mark. It fails with
+/// `ActorDead` instead of activating the sender.
 struct OutboxQuery {
     String sender_type; ///< The name that the mark has for the sender's type.
     GrainId receiver;
@@ -89,6 +90,9 @@ struct OutboxQuery {
         archive& stored_field("reply", reply, "#3");
     }
 };
+
+/// Returns the reply of a sender with these posts.
+OutboxReport report_of(StoredPosts const& posts, OutboxQuery const& query);
 
 /// Carries the message of an `ask` with a key. If the ask itself fails, the grain has not stored an
 /// outcome for it, or its commit is in doubt.

@@ -82,15 +82,7 @@ PolledTask<> PostSender::clean_up_regularly()
 OutboxReport PostSender::report_for(OutboxQuery const& query)
 {
     remove_handled();
-    StoredPosts const& stored = state_.stored();
-    if (stored.sender_type == query.sender_type) {
-        for (auto const& [number, post] : stored.outbox) {
-            if (post.receiver == query.receiver) {
-                return {number, stored.clock};
-            }
-        }
-    }
-    return {stored.clock + 1, stored.clock};
+    return report_of(state_.stored(), query);
 }
 
 } // namespace janus::detail

@@ -29,7 +29,8 @@ std::size_t size_of(StoredPost const& post)
 
 } // namespace
 
-PostState::PostState(StoredPosts stored) : stored_(std::move(stored)), written_clock_(stored_.clock)
+PostState::PostState(StoredPosts stored)
+    : stored_(std::move(stored)), written_clock_(stored_.clock), is_in_row_(true)
 {
     for (auto const& [number, post] : stored_.outbox) {
         outbox_bytes_ += size_of(post);
@@ -43,6 +44,7 @@ void PostState::note_written()
 {
     written_clock_ = stored_.clock;
     is_changed_ = false;
+    is_in_row_ = true;
 }
 
 void PostState::add(StoredPost post, std::string_view sender_type, Duration wall_time)

@@ -15,11 +15,14 @@ struct GrainType;
 
 class PostState {
 public:
-    explicit PostState(StoredPosts stored = {});
+    PostState() = default;
+    explicit PostState(StoredPosts stored);
 
     StoredPosts const& stored() const { return stored_; }
     /// Returns true if the next commit must write the row, even if no other field has changed.
     bool is_changed() const { return is_changed_; }
+    /// Returns true if the row has no such field, and need not get one yet.
+    bool is_unused() const { return !is_changed_ && !is_in_row_; }
     void mark_changed() { is_changed_ = true; }
     /// Reports that a write of the present state has begun.
     void note_written();
@@ -58,10 +61,11 @@ public:
 
 private:
     StoredPosts stored_;
-    PostNumber written_clock_;
+    PostNumber written_clock_ = 0;
     std::size_t outbox_bytes_ = 0;
     std::size_t reply_bytes_ = 0;
     bool is_changed_ = false;
+    bool is_in_row_ = false;
 };
 
 } // namespace janus::detail

@@ -18,9 +18,6 @@ namespace janus::detail {
 
 namespace {
 
-// A larger message could make its sender's row too large to be written back after a failover.
-constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
-
 // A stored message outlives all actors and callers, so it cannot refer to any.
 class NoReferences final : public ReferenceTable {
 public:
@@ -45,26 +42,26 @@ public:
 
 // Returns an empty string if the encoded value can be stored.
 std::string why_not_stored(std::string const& encoding_error, NoReferences const& references,
-                           std::string_view bytes)
+                           std::string_view bytes, std::size_t max_bytes)
 {
     if (references.was_used) {
         return "it holds a `Reply` or an `ActorRef`; use a `GrainRef` instead";
     }
-    if (bytes.size() > max_stored_message_bytes) {
+    if (bytes.size() > max_bytes) {
         return fmt::format("it has {} bytes, and the limit is {}; split it", bytes.size(),
-                           max_stored_message_bytes);
+                           max_bytes);
     }
     return encoding_error;
 }
 
 } // namespace
 
-StoredMessage store_message(Envelope& message)
+StoredMessage store_message(Envelope& message, std::size_t max_bytes)
 {
     NoReferences references;
     EncodedMessage const encoded = encode_message(message, references);
     std::string_view const case_name = message.operations->case_name(message.payload());
-    std::string const reason = why_not_stored(encoded.reason, references, encoded.bytes);
+    std::string const reason = why_not_stored(encoded.reason, references, encoded.bytes, max_bytes);
     if (!reason.empty()) {
         panic("P004", fmt::format("{} cannot be stored: {}",
                                   message_text(message.operations->type_name, case_name), reason));
@@ -98,7 +95,9 @@ Bytes store_reply(void const* value, WireType const& type)
     writer.finish();
     std::string const reason = writer.reason();
     std::string const bytes = writer.take_bytes();
-    if (std::string const problem = why_not_stored(reason, references, bytes); !problem.empty()) {
+    if (std::string const problem =
+            why_not_stored(reason, references, bytes, max_stored_message_bytes);
+        !problem.empty()) {
         panic("P004", fmt::format("the reply to a call with a key cannot be stored: {}", problem));
     }
     return Bytes(std::string_view(bytes));

@@ -14,8 +14,11 @@ namespace janus::detail {
 class Runtime;
 struct WireType;
 
-/// Panics if the message cannot be stored.
-StoredMessage store_message(Envelope& message);
+/// A larger message could make its sender's row too large to be written back after a failover.
+constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
+
+/// Panics if the message cannot be stored, or has more than `max_bytes`.
+StoredMessage store_message(Envelope& message, std::size_t max_bytes);
 
 struct LoadedMessage {
     OwnedEnvelope envelope; ///< Null if this program cannot read the message.
