@@ -1,5 +1,6 @@
-//! Rejects initial values with effects in a grain that has `@index` or `@column`. To fill in the
-//! columns of a stored state, the runtime computes these values without activating the grain.
+//! Rejects initial values and schema migrations with effects in a grain that has `@index` or
+//! `@column`. To fill in the columns of a stored state, the runtime runs that code without
+//! activating the grain. An exposed field must also get the same initial value each time.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
