@@ -71,6 +71,18 @@ ViewColumn const* column_named(GrainView const& view, std::string_view name)
     return found == view.columns.end() ? nullptr : &*found;
 }
 
+std::vector<std::string_view> find_null_fields(GrainView const& view, StoreColumns const& stored)
+{
+    auto const values = detail::decode_columns(view, stored);
+    std::vector<std::string_view> names;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        if (view.columns[i].role != ColumnRole::key && values[i] == ColumnValue()) {
+            names.push_back(view.columns[i].name);
+        }
+    }
+    return names;
+}
+
 } // namespace
 
 SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
@@ -92,6 +104,9 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
 std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,
                                                              StoreRow const& row) const
 {
+    if (!columns_.empty() && detail::has_failed_backfill(view_, row.columns)) {
+        return find_null_fields(view_, row.columns);
+    }
     if (columns_.empty() || row.revision != view_.revision) {
         return {};
     }

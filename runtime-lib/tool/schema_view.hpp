@@ -21,6 +21,7 @@ public:
 
     // Returns the names of the row's columns that differ from its state. It skips each value that
     // only the program can compute, such as a default value or the result of a schema migration.
+    // If the backfill has failed for the row, it returns the columns that were left null.
     std::vector<std::string_view> find_stale_columns(StoreKey const& key,
                                                      StoreRow const& row) const;
 

@@ -58,6 +58,20 @@ check_tools() { # ENGINE TABLE JSON_TYPE
     expect_exactly 3 sql "SELECT number FROM accounts WHERE city = 'Bern'"
     expect "10 intact, 0 unverified, 0 damaged" janusc state verify
 
+    # These columns are those of a row whose backfill has failed.
+    sql "UPDATE $2 SET indexed_fields = CAST(replace(replace(replace(
+        CAST(indexed_fields AS text), ' ', ''), '\":0,', '\":1,'), '\"Bern\"', 'null') AS $3)
+        WHERE CAST(indexed_fields AS text) LIKE '%Bern%'"
+    prints 'queries.Account [3]: queries see a wrong value for `city`' janusc state verify &&
+        ((status == 1)) || give_up "verify has missed a failed backfill"
+
+    sql "UPDATE $2 SET indexed_fields = NULL, plain_fields = NULL
+        WHERE type = 'queries.Account' AND indexed_fields <> '{}'"
+    expect_exactly 0 sql 'SELECT count(*) FROM accounts'
+    expect 'AccountRow { number: 6, city: "Rome", visits: 1 }' old/program read
+    expect_exactly 3 sql "SELECT number FROM accounts WHERE city = 'Bern'"
+    expect "10 intact, 0 unverified, 0 damaged" janusc state verify
+
     sql 'DROP VIEW accounts'
     sql "$(janusc schema sql "$1" old/queries.jan)" 2>errors.log || give_up "the script has failed"
     expect_exactly 7 sql 'SELECT count(*) FROM accounts'

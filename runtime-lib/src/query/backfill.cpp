@@ -36,8 +36,11 @@ public:
             if (store != nullptr && is_responsible()) {
                 Task<> updating = update_schema(*store);
                 co_await updating;
-                Task<> filling = fill_all(*store);
+                FindIncomplete search{.after = {}, .limit = backfill_page_size};
+                Task<bool> filling = fill_all(*store, search);
                 co_await filling;
+                Task<> retrying = retry_failed(*store);
+                co_await retrying;
             } else {
                 schema_due_ = Duration();
             }
@@ -81,11 +84,24 @@ private:
         }
     }
 
-    // Makes one pass over the incomplete rows. After each page it pauses for as long as the page
-    // has taken, so that it leaves the store at least half of the time.
-    Task<> fill_all(Store& store)
+    // Each run of the program tries the failed rows once, because it may contain the fix.
+    Task<> retry_failed(Store& store)
     {
-        FindIncomplete search{.after = {}, .limit = backfill_page_size};
+        if (!failed_search_) {
+            co_return;
+        }
+        Task<bool> filling = fill_all(store, *failed_search_);
+        bool const has_finished = co_await filling;
+        if (has_finished) {
+            failed_search_.reset();
+        }
+    }
+
+    // Fills the rows that `search` finds, advances `search`, and yields whether it has reached the
+    // end. After each page it pauses for as long as the page has taken, so that it leaves the store
+    // at least half of the time.
+    Task<bool> fill_all(Store& store, FindIncomplete& search)
+    {
         while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
             Duration const start = now();
             auto searching = call_view(store, {view_, search});
@@ -94,21 +110,23 @@ private:
                 schema_due_ = Duration(); // a failover may have lost an index
             }
             if (found.rows.empty()) {
-                co_return;
+                co_return found.status == StoreStatus::done;
             }
-            Task<> filling = fill_page(store, found.rows);
-            co_await filling;
-            if (found.rows.size() < search.limit) {
-                co_return;
+            Task<bool> filling = fill_page(store, found.rows);
+            bool const is_filled = co_await filling;
+            if (!is_filled || found.rows.size() < search.limit) {
+                co_return is_filled;
             }
             search.after = found.rows.back().key;
             auto pausing = sleep(now() - start);
             co_await pausing;
         }
+        co_return false;
     }
 
-    // A row that fails here stays incomplete, so the next pass finds it again.
-    Task<> fill_page(Store& store, std::vector<ViewResult::Row> const& rows)
+    // Yields false if the store has failed. A row that is skipped here keeps its columns, so the
+    // next pass finds it again.
+    Task<bool> fill_page(Store& store, std::vector<ViewResult::Row> const& rows)
     {
         std::vector<std::string> keys;
         for (ViewResult::Row const& row : rows) {
@@ -117,6 +135,7 @@ private:
         auto reading = read_rows(store, type_, keys);
         std::vector<LoadResult> results = co_await reading;
         FillColumns fill;
+        bool has_read_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
             StoreRow& row = results[i].row;
             if (results[i].status == StoreStatus::done) {
@@ -125,16 +144,22 @@ private:
             } else if (results[i].failure.is_row_specific) {
                 host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
                                                 results[i].failure);
+            } else {
+                has_read_all = false;
             }
         }
         auto filling = call_view(store, {view_, std::move(fill)});
-        co_await filling;
+        ViewResult const filled = co_await filling;
+        co_return has_read_all&& filled.status == StoreStatus::done;
     }
 
     GrainHost& host_;
     GrainType const& type_;
     GrainView const& view_;
     std::optional<Duration> schema_due_ = Duration(); // empty while the schema is known to be right
+    // The position of the retry among the failed rows. It is empty once all have been retried.
+    std::optional<FindIncomplete> failed_search_ =
+        FindIncomplete{.after = {}, .limit = backfill_page_size, .lists_failed = true};
 };
 
 } // namespace

@@ -81,10 +81,11 @@ StoreColumns compute_columns(GrainHost& host, GrainType const& type, std::string
         restore_detached(type, row, *object);
     } catch (...) {
         host.outage().report_permanent(
-            std::string(type.name) + type.key_text(key),
-            {fmt::format("queries show null for its fields until it is stored again: {}",
+            fmt::format("The backfill of {}{}", type.name, type.key_text(key)),
+            {fmt::format("queries leave out a grain whose columns cannot be computed: {}.",
                          describe_failure(std::current_exception()).text)});
-        merge_columns(row.columns, encode_columns(view, key_values_of(view, object.get())));
+        merge_columns(row.columns,
+                      encode_columns(view, key_values_of(view, object.get()), failed_mark_value));
         return std::move(row.columns);
     }
     ColumnValues values;

@@ -20,8 +20,8 @@ Task<std::vector<LoadResult>> read_rows(Store& store, GrainType const& type,
 
 /// Returns the columns that this program would write for the row. It keeps the members that other
 /// versions have stored, so that their queries continue to work. A state that cannot be decoded
-/// gets nulls, and is logged. Call it from an actor, because it runs the initialisers of the
-/// grain's fields and its schema migration.
+/// gets nulls and `failed_mark_value`, and is logged. Call it from an actor, because it runs the
+/// initialisers of the grain's fields and its schema migration.
 StoreColumns compute_columns(GrainHost& host, GrainType const& type, std::string const& key,
                              StoreRow row);
 

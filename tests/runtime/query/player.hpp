@@ -6,6 +6,7 @@
 //   3  as version 2, with a schema migration that multiplies the score by ten
 
 #include <array>
+#include <stdexcept>
 
 #include <janus/query.hpp>
 
@@ -17,6 +18,7 @@ namespace players {
 inline constexpr std::int64_t erase_player = -1;
 
 inline std::atomic<int> activations{0};
+inline std::atomic<bool> migration_fails{false};
 
 template <int version> class Player {
 public:
@@ -38,6 +40,9 @@ public:
     void on_activate() { ++activations; }
     std::uint32_t migrate(std::uint32_t, janus::OldState const& old)
     {
+        if (migration_fails) {
+            throw std::runtime_error("the schema migration has a bug");
+        }
         set_score(10 * old.get<std::int64_t>("score"));
         return 2;
     }

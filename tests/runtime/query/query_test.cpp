@@ -169,8 +169,23 @@ TEST_CASE("a row that cannot be decoded is logged and blocks no query", "[query]
     }
     Run<1> run(store.url());
     CHECK(run.find(by_score) == "1=10");
-    CHECK(run.log.has("game.Player(2)"));
-    CHECK(run.log.has("queries show null for its fields"));
+    CHECK(run.log.has(". The backfill of game.Player(2) fails"));
+    CHECK(run.log.has("queries leave out a grain"));
+}
+
+TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start", "[query]",
+                   SqliteFile, PostgresqlServer)
+{
+    TestType const store;
+    Run<1>(store.url()).tell(1, 10);
+    migration_fails = true;
+    CHECK(Run<3>(store.url()).find(by_score) == "");
+    migration_fails = false;
+    Run<3> fixed(store.url());
+    auto const deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    while (fixed.find(by_score).empty() && std::chrono::steady_clock::now() < deadline) {
+    }
+    CHECK(fixed.find(by_score) == "1=100");
 }
 
 TEST_CASE("a row that exists only for posts or keyed calls is in no query", "[query]")

@@ -149,6 +149,7 @@ TEMPLATE_TEST_CASE("every page is read from an index, without sorting or filteri
         client.sql("ANALYZE");
     }
     check(sql.find_incomplete({"2", 10}), "lacks_columns", true);
+    check(sql.find_incomplete({"2", 10, true}), "failed", true);
     for (auto const& [column, value] : fields) {
         std::string const name(account_columns[column].name);
         check(sql.find_unready(column), "lacks_" + name, false);

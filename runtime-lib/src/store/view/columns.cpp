@@ -115,6 +115,11 @@ std::string completeness_mark(GrainView const& view)
     return fmt::format("#{:08x}", checksum_of(layout) & 0xFFFF'FFFF);
 }
 
+bool has_failed_backfill(GrainView const& view, StoreColumns const& columns)
+{
+    return find_json_member(columns.indexed, completeness_mark(view)) == failed_mark_value;
+}
+
 ColumnValue as_indexed(ColumnValue value)
 {
     value = as_storable(std::move(value));
@@ -144,14 +149,14 @@ std::string column_json(ColumnValue const& value)
 }
 
 // A text that is cut for its index is also stored whole, among the plain fields.
-StoreColumns encode_columns(GrainView const& view, ColumnValues values)
+StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::string_view mark_value)
 {
     JANUS_ASSERT(values.size() == view.columns.size());
     constexpr std::size_t usual_size = 120; // saves the reallocations of a few short members
     StoreColumns columns{"{}", "{}"};
     columns.indexed.reserve(usual_size);
     columns.plain.reserve(usual_size);
-    add_json_member(columns.indexed, completeness_mark(view), "0");
+    add_json_member(columns.indexed, completeness_mark(view), mark_value);
     for (std::size_t i = 0; i < values.size(); ++i) {
         ViewColumn const& column = view.columns[i];
         if (column.type == ColumnType::opaque) {

@@ -32,6 +32,10 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
 std::string json_name(GrainView const& view, ViewColumn const& column);
 /// Returns the JSON name that marks a row as having all columns of `view`.
 std::string completeness_mark(GrainView const& view);
+/// The JSON value of the completeness mark in a row whose columns could not be computed.
+inline constexpr std::string_view failed_mark_value = "1";
+/// Returns whether the row has nulls in place of columns that the backfill could not compute.
+bool has_failed_backfill(GrainView const& view, StoreColumns const& columns);
 
 /// Returns `value` as an index holds it: text is valid UTF-8 without NUL and is cut, and a float
 /// that is not finite is null.
@@ -39,8 +43,10 @@ ColumnValue as_indexed(ColumnValue value);
 /// Returns the JSON text of a value.
 std::string column_json(ColumnValue const& value);
 
-/// Returns the columns of a row that has the given values.
-StoreColumns encode_columns(GrainView const& view, ColumnValues values);
+/// Returns the columns of a row that has the given values. `mark_value` is the JSON value of the
+/// completeness mark.
+StoreColumns encode_columns(GrainView const& view, ColumnValues values,
+                            std::string_view mark_value = "0");
 /// Adds the members of `other` that `columns` lacks. Both must describe the same state.
 void merge_columns(StoreColumns& columns, StoreColumns const& other);
 /// Returns a value for each column of `view`, or nothing for a column that the row lacks.

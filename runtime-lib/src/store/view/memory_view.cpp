@@ -67,8 +67,10 @@ struct MemoryView {
         std::string const mark = completeness_mark(view);
         ViewResult result{StoreStatus::done};
         for (Entry const* const row : rows_with_state()) {
+            StoreColumns const& columns = row->second.columns;
             if (result.rows.size() < search.limit && row->first.key > search.after &&
-                lacks_column(row->second.columns, mark)) {
+                (search.lists_failed ? has_failed_backfill(view, columns)
+                                     : lacks_column(columns, mark))) {
                 result.rows.push_back({row->first.key});
             }
         }

@@ -39,6 +39,7 @@ struct SelectPage {
 struct FindIncomplete {
     std::optional<std::string> after;
     std::size_t limit = 0;
+    bool lists_failed = false; ///< Lists the rows whose mark has `failed_mark_value` instead.
 };
 
 /// Sets the columns of rows, whoever owns them. It skips a row that is locked, or that has been

@@ -155,6 +155,12 @@ std::string ViewSql::lacks(std::string_view name) const
                        member("indexed_fields", "->", name));
 }
 
+std::string ViewSql::has_failed() const
+{
+    return fmt::format("type = {} AND {} = '{}'", quote_sql(view_.type, '\''),
+                       member("indexed_fields", "->", completeness_mark(view_)), failed_mark_value);
+}
+
 // -- statements
 
 // Both parameters are mentioned, so that they can always be bound.
@@ -186,8 +192,10 @@ ViewStatement ViewSql::find_unready(std::size_t column) const
 
 ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
 {
+    std::string const condition =
+        search.lists_failed ? has_failed() : lacks(completeness_mark(view_));
     return {.sql = fmt::format("{} WHERE {} AND {} {} {} ORDER BY {} LIMIT {}",
-                               select_rows("NULL, NULL"), lacks(completeness_mark(view_)), key(),
+                               select_rows("NULL, NULL"), condition, key(),
                                search.after ? ">" : ">=", key_parameter(), key(), search.limit),
             .key = search.after.value_or("")};
 }
@@ -299,6 +307,7 @@ std::vector<ViewIndex> ViewSql::indexes() const
         }
     }
     all.push_back(index_of_lacking("columns", completeness_mark(view_)));
+    all.push_back(index("failed", key(), has_failed()));
     return all;
 }
 

@@ -55,6 +55,7 @@ private:
     std::string key_parameter() const;
     std::string is_shown() const;
     std::string lacks(std::string_view name) const;
+    std::string has_failed() const;
     std::string select_rows(std::string_view columns) const;
     ViewIndex index(std::string_view label, std::string const& columns,
                     std::string const& condition) const;
