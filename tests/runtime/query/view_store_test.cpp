@@ -7,6 +7,7 @@
 
 #include "../store/providers.hpp"
 #include "sample_view.hpp"
+#include "store/view/view_sql.hpp"
 
 namespace sample_view {
 
@@ -37,8 +38,9 @@ std::vector<ColumnValue> ordered_values(Column column)
                 Limits<std::uint64_t>::max() - 1,
                 Limits<std::uint64_t>::max()};
     case ColumnType::real:
-        return {Limits<double>::lowest(), -1.0, 0.0, 1e-300, 0.1, 0.3, 0.1 + 0.2, 1.0, 1e20,
-                Limits<double>::max()};
+        return {
+            Limits<double>::lowest(), -1.0, -1e-300, 0.0, 1e-300, 0.1, 0.3, 0.1 + 0.2, 1.0, 1e20,
+            Limits<double>::max()};
     case ColumnType::boolean:
         return {false, true};
     default:
@@ -297,6 +299,20 @@ TEST_CASE("stale columns are found, and missing ones are not stale", "[query]")
     CHECK(find_stale_columns(accounts, values, {}).empty());
     for (std::size_t size = 0; size < stored.indexed.size(); ++size) { // damaged JSON
         CHECK(find_stale_columns(accounts, values, {stored.indexed.substr(0, size)}).empty());
+    }
+}
+
+TEST_CASE("no index makes a database parse a decimal number", "[query]")
+{
+    // SQLite 3.45 rounds this number differently from other versions.
+    for (double const real : {88.6764444228616, -88.6764444228616}) {
+        janus::StoreColumns const stored = columns_with("a", {{ratio, real}});
+        CHECK(stored.indexed.find('.') == std::string::npos);
+        CHECK(stored.plain.find("88.6764444228616") != std::string::npos);
+        CHECK(decode_columns(accounts, {stored.indexed})[ratio] == ColumnValue(real));
+    }
+    for (ViewIndex const& index : ViewSql(accounts, SqlEngine::sqlite).indexes()) {
+        CHECK(index.definition.find("REAL") == std::string::npos);
     }
 }
 

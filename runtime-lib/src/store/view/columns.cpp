@@ -1,8 +1,10 @@
 #include "store/view/columns.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cmath>
+#include <limits>
 
 #include <fmt/format.h>
 
@@ -52,6 +54,13 @@ ColumnValue as_storable(ColumnValue value)
     return value;
 }
 
+// Converts the bits of a double to an integer that has the double's order, and back. The bits of a
+// negative double grow with its magnitude, so all of them except the sign are inverted.
+std::int64_t flip_if_negative(std::int64_t bits)
+{
+    return bits < 0 ? bits ^ std::numeric_limits<std::int64_t>::max() : bits;
+}
+
 template <class Number> std::optional<ColumnValue> parse_column_number(std::string_view json)
 {
     Number number{};
@@ -84,6 +93,15 @@ std::optional<ColumnValue> parse_column(ColumnType type, std::string_view json)
     return parse_column_number<std::int64_t>(json);
 }
 
+std::optional<ColumnValue> parse_ordered_bits(std::string_view json)
+{
+    std::optional<ColumnValue> value = parse_column(ColumnType::integer, json);
+    if (value && *value != ColumnValue()) {
+        return std::bit_cast<double>(flip_if_negative(std::get<std::int64_t>(*value)));
+    }
+    return value;
+}
+
 void merge_object(std::string& object, std::string const& other)
 {
     std::string merged = object.empty() ? "{}" : object;
@@ -104,6 +122,17 @@ std::string json_name(GrainView const& view, ViewColumn const& column)
     return name += std::to_string(view.revision);
 }
 
+bool is_indexed_by_bits(ViewColumn const& column)
+{
+    return column.role == ColumnRole::indexed && column.type == ColumnType::real;
+}
+
+std::string indexed_name(GrainView const& view, ViewColumn const& column)
+{
+    return is_indexed_by_bits(column) ? fmt::format("{}:bits:{}", column.name, view.revision)
+                                      : json_name(view, column);
+}
+
 std::string completeness_mark(GrainView const& view)
 {
     std::string layout = std::to_string(view.revision);
@@ -111,6 +140,7 @@ std::string completeness_mark(GrainView const& view)
         layout.append(1, ' ').append(column.name);
         layout += static_cast<char>(column.type);
         layout += static_cast<char>(column.role);
+        layout += is_indexed_by_bits(column) ? "bits" : "";
     }
     return fmt::format("#{:08x}", checksum_of(layout) & 0xFFFF'FFFF);
 }
@@ -148,7 +178,16 @@ std::string column_json(ColumnValue const& value)
     return std::visit(format, value);
 }
 
-// A text that is cut for its index is also stored whole, among the plain fields.
+std::string indexed_json(ColumnValue const& value)
+{
+    if (auto const* const real = std::get_if<double>(&value)) {
+        return fmt::to_string(flip_if_negative(std::bit_cast<std::int64_t>(*real)));
+    }
+    return column_json(value);
+}
+
+// A text that is cut for its index is also stored whole, among the plain fields. So is the decimal
+// form of an indexed float.
 StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::string_view mark_value)
 {
     JANUS_ASSERT(values.size() == view.columns.size());
@@ -162,15 +201,15 @@ StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::str
         if (column.type == ColumnType::opaque) {
             continue;
         }
-        std::string const name = json_name(view, column);
         ColumnValue value = as_storable(std::move(values[i]));
         auto const* const text = std::get_if<std::string>(&value);
-        if (column.role != ColumnRole::indexed ||
+        if (column.role != ColumnRole::indexed || is_indexed_by_bits(column) ||
             (text != nullptr && text->size() > max_indexed_text)) {
-            add_json_member(columns.plain, name, column_json(value));
+            add_json_member(columns.plain, json_name(view, column), column_json(value));
         }
         if (column.role == ColumnRole::indexed) {
-            add_json_member(columns.indexed, name, column_json(as_indexed(std::move(value))));
+            add_json_member(columns.indexed, indexed_name(view, column),
+                            indexed_json(as_indexed(std::move(value))));
         }
     }
     return columns;
@@ -192,10 +231,13 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
         auto const member = std::ranges::find(members, json_name(view, column), &JsonMember::name);
         if (column.type == ColumnType::opaque) {
             values.emplace_back(ColumnValue());
-        } else if (member == members.end()) {
-            values.emplace_back();
-        } else {
+        } else if (member != members.end()) {
             values.push_back(parse_column(column.type, member->value));
+        } else if (auto const bits =
+                       find_json_member(columns.indexed, indexed_name(view, column))) {
+            values.push_back(parse_ordered_bits(*bits));
+        } else {
+            values.emplace_back();
         }
     }
     return values;

@@ -30,6 +30,11 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the type
 /// and the revision, so that a value is never read with another meaning than it was written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
+/// Returns whether the column is an indexed float. Its index holds an integer that is made of the
+/// float's bits, because versions of SQLite round some decimal numbers differently.
+bool is_indexed_by_bits(ViewColumn const& column);
+/// Returns the name of an indexed column in `StoreColumns::indexed`.
+std::string indexed_name(GrainView const& view, ViewColumn const& column);
 /// Returns the JSON name that marks a row as having all columns of `view`.
 std::string completeness_mark(GrainView const& view);
 /// The JSON value of the completeness mark in a row whose columns could not be computed.
@@ -42,6 +47,9 @@ bool has_failed_backfill(GrainView const& view, StoreColumns const& columns);
 ColumnValue as_indexed(ColumnValue value);
 /// Returns the JSON text of a value.
 std::string column_json(ColumnValue const& value);
+/// Returns the JSON text that an index holds for a value that has passed `as_indexed`. For a float,
+/// that is an integer with the same order.
+std::string indexed_json(ColumnValue const& value);
 
 /// Returns the columns of a row that has the given values. `mark_value` is the JSON value of the
 /// completeness mark.

@@ -35,6 +35,11 @@ ColumnValue min_value_of(ColumnType type)
     return std::numeric_limits<std::int64_t>::min();
 }
 
+ColumnType type_in_index(ViewColumn const& column)
+{
+    return is_indexed_by_bits(column) ? ColumnType::integer : column.type;
+}
+
 } // namespace
 
 std::string quote_sql(std::string_view text, char quote)
@@ -96,18 +101,24 @@ std::string ViewSql::comparable(ColumnType type, std::string_view object,
     return cast("INTEGER", "bigint");
 }
 
-std::string ViewSql::value_of(ViewColumn const& column) const
+std::string ViewSql::indexed_value_of(ViewColumn const& column) const
 {
-    return comparable(column.type,
-                      column.role == ColumnRole::indexed ? "indexed_fields" : "plain_fields",
-                      json_name(view_, column));
+    return comparable(type_in_index(column), "indexed_fields", indexed_name(view_, column));
+}
+
+std::string ViewSql::bound_for(ViewColumn const& column, std::string_view name) const
+{
+    return comparable(type_in_index(column), values_parameter(), name);
 }
 
 // A timestamp outside the years 1 to 9999 is shown as null, because PostgreSQL would fail the whole
 // query for a value that is out of its range.
 std::string ViewSql::shown_value_of(ViewColumn const& column) const
 {
-    std::string const value = value_of(column);
+    std::string const value =
+        column.role == ColumnRole::indexed && !is_indexed_by_bits(column)
+            ? indexed_value_of(column)
+            : comparable(column.type, "plain_fields", json_name(view_, column));
     if (column.type == ColumnType::timestamp) {
         std::string const shown =
             is_sqlite()
@@ -178,7 +189,7 @@ std::string ViewSql::select_rows(std::string_view columns) const
 ViewStatement ViewSql::find_unready(std::size_t column) const
 {
     ViewColumn const& indexed = view_.columns[column];
-    std::string const name = json_name(view_, indexed);
+    std::string const name = indexed_name(view_, indexed);
     if (is_sqlite()) {
         return {fmt::format("{} WHERE {} LIMIT 1", select_rows("NULL, NULL"), lacks(name))};
     }
@@ -229,44 +240,43 @@ ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& v
 {
     ViewColumn const& column = view_.columns[page.column];
     std::string_view const direction = page.descending ? " DESC" : "";
-    std::string condition = value_of(column);
+    std::string condition = indexed_value_of(column);
     if (value == ColumnValue()) {
         condition += " IS NULL";
     } else {
-        condition += " = " + comparable(column.type, values_parameter(), "value");
+        condition += " = " + bound_for(column, "value");
     }
     if (after_key != nullptr) {
         condition +=
             fmt::format(" AND {} {} {}", key(), page.descending ? '<' : '>', key_parameter());
     }
-    std::string const order = is_sqlite() ? "" : fmt::format("{}{}, ", value_of(column), direction);
+    std::string const order =
+        is_sqlite() ? "" : fmt::format("{}{}, ", indexed_value_of(column), direction);
     return {fmt::format("{} WHERE {} AND {} ORDER BY {}{}{} LIMIT {}", select_rows(both_objects),
                         is_shown(), condition, order, key(), direction, page.limit),
-            fmt::format(R"({{"value":{}}})", column_json(value)),
+            fmt::format(R"({{"value":{}}})", indexed_json(value)),
             after_key != nullptr ? *after_key : std::string()};
 }
 
 ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* after_value) const
 {
     ViewColumn const& column = view_.columns[page.column];
-    std::string const value = value_of(column);
+    std::string const value = indexed_value_of(column);
     bool const skips_min = after_value != nullptr && !page.descending;
     bool const skips_max = after_value != nullptr && page.descending;
     ColumnValue const min =
         skips_min ? *after_value : page.from.value_or(min_value_of(column.type));
     ColumnValue const max = skips_max ? *after_value : page.to.value_or(ColumnValue());
     std::string condition =
-        fmt::format("{} {} {}", value,
-                    skips_min ? ">" : ">=", comparable(column.type, values_parameter(), "min"));
+        fmt::format("{} {} {}", value, skips_min ? ">" : ">=", bound_for(column, "min"));
     if (max != ColumnValue()) {
         condition +=
-            fmt::format(" AND {} {} {}", value,
-                        skips_max ? "<" : "<=", comparable(column.type, values_parameter(), "max"));
+            fmt::format(" AND {} {} {}", value, skips_max ? "<" : "<=", bound_for(column, "max"));
     }
     return {fmt::format("{0} WHERE {1} AND {2} ORDER BY {3}{5}, {4}{5} LIMIT {6}",
                         select_rows(both_objects), is_shown(), condition, value, key(),
                         page.descending ? " DESC" : "", page.limit),
-            fmt::format(R"({{"min":{},"max":{}}})", column_json(min), column_json(max))};
+            fmt::format(R"({{"min":{},"max":{}}})", indexed_json(min), indexed_json(max))};
 }
 
 // -- the schema
@@ -301,9 +311,9 @@ std::vector<ViewIndex> ViewSql::indexes() const
     std::vector<ViewIndex> all;
     for (ViewColumn const& column : view_.columns) {
         if (column.role == ColumnRole::indexed) {
-            all.push_back(index_of_lacking(column.name, json_name(view_, column)));
-            all.push_back(
-                index(column.name, fmt::format("({}), {}", value_of(column), key()), is_shown()));
+            all.push_back(index_of_lacking(column.name, indexed_name(view_, column)));
+            all.push_back(index(
+                column.name, fmt::format("({}), {}", indexed_value_of(column), key()), is_shown()));
         }
     }
     all.push_back(index_of_lacking("columns", completeness_mark(view_)));

@@ -48,7 +48,8 @@ private:
     std::string member(std::string_view object, std::string_view arrow,
                        std::string_view name) const;
     std::string comparable(ColumnType type, std::string_view object, std::string_view name) const;
-    std::string value_of(ViewColumn const& column) const;
+    std::string indexed_value_of(ViewColumn const& column) const;
+    std::string bound_for(ViewColumn const& column, std::string_view name) const;
     std::string shown_value_of(ViewColumn const& column) const;
     std::string key() const;
     std::string values_parameter() const;
