@@ -343,4 +343,23 @@ TEST_CASE("queries that the store holds up time out, and further ones are refuse
     CHECK(keys_from(*store, all_by(balance)) == "");
 }
 
+TEST_CASE("the columns of a PostgreSQL view are null for other grain types", "[store][query]")
+{
+    PostgresqlClient client;
+    auto const store = client.open();
+    put(*store, "ann",
+        {{city, std::string("Oslo")},
+         {ratio, 0.5},
+         {since, std::int64_t{1}},
+         {visits, std::int64_t{5}}});
+    // The columns of the view are computed for the whole table, without the view's condition.
+    std::string columns = ViewSql(accounts, client.engine).view_definition();
+    columns.resize(columns.find("\nFROM"));
+    std::string const count = fmt::format(
+        "SELECT count(*)::text FROM ({} FROM janus_grains) v WHERE NOT v IS NULL", columns);
+    CHECK(client.sql(count) == "1\n");
+    client.sql("UPDATE janus_grains SET type = 'Other'");
+    CHECK(client.sql(count) == "0\n");
+}
+
 } // namespace sample_view

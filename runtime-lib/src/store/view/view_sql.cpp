@@ -101,9 +101,20 @@ std::string ViewSql::comparable(ColumnType type, std::string_view object,
     return cast("INTEGER", "bigint");
 }
 
+// PostgreSQL may evaluate the conditions of a view's reader before those of the view, so each value
+// has its own check of the type. With `security_barrier`, fewer conditions could use an index.
+std::string ViewSql::only_for_own_type(std::string const& value) const
+{
+    if (is_sqlite()) {
+        return value;
+    }
+    return fmt::format("CASE WHEN type = {} THEN {} END", quote_sql(view_.type, '\''), value);
+}
+
 std::string ViewSql::indexed_value_of(ViewColumn const& column) const
 {
-    return comparable(type_in_index(column), "indexed_fields", indexed_name(view_, column));
+    return only_for_own_type(
+        comparable(type_in_index(column), "indexed_fields", indexed_name(view_, column)));
 }
 
 std::string ViewSql::bound_for(ViewColumn const& column, std::string_view name) const
@@ -118,7 +129,7 @@ std::string ViewSql::shown_value_of(ViewColumn const& column) const
     std::string const value =
         column.role == ColumnRole::indexed && !is_indexed_by_bits(column)
             ? indexed_value_of(column)
-            : comparable(column.type, "plain_fields", json_name(view_, column));
+            : only_for_own_type(comparable(column.type, "plain_fields", json_name(view_, column)));
     if (column.type == ColumnType::timestamp) {
         std::string const shown =
             is_sqlite()
@@ -331,10 +342,10 @@ std::string ViewSql::view_definition() const
                 fmt::format("{} AS {}", shown_value_of(column), quote_sql(column.name, '"')));
         }
     }
-    return fmt::format("SELECT {}\nFROM (SELECT indexed_fields, plain_fields FROM {} WHERE {}) g",
-                       columns.empty() ? "NULL AS grain"
-                                       : fmt::to_string(fmt::join(columns, ",\n    ")),
-                       table(), is_shown());
+    return fmt::format(
+        "SELECT {}\nFROM (SELECT type, indexed_fields, plain_fields FROM {} WHERE {}) g",
+        columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")), table(),
+        is_shown());
 }
 
 } // namespace janus::detail

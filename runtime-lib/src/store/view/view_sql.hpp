@@ -48,6 +48,7 @@ private:
     std::string member(std::string_view object, std::string_view arrow,
                        std::string_view name) const;
     std::string comparable(ColumnType type, std::string_view object, std::string_view name) const;
+    std::string only_for_own_type(std::string const& value) const;
     std::string indexed_value_of(ViewColumn const& column) const;
     std::string bound_for(ViewColumn const& column, std::string_view name) const;
     std::string shown_value_of(ViewColumn const& column) const;
