@@ -6,6 +6,7 @@
 
 #include "../store/postgresql_clients.hpp"
 #include "sample_view.hpp"
+#include "store/postgresql/schema.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
@@ -360,6 +361,19 @@ TEST_CASE("the columns of a PostgreSQL view are null for other grain types", "[s
     CHECK(client.sql(count) == "1\n");
     client.sql("UPDATE janus_grains SET type = 'Other'");
     CHECK(client.sql(count) == "0\n");
+}
+
+TEST_CASE("a role that may not add the columns is shown the statement", "[store][query]")
+{
+    PostgresqlClient client;
+    client.open();
+    client.sql("ALTER TABLE janus_grains DROP COLUMN indexed_fields, DROP COLUMN plain_fields");
+    client.sql("CREATE ROLE clerk LOGIN");
+    client.sql("GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO clerk");
+    std::string const url = client.server.url() + "&user=clerk";
+    CHECK_THROWS_WITH(janus::open_store(url, "test"), Catch::Contains(add_field_columns_sql));
+    client.sql(add_field_columns_sql);
+    CHECK_NOTHROW(janus::open_store(url, "test"));
 }
 
 } // namespace sample_view

@@ -132,6 +132,23 @@ void prepare_commits(Pipeline& server)
         SELECT place FROM written)");
 }
 
+void add_field_columns(Pipeline& server)
+try {
+    // All commits wait while this statement waits for its lock, so it must give up soon.
+    server.queue("SELECT set_config('lock_timeout', '2s', true)");
+    server.queue(add_field_columns_sql);
+    server.run();
+} catch (PostgresError const& error) {
+    constexpr std::string_view insufficient_privilege = "42501";
+    if (error.sqlstate() != insufficient_privilege) {
+        throw;
+    }
+    static std::string const hint =
+        fmt::format("An older Janus has created the store. Let the owner of its tables run: {};",
+                    add_field_columns_sql);
+    throw PostgresError(error.cause(), PostgresError::Kind::refused, hint.c_str());
+}
+
 } // namespace
 
 void prepare_statements(Pipeline& server)
@@ -177,10 +194,7 @@ std::uint64_t create_tables(Pipeline& server)
     std::vector<Pipeline::Rows> const results = server.run();
     std::uint64_t const format = results[results.size() - 2].number(0);
     if (format == postgresql_format && results.back().count() == 0) {
-        // All commits wait while this statement waits for its lock, so it must give up soon.
-        server.queue("SELECT set_config('lock_timeout', '2s', true)");
-        server.queue(add_field_columns_sql);
-        server.run();
+        add_field_columns(server);
     }
     return format;
 }
