@@ -112,3 +112,10 @@ sql() { psql -XqAt -v ON_ERROR_STOP=1 "$JANUS_STORE" <<<"$1"; }
 check_results
 check_tools postgresql janus_grains jsonb
 check_upgrade 'SELECT indexname FROM pg_indexes'
+
+for encoding in LATIN1 SQL_ASCII; do
+    sql "CREATE DATABASE in_$encoding ENCODING '$encoding' TEMPLATE template0"
+done
+refused 'its encoding is LATIN1, but `@index` and `@column` need UTF8' \
+    old/program --store "${JANUS_STORE/postgres\?/in_latin1?}" write
+JANUS_STORE=${JANUS_STORE/postgres\?/in_sql_ascii?} check_results

@@ -20,6 +20,7 @@
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
 #include "store/recovering_store.hpp"
+#include "store/view/encoded_store.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -270,7 +271,13 @@ Store& GrainHost::store()
     LockGuard const guard(store_lock_);
     if (!store_) {
         auto const& [where, program] = store_name_;
-        store_ = stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
+        std::unique_ptr<Store> opened =
+            stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
+        if (auto const* const encoded = dynamic_cast<EncodedStore const*>(opened.get());
+            encoded != nullptr && std::ranges::any_of(types(), &GrainType::exposed)) {
+            encoded->require_utf8();
+        }
+        store_ = std::move(opened);
         store_->set_log(runtime_.log());
         if (routes != nullptr) {
             store_.reset(recovering_ = new RecoveringStore(std::move(store_)));

@@ -376,4 +376,14 @@ TEST_CASE("a role that may not add the columns is shown the statement", "[store]
     CHECK_NOTHROW(janus::open_store(url, "test"));
 }
 
+TEST_CASE("the client encoding of a role does not change exposed text", "[store][query]")
+{
+    PostgresqlClient client;
+    client.sql("ALTER ROLE janus SET client_encoding = 'LATIN1'");
+    auto const store = client.open();
+    update_schema(*store);
+    put(*store, "ann", {{city, std::string("Troms\u00F8")}});
+    CHECK(client.sql("SELECT city FROM accounts") == "Troms\u00F8\n");
+}
+
 } // namespace sample_view

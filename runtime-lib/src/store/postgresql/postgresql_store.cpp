@@ -14,6 +14,7 @@
 #include "store/postgresql/postgresql_views.hpp"
 #include "store/postgresql/schema.hpp"
 #include "store/postgresql/session.hpp"
+#include "store/view/encoded_store.hpp"
 
 namespace janus::detail {
 
@@ -29,7 +30,7 @@ constexpr Duration reopen_interval = milliseconds(250);
 // size of a state.
 constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 
-class PostgresqlStore final : public BatchingStore {
+class PostgresqlStore final : public BatchingStore, public EncodedStore {
 public:
     explicit PostgresqlStore(std::string const& url)
         : BatchingStore(url_without_passwords(url), max_postgresql_value),
@@ -41,6 +42,7 @@ public:
                 throw PostgresError("it was written by a newer Janus", PostgresError::Kind::refused,
                                     "It was not changed. Build the program with that Janus.");
             }
+            encoding_ = session_.server().announced("server_encoding");
             renewed_owner_ = new_owner(session_.server());
             become_owner();
         } catch (PostgresError const& error) {
@@ -65,6 +67,17 @@ public:
                 session_.server().run();
             }
         } catch (PostgresError const&) { // the lock has ended with the session
+        }
+    }
+
+    // With SQL_ASCII, the server treats text as bytes.
+    void require_utf8() const override
+    {
+        if (encoding_ != "UTF8" && encoding_ != "SQL_ASCII") {
+            throw StoreError(fmt::format(
+                "cannot use store '{}': its encoding is {}, but `@index` and `@column` need UTF8\n"
+                "Use a database that was created with ENCODING 'UTF8'.",
+                name(), encoding_));
         }
     }
 
@@ -281,6 +294,7 @@ private:
 
     std::shared_ptr<SessionGroup> const group_;
     Session session_;
+    std::string encoding_;        // the encoding of the database, such as UTF8
     std::string session_failure_; // why the session was closed
     std::uint64_t owner_ = 0;     // the owner number that the session holds
     std::atomic<std::uint64_t> renewed_owner_{0};

@@ -47,6 +47,11 @@ void Session::open()
     for (char const* const setting : session_settings) {
         server().queue(setting);
     }
+    // The server must not convert text, whatever the environment or the role asks for.
+    if (server().announced("client_encoding") != server().announced("server_encoding")) {
+        server().queue(
+            "SELECT set_config('client_encoding', current_setting('server_encoding'), false)");
+    }
     LockHolders::queue_janus_mark(server());
     std::string const synchronous_commit(server().run()[0].bytes(0));
     if (synchronous_commit == "off") {
