@@ -14,8 +14,9 @@ namespace {
 
 // A query that finds its index incomplete waits for longer than this; see `readiness_timeout`.
 constexpr Duration backfill_interval = seconds(1);
-// A missing permission lasts, so the attempts to change the schema are rare.
-constexpr Duration schema_retry_interval = seconds(60);
+// The schema is checked rarely, because a missing permission lasts, and because an index is only
+// lost when another version of the program starts.
+constexpr Duration schema_check_interval = seconds(60);
 // The reads of one page take half of a batch of the store.
 constexpr std::size_t backfill_page_size = 128;
 
@@ -42,7 +43,7 @@ public:
                 Task<> retrying = retry_failed(*store);
                 co_await retrying;
             } else {
-                schema_due_ = Duration();
+                schema_check_ = {};
             }
             auto sleeping = sleep(backfill_interval);
             co_await sleeping;
@@ -50,6 +51,12 @@ public:
     }
 
 private:
+    // By default, a check is due at once, and also removes the objects of other versions.
+    struct SchemaCheck {
+        Duration due;
+        UpdateSchema request;
+    };
+
     // The first grain that is activated reports the error.
     Store* try_to_open_store()
     try {
@@ -67,15 +74,15 @@ private:
 
     Task<> update_schema(Store& store)
     {
-        if (!schema_due_ || now() < *schema_due_) {
+        if (now() < schema_check_.due) {
             co_return;
         }
-        auto updating = call_view(store, {view_, UpdateSchema{}});
+        auto updating = call_view(store, {view_, schema_check_.request});
         ViewResult const result = co_await updating;
         if (result.status == StoreStatus::done) {
-            schema_due_.reset();
+            schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
         } else if (result.refusal == ViewResult::Refusal::forbidden) {
-            schema_due_ = now() + schema_retry_interval;
+            schema_check_.due = now() + schema_check_interval;
             host_.report_once(
                 LogLevel::warning,
                 fmt::format("the indexes or the view of {} cannot be created; `janusc schema sql` "
@@ -106,8 +113,8 @@ private:
             Duration const start = now();
             auto searching = call_view(store, {view_, search});
             ViewResult const found = co_await searching;
-            if (found.status != StoreStatus::done && !schema_due_) {
-                schema_due_ = Duration(); // a failover may have lost an index
+            if (found.status != StoreStatus::done && schema_check_.request.only_adds) {
+                schema_check_ = {}; // a failover may have lost an index
             }
             if (found.rows.empty()) {
                 co_return found.status == StoreStatus::done;
@@ -156,7 +163,7 @@ private:
     GrainHost& host_;
     GrainType const& type_;
     GrainView const& view_;
-    std::optional<Duration> schema_due_ = Duration(); // empty while the schema is known to be right
+    SchemaCheck schema_check_{};
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search_ =
         FindIncomplete{.after = {}, .limit = backfill_page_size, .lists_failed = true};

@@ -386,4 +386,26 @@ TEST_CASE("the client encoding of a role does not change exposed text", "[store]
     CHECK(client.sql("SELECT city FROM accounts") == "Troms\u00F8\n");
 }
 
+TEMPLATE_TEST_CASE("the periodic check restores indexes, and spares those of another version",
+                   "[store][query]", SqliteClient, PostgresqlClient)
+{
+    TestType client;
+    auto const store = client.open();
+    update_schema(*store);
+    update_schema(*store, old_accounts);
+    keys_from(*store, {accounts, UpdateSchema{.only_adds = true}});
+    std::string const indexes = client.indexes();
+    for (janus::GrainView const* const view : {&accounts, &old_accounts}) {
+        for (ViewIndex const& index : ViewSql(*view, client.engine).indexes()) {
+            CHECK(has(indexes, index.name));
+        }
+        keys_from(*store, {*view, UpdateSchema{.only_adds = true}});
+        CHECK(client.indexes() == indexes);
+        CHECK_THROWS(client.sql("SELECT visits FROM accounts"));
+    }
+    client.sql("DROP VIEW accounts");
+    keys_from(*store, {accounts, UpdateSchema{.only_adds = true}});
+    CHECK_NOTHROW(client.sql("SELECT visits FROM accounts"));
+}
+
 } // namespace sample_view

@@ -144,9 +144,9 @@ private:
 
     // The advisory lock keeps this process from taking an index that another one is still building
     // for the remains of a crash. An error releases the lock, because it closes the session.
-    ViewResult execute(GrainView const& view, UpdateSchema)
+    ViewResult execute(GrainView const& view, UpdateSchema update)
     {
-        if (find_changes(view).empty()) {
+        if (find_changes(view, update).empty()) {
             return {StoreStatus::done};
         }
         server().queue("SELECT pg_try_advisory_lock(hashtext('janus'), "
@@ -154,7 +154,7 @@ private:
         if (server().run()[0].number(0) == 0) {
             return {.refusal = ViewResult::Refusal::not_ready};
         }
-        for (std::string const& change : find_changes(view)) {
+        for (std::string const& change : find_changes(view, update)) {
             server().queue(change.c_str());
             server().run();
         }
@@ -164,7 +164,7 @@ private:
         return {StoreStatus::done};
     }
 
-    std::vector<std::string> find_changes(GrainView const& view)
+    std::vector<std::string> find_changes(GrainView const& view, UpdateSchema update)
     {
         server().queue(schema_objects_sql(view, SqlEngine::postgresql).c_str());
         Pipeline::Rows const rows = server().run()[0];
@@ -173,7 +173,7 @@ private:
             existing.push_back(
                 {std::string(rows.bytes(0, i)), rows.number(1, i) != 0, rows.number(2, i) != 0});
         }
-        return schema_changes(view, SqlEngine::postgresql, existing);
+        return schema_changes(view, SqlEngine::postgresql, existing, update.only_adds);
     }
 
     std::shared_ptr<SessionGroup> const group_;

@@ -103,7 +103,7 @@ private:
         return {StoreStatus::done};
     }
 
-    ViewResult execute(GrainView const& view, UpdateSchema)
+    ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         std::vector<SchemaObject> existing;
         SqliteStatement objects(*connection_, schema_objects_sql(view, SqlEngine::sqlite).c_str());
@@ -111,7 +111,8 @@ private:
             existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
         }
         objects.reset();
-        for (std::string const& change : schema_changes(view, SqlEngine::sqlite, existing)) {
+        for (std::string const& change :
+             schema_changes(view, SqlEngine::sqlite, existing, update.only_adds)) {
             connection_->run(change.c_str());
         }
         return {StoreStatus::done};

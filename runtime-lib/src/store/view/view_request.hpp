@@ -58,7 +58,11 @@ struct FillColumns {
 /// Creates the indexes and the SQL view that are missing or invalid, and drops those that another
 /// version has created for the grain type. It is refused with `not_ready` while another process
 /// does the same.
-struct UpdateSchema {};
+struct UpdateSchema {
+    /// Leaves the indexes and the view of another version in place. Two versions that run at the
+    /// same time can repeat such a request without undoing each other's work.
+    bool only_adds = false;
+};
 
 struct ViewRequest {
     GrainView const& view; ///< Must outlive the store.

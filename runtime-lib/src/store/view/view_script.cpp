@@ -78,6 +78,20 @@ void add_view_changes(Statements& changes, GrainView const& view, SqlEngine engi
     }
 }
 
+// Makes `existing` look as if no other version had created anything, so that nothing is dropped.
+void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const& view,
+                           SqlEngine engine)
+{
+    std::vector<ViewIndex> const wanted = ViewSql(view, engine).indexes();
+    std::erase_if(existing, [&](SchemaObject const& object) {
+        return object.is_view ? object.name != view.name
+                              : std::ranges::count(wanted, object.name, &ViewIndex::name) == 0;
+    });
+    for (SchemaObject& object : existing) {
+        object.is_usable = object.is_usable || object.is_view;
+    }
+}
+
 } // namespace
 
 std::string schema_objects_sql(GrainView const& view, SqlEngine engine)
@@ -103,8 +117,11 @@ std::string schema_objects_sql(GrainView const& view, SqlEngine engine)
 // The format is raised, because a version of Janus that does not know the JSON objects would leave
 // stale values in them. Until a program has exposed a field, such a version can still be used.
 Statements schema_changes(GrainView const& view, SqlEngine engine,
-                          std::vector<SchemaObject> const& existing)
+                          std::vector<SchemaObject> existing, bool only_adds)
 {
+    if (only_adds) {
+        ignore_other_versions(existing, view, engine);
+    }
     Statements changes;
     add_index_changes(changes, ViewSql(view, engine), engine, existing);
     add_view_changes(changes, view, engine, existing);
@@ -125,7 +142,7 @@ Statements view_script(GrainView const& view, SqlEngine engine)
     if (!view.name.empty()) {
         existing.push_back({.name = std::string(view.name), .is_view = true});
     }
-    Statements script = schema_changes(view, engine, existing);
+    Statements script = schema_changes(view, engine, existing, false);
     if (engine == SqlEngine::postgresql) {
         script.insert(script.begin(), add_field_columns_sql);
     }

@@ -20,9 +20,10 @@ struct SchemaObject {
 
 /// Returns a query that yields the fields of one `SchemaObject` in each row.
 std::string schema_objects_sql(GrainView const& view, SqlEngine engine);
-/// Returns the statements that turn the `existing` objects into those that `view` needs.
+/// Returns the statements that turn the `existing` objects into those that `view` needs. With
+/// `only_adds`, they keep the objects of other versions.
 std::vector<std::string> schema_changes(GrainView const& view, SqlEngine engine,
-                                        std::vector<SchemaObject> const& existing);
+                                        std::vector<SchemaObject> existing, bool only_adds);
 
 /// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
 /// program would create for `view`. Run them one by one, outside a transaction, on a store that has
