@@ -72,6 +72,10 @@ check_tools() { # ENGINE TABLE JSON_TYPE
     expect_exactly 3 sql "SELECT number FROM accounts WHERE city = 'Bern'"
     expect "10 intact, 0 unverified, 0 damaged" janusc state verify
 
+    sql "DROP VIEW accounts; CREATE VIEW accounts AS SELECT 'mine' AS owner"
+    sql "$(janusc schema sql "$1" old/queries.jan)" >said.log 2>&1 || true
+    grep -q 'has another table or view of that name' said.log || give_up "no clash is reported"
+    expect_exactly mine sql 'SELECT owner FROM accounts'
     sql 'DROP VIEW accounts'
     sql "$(janusc schema sql "$1" old/queries.jan)" 2>errors.log || give_up "the script has failed"
     expect_exactly 7 sql 'SELECT count(*) FROM accounts'

@@ -7,6 +7,7 @@
 #include "grain/reminder_scan.hpp"
 #include "message/runtime.hpp"
 #include "query/row_columns.hpp"
+#include "store/view/view_script.hpp"
 
 namespace janus::detail {
 
@@ -81,6 +82,10 @@ private:
         ViewResult const result = co_await updating;
         if (result.status == StoreStatus::done) {
             schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
+        } else if (result.refusal == ViewResult::Refusal::name_taken) {
+            // The view is created last, so the indexes are up to date.
+            schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
+            host_.report_once(LogLevel::warning, describe_name_clash(view_));
         } else if (result.refusal == ViewResult::Refusal::forbidden) {
             schema_check_.due = now() + schema_check_interval;
             host_.report_once(

@@ -140,6 +140,7 @@ Error error_of_query(GrainHost& host, GrainType const& type, std::size_t column,
     case ViewResult::Refusal::timed_out:
         return AskError{AskError::Timeout{}};
     case ViewResult::Refusal::none:
+    case ViewResult::Refusal::name_taken:
     case ViewResult::Refusal::forbidden:
         break;
     }

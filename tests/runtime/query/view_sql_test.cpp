@@ -222,7 +222,7 @@ TEMPLATE_TEST_CASE("the schema follows the program, and spares the objects of ot
     put(*store, "ann", {{visits, std::int64_t{5}}});
     client.sql("CREATE VIEW accounts AS SELECT 'mine' AS owner");
     ViewResult const refused = try_request(*store, {old_accounts, UpdateSchema{}});
-    CHECK(refused.refusal == ViewResult::Refusal::forbidden);
+    CHECK(refused.refusal == ViewResult::Refusal::name_taken);
     CHECK(has(refused.failure.text, "already exists"));
     CHECK(client.sql("SELECT owner FROM accounts") == "mine\n");
     CHECK(client.indexes() == index_names(old_accounts, client.engine));
@@ -406,6 +406,25 @@ TEMPLATE_TEST_CASE("the periodic check restores indexes, and spares those of ano
     client.sql("DROP VIEW accounts");
     keys_from(*store, {accounts, UpdateSchema{.only_adds = true}});
     CHECK_NOTHROW(client.sql("SELECT visits FROM accounts"));
+}
+
+TEST_CASE("the script replaces a PostgreSQL view only if it is outdated", "[store][query]")
+{
+    PostgresqlClient client;
+    update_schema(*client.open(), old_accounts);
+    auto const run_script = [&] {
+        for (std::string const& statement : view_script(accounts, client.engine)) {
+            client.sql(statement);
+        }
+    };
+    run_script();
+    CHECK_NOTHROW(client.sql("SELECT visits FROM accounts"));
+    client.sql("CREATE ROLE analyst");
+    client.sql("GRANT SELECT ON accounts TO analyst");
+    run_script();
+    update_schema(*client.open());
+    CHECK(client.sql("SELECT has_table_privilege('analyst', 'accounts', 'SELECT')::text") ==
+          "true\n");
 }
 
 } // namespace sample_view

@@ -34,7 +34,9 @@ public:
         ViewResult result;
         if (std::holds_alternative<UpdateSchema>(request.operation) && session_.is_open() &&
             !error.may_have_committed()) {
-            result.refusal = ViewResult::Refusal::forbidden;
+            constexpr std::string_view duplicate_table = "42P07";
+            result.refusal = error.sqlstate() == duplicate_table ? ViewResult::Refusal::name_taken
+                                                                 : ViewResult::Refusal::forbidden;
         }
         result.failure = {log_line_for(group_->finder.url(), session_.close_after(error))};
         return result;

@@ -27,7 +27,10 @@ public:
         ViewResult result = fail(error);
         if (std::holds_alternative<UpdateSchema>(request.operation) &&
             error.code() != SQLITE_BUSY) {
-            result.refusal = ViewResult::Refusal::forbidden;
+            // SQLite has no error code for a name that is taken.
+            bool const is_taken = std::string_view(error.what()).ends_with("already exists");
+            result.refusal =
+                is_taken ? ViewResult::Refusal::name_taken : ViewResult::Refusal::forbidden;
         }
         return result;
     } catch (std::bad_alloc const&) {

@@ -76,7 +76,8 @@ struct ViewResult {
         not_ready,
         overloaded,
         timed_out,
-        forbidden ///< The database has rejected a change to its schema; see `failure`.
+        name_taken, ///< Another object of the database has the name of the SQL view.
+        forbidden   ///< The database has rejected a change to its schema; see `failure`.
     };
     struct Row {
         std::string key;

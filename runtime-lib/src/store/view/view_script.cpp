@@ -1,6 +1,7 @@
 #include "store/view/view_script.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 
@@ -78,6 +79,43 @@ void add_view_changes(Statements& changes, GrainView const& view, SqlEngine engi
     }
 }
 
+// SQLite has no conditional DROP, so an outdated view is left to the program, which needs no
+// further permission to replace it. The SELECT prints a message if the name is taken.
+Statements guarded_sqlite_view(GrainView const& view)
+{
+    ViewSql const sql(view, SqlEngine::sqlite);
+    return {fmt::format("CREATE VIEW IF NOT EXISTS {} AS /* {} */\n{}", quote_sql(view.name, '"'),
+                        mark_of_view(view, sql), sql.view_definition()),
+            fmt::format("SELECT {}\nFROM sqlite_master WHERE name = {} COLLATE NOCASE"
+                        " AND type <> 'trigger' AND instr(sql, ' AS /* {}') = 0",
+                        quote_sql(describe_name_clash(view), '\''), quote_sql(view.name, '\''),
+                        sql.name_prefix())};
+}
+
+// A view that is up to date is kept, because dropping it would lose its grants.
+Statements guarded_postgresql_view(GrainView const& view)
+{
+    ViewSql const sql(view, SqlEngine::postgresql);
+    std::string const name = quote_sql(view.name, '"');
+    return {fmt::format(R"(DO $janus$
+DECLARE
+    existing regclass := to_regclass({0});
+    mark text := coalesce(obj_description(existing, 'pg_class'), '');
+BEGIN
+IF mark = '{1}' THEN
+    RETURN;
+ELSIF starts_with(mark, '{2}') THEN
+    DROP VIEW {3};
+ELSIF existing IS NOT NULL THEN
+    RAISE duplicate_table USING MESSAGE = {4};
+END IF;
+CREATE VIEW {3} AS {5};
+COMMENT ON VIEW {3} IS '{1}';
+END $janus$)",
+                        quote_sql(name, '\''), mark_of_view(view, sql), sql.name_prefix(), name,
+                        quote_sql(describe_name_clash(view), '\''), sql.view_definition())};
+}
+
 // Makes `existing` look as if no other version had created anything, so that nothing is dropped.
 void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const& view,
                            SqlEngine engine)
@@ -138,15 +176,25 @@ Statements schema_changes(GrainView const& view, SqlEngine engine,
 
 Statements view_script(GrainView const& view, SqlEngine engine)
 {
-    std::vector<SchemaObject> existing;
-    if (!view.name.empty()) {
-        existing.push_back({.name = std::string(view.name), .is_view = true});
-    }
-    Statements script = schema_changes(view, engine, existing, false);
+    // The view counts as present here, because its statements need a guard.
+    SchemaObject const present{std::string(view.name), true, true};
+    Statements script = schema_changes(view, engine, {present}, false);
     if (engine == SqlEngine::postgresql) {
         script.insert(script.begin(), add_field_columns_sql);
     }
+    if (!view.name.empty()) {
+        std::ranges::copy(engine == SqlEngine::sqlite ? guarded_sqlite_view(view)
+                                                      : guarded_postgresql_view(view),
+                          std::back_inserter(script));
+    }
     return script;
+}
+
+std::string describe_name_clash(GrainView const& view)
+{
+    return fmt::format("the view `{}` of {} cannot be created, because the database has another "
+                       "table or view of that name; rename that object, or change `@view`",
+                       view.name, view.type);
 }
 
 } // namespace janus::detail

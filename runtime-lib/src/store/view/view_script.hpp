@@ -27,7 +27,10 @@ std::vector<std::string> schema_changes(GrainView const& view, SqlEngine engine,
 
 /// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
 /// program would create for `view`. Run them one by one, outside a transaction, on a store that has
-/// its tables. They can be repeated.
+/// its tables. They can be repeated, and never drop a view that Janus has not created.
 std::vector<std::string> view_script(GrainView const& view, SqlEngine engine);
+
+/// Returns the message for a view whose name another object of the database has taken.
+std::string describe_name_clash(GrainView const& view);
 
 } // namespace janus::detail
