@@ -160,6 +160,12 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                                      column.name));
         }
     }
+    if (before.revision() != now.revision() && !older.view().columns.empty()) {
+        all.push_back(
+            {false, now.name(),
+             "changes its revision; during the upgrade, queries fail with NotReady on old "
+             "nodes too, and a view shows NULL for the rows of the other revision"});
+    }
     bool const keeps_view = older.view().name == newer.view().name;
     for (ViewColumn const& column : older.view().columns) {
         ViewColumn const* const later = column_named(newer.view(), column.name);

@@ -19,6 +19,10 @@ expect 'note: queries.Account.balance: gets a new index; `by_balance` fails with
     janusc schema diff old/queries.jan new/queries.jan
 ! grep -q city said.log || give_up "an unchanged index is reported"
 expect 'balance: is no longer in the view' janusc schema diff new/queries.jan old/queries.jan
+mkdir revised
+sed 's/^@view("accounts")/@revision(2) &/' old/queries.jan >revised/queries.jan
+expect 'queries fail with NotReady on old nodes too' \
+    janusc schema diff old/queries.jan revised/queries.jan
 refused "usage: janusc schema sql" janusc schema sql oracle old/queries.jan
 
 check_results() {
