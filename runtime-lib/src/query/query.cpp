@@ -30,6 +30,9 @@ using UntypedQuery = Query<ColumnValue, ViewRow>;
 // Returns why the query is invalid, or an empty string.
 std::string problem_of(UntypedQuery const& query)
 {
+    if (query.limit < 0) {
+        return "the limit of a query cannot be negative";
+    }
     if (query.limit > max_query_limit) {
         return fmt::format("the limit of a query is at most {}; use `after:` to get more rows",
                            max_query_limit);
@@ -169,7 +172,7 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
     if (std::string const problem = problem_of(query); !problem.empty()) {
         co_return Error("InvalidQuery", String(problem));
     }
-    if (query.limit <= 0) {
+    if (query.limit == 0) {
         co_return std::vector<ViewRow>();
     }
     GrainHost& host = host_of(current_runtime());

@@ -86,6 +86,7 @@ TEST_CASE("a query finds, orders and pages the grains by an indexed field", "[qu
     CHECK(run.find(by_score, {.from = 20, .to = 30, .descending = true}) == "1=30 4=20 3=20");
     CHECK(run.find(by_score, {.limit = 2, .after = PlayerRow<2>{3, 20, 40}}) == "4=20 1=30");
     CHECK(run.find(by_score, {.limit = 0}) == "");
+    CHECK(run.find(by_score, {.limit = -1}) == "InvalidQuery");
     CHECK(run.find(by_score, {.limit = janus::max_query_limit + 1}) == "InvalidQuery");
     CHECK(run.find(by_score, {.equals = 1, .to = 2}) == "InvalidQuery");
     run.tell(2, 50);
