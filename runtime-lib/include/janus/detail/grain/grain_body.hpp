@@ -15,6 +15,7 @@
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/grain/detached_body.hpp>
 #include <janus/detail/grain/grain_base.hpp>
+#include <janus/detail/grain/grain_traits.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/grain_ref.hpp>
 #include <janus/mailbox.hpp>
@@ -31,43 +32,6 @@ template <class T> struct grain_table {
 } // namespace janus
 
 namespace janus::detail {
-
-template <class T>
-concept StatesDurability = requires { bool{actor_traits<T>::durable}; };
-
-template <class T> constexpr bool is_durable()
-{
-    if constexpr (StatesDurability<T>) {
-        return actor_traits<T>::durable;
-    } else {
-        return requires(T& grain, StateWriter& writer) { grain.serialize(writer, 0u); };
-    }
-}
-
-template <class T> constexpr Persist persist_of()
-{
-    if constexpr (!is_durable<T>()) {
-        return Persist::never;
-    } else if constexpr (requires { actor_traits<T>::persist; }) {
-        return actor_traits<T>::persist;
-    } else {
-        return Persist::turn;
-    }
-}
-
-template <class T>
-concept HasSession = requires(T& grain, StateWriter& writer) { grain.janus_session(writer); };
-
-template <class T, class... Arguments>
-concept RemindableWith =
-    requires(T& grain, Arguments const&... arguments) { grain.on_reminder(arguments...); };
-template <class T>
-concept HasReminderHook =
-    RemindableWith<T, String, Timestamp> || RemindableWith<T, String> || RemindableWith<T>;
-
-// A grain with `on_returned` names the type of the hook's message as `returned` in its traits.
-template <class T>
-concept HasReturnHook = requires { typename actor_traits<T>::returned; };
 
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
@@ -307,139 +271,6 @@ template <class T> std::string key_text_of(std::string const& bytes)
     bool const fits = key.is_some() && encode_key(*key) == Option<std::string>(bytes);
     return fits ? shorten_key_text(to_text(*key).to_std()) : std::string();
 }
-
-// Limits a time to a century, so that adding it to the runtime's clock cannot overflow.
-constexpr Duration bounded_time(std::int64_t count_ms)
-{
-    constexpr Duration century = days(36'500);
-    return count_ms < century.millis() ? milliseconds(count_ms) : century;
-}
-
-template <class T> constexpr Duration idle_timeout_of()
-{
-    if constexpr (requires { actor_traits<T>::idle_timeout_ms; }) {
-        return bounded_time(actor_traits<T>::idle_timeout_ms);
-    } else {
-        return minutes(15);
-    }
-}
-
-template <class T> constexpr Duration expiry_of()
-{
-    if constexpr (requires { actor_traits<T>::expiry_ms; }) {
-        static_assert(persist_of<T>() != Persist::manual, "expiry needs automatic commits");
-        return is_durable<T>() ? bounded_time(actor_traits<T>::expiry_ms) : Duration();
-    } else {
-        return {};
-    }
-}
-
-template <class T> constexpr std::uint32_t revision_of()
-{
-    if constexpr (requires { actor_traits<T>::revision; }) {
-        return static_cast<std::uint32_t>(actor_traits<T>::revision);
-    } else {
-        return 1;
-    }
-}
-
-template <class T> constexpr Duration persist_interval_of()
-{
-    if constexpr (requires { actor_traits<T>::persist_interval_ms; }) {
-        return bounded_time(actor_traits<T>::persist_interval_ms);
-    } else {
-        return seconds(1);
-    }
-}
-
-template <class T> constexpr Unknown unknown_of()
-{
-    if constexpr (requires { actor_traits<T>::evolve; }) {
-        return actor_traits<T>::evolve;
-    } else {
-        return Unknown::keep;
-    }
-}
-
-template <class T> constexpr std::span<std::string_view const> former_names_of()
-{
-    if constexpr (requires { actor_traits<T>::former_names; }) {
-        return actor_traits<T>::former_names;
-    } else {
-        return {};
-    }
-}
-
-template <class T> constexpr std::span<std::string_view const> capabilities_of()
-{
-    if constexpr (requires { actor_traits<T>::requires_capabilities; }) {
-        return actor_traits<T>::requires_capabilities;
-    } else {
-        return {};
-    }
-}
-
-template <class T> constexpr std::span<std::string_view const> writing_messages_of()
-{
-    if constexpr (requires { actor_traits<T>::writing_messages; }) {
-        return actor_traits<T>::writing_messages;
-    } else {
-        return {};
-    }
-}
-
-// Only tests lower this limit, so that their outboxes fill up.
-template <class T> constexpr std::uint32_t max_outbox_posts_of()
-{
-    if constexpr (requires { actor_traits<T>::max_outbox_posts; }) {
-        return actor_traits<T>::max_outbox_posts;
-    } else {
-        return 10'000;
-    }
-}
-
-// With the delays between them, ten attempts take almost nine minutes.
-template <class T> constexpr std::uint32_t max_post_attempts_of()
-{
-    if constexpr (requires { actor_traits<T>::max_post_attempts; }) {
-        return actor_traits<T>::max_post_attempts;
-    } else {
-        return 10;
-    }
-}
-
-template <class T> constexpr Duration key_retention_of()
-{
-    if constexpr (requires { actor_traits<T>::key_retention_ms; }) {
-        return bounded_time(actor_traits<T>::key_retention_ms);
-    } else {
-        return minutes(60);
-    }
-}
-
-template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
-{
-    if constexpr (HasReturnHook<T>) {
-        return &ProtocolsOf<typename actor_traits<T>::returned>::list;
-    } else {
-        return nullptr;
-    }
-}
-
-template <class T>
-concept Posts = actor_traits<T>::posts;
-template <class T>
-concept HasTransientState = actor_traits<T>::has_transient_state;
-template <class T>
-concept IsMovable = actor_traits<T>::is_movable;
-template <class T>
-concept IsPinned = actor_traits<T>::is_pinned;
-
-// A grain can hibernate if its `run` keeps nothing from one message to the next, because the
-// coroutine can then be destroyed and started again.
-template <class T>
-concept Hibernates = actor_traits<T>::hibernates &&
-                     (persist_of<T>() == Persist::turn || persist_of<T>() == Persist::never);
 
 template <class T>
 inline constexpr GrainType grain_type_of{actor_traits<T>::name,
