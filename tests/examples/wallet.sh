@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# wallet.sh WALLET: uses examples/wallet as its README does, and kills it while a webhook is failing.
+# wallet.sh WALLET: uses examples/wallet as its README does, and kills it while a webhook fails.
 set -euo pipefail
 wallet=$(realpath "$1")
 work=$(mktemp -d)

@@ -172,7 +172,7 @@ calendar: values
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
-grain: values codec json calendar seams memory scheduler message actor task store wire
+grain: values codec json calendar seams observe memory scheduler message actor task store wire
 query: values seams scheduler message actor task store grain
 transport: platform seams
 membership: values codec seams message task store peer
