@@ -428,6 +428,9 @@ Incarnation::Step Incarnation::step_to_next_message(bool may_hibernate)
     if (grain_.phase() != Phase::running) {
         return Step::proceed;
     }
+    if (posts_ && posts_->has_requests() && is_between_handlers()) {
+        return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
+    }
     if (Step const step = idle_.step_for_deactivation(); step != Step::proceed) {
         return step;
     }

@@ -173,11 +173,16 @@ Option<String> GrainPosts::id_of_turn() const
     return is_in_post() ? Option<String>(receiver_.id_of_turn()) : none;
 }
 
+bool GrainPosts::has_requests() const
+{
+    return !queries_.empty() || !receiver_.is_idle() || !calls_.is_idle();
+}
+
 // `recover_at` is 0 only once the outbox is empty and has been cleaned.
 bool GrainPosts::is_idle() const
 {
     return posts_.stored().recover_at == 0 && !posts_.is_changed() && !is_in_turn() &&
-           queries_.empty() && receiver_.is_idle() && calls_.is_idle() && !needs_pruning(posts_);
+           !has_requests() && !needs_pruning(posts_);
 }
 
 void GrainPosts::clean_up()

@@ -49,6 +49,8 @@ public:
     /// waiting.
     void poll_mailbox_soon();
 
+    /// Returns true if a request has been accepted, and has no reply yet.
+    bool has_requests() const;
     /// Returns true if only the stored state remains, so that this object can be created again
     /// later.
     bool is_idle() const;
