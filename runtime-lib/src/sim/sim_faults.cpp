@@ -148,6 +148,7 @@ bool SimFaults::should_inject(PlantedBug bug) noexcept
     case PlantedBug::misses_end_of_activation:
     case PlantedBug::overtakes_itself:
     case PlantedBug::ignores_load_of_target:
+    case PlantedBug::blocks_oldest_post:
         return kinds_.planted == bug;
     default:
         return kinds_.planted == bug && chance(4);

@@ -103,21 +103,26 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
         WARN("skipped: this build has no planted bugs");
         return;
     }
-    for (auto const& [bug, complaint] :
-         {std::pair{PlantedBug::ignores_call_key, "keys have committed"},
-          std::pair{PlantedBug::ignores_post_mark, "credited twice"},
-          std::pair{PlantedBug::ignores_post_floor, "credited twice"},
-          std::pair{PlantedBug::prunes_needed_mark, "money is not conserved"},
-          std::pair{PlantedBug::delivers_unstored_clock, "credited twice"},
-          std::pair{PlantedBug::skips_post, "money is not conserved"},
-          std::pair{PlantedBug::blocks_oldest_post, "an outbox is stuck"},
-          std::pair{PlantedBug::delivers_post_early, "money is not conserved"},
-          std::pair{PlantedBug::acknowledges_post_early, "money is not conserved"},
-          std::pair{PlantedBug::reports_outbox_early, "money is not conserved"},
-          std::pair{PlantedBug::keeps_refused_turn, "money is not conserved"}}) {
-        CAPTURE(bug, complaint);
-        std::uint64_t seed = 1;
-        while (run_posts(seed, bug).find(complaint) == std::string::npos) {
+    struct Planted {
+        PlantedBug bug;
+        char const* complaint;
+        std::uint64_t first_seed; // is known to find the bug, which saves the search
+    };
+    for (Planted const& planted :
+         {Planted{PlantedBug::ignores_call_key, "keys have committed", 2},
+          Planted{PlantedBug::ignores_post_mark, "credited twice", 2},
+          Planted{PlantedBug::ignores_post_floor, "credited twice", 2},
+          Planted{PlantedBug::prunes_needed_mark, "credited twice", 10},
+          Planted{PlantedBug::delivers_unstored_clock, "credited twice", 38},
+          Planted{PlantedBug::skips_post, "money is not conserved", 2},
+          Planted{PlantedBug::blocks_oldest_post, "an outbox is stuck", 2},
+          Planted{PlantedBug::delivers_post_early, "money is not conserved", 2},
+          Planted{PlantedBug::acknowledges_post_early, "money is not conserved", 2},
+          Planted{PlantedBug::reports_outbox_early, "money is not conserved", 38},
+          Planted{PlantedBug::keeps_refused_turn, "money is not conserved", 2}}) {
+        CAPTURE(planted.bug, planted.complaint);
+        std::uint64_t seed = planted.first_seed;
+        while (run_posts(seed, planted.bug).find(planted.complaint) == std::string::npos) {
             REQUIRE(++seed <= 200);
         }
         CAPTURE(seed);

@@ -34,6 +34,12 @@ janus::Behaviour Wallet::run(janus::Mailbox<std::int64_t>& inbox)
     for (;;) {
         std::int64_t const bits = co_await inbox.next();
         WalletMsg const message = WalletMsg::unpacked(bits);
+        if (message.fate == WalletMsg::fills_outbox) {
+            for (std::uint32_t i = 0; i < janus::actor_traits<Wallet>::max_outbox_posts; ++i) {
+                pay(message.other, WalletMsg::credited);
+            }
+            continue;
+        }
         if (!message.is_deposit) {
             keyed_requests += message.serial;
             pay(message.other, message.fate);
@@ -129,6 +135,7 @@ public:
         world_.heal();
         wait_until_settled();
         repeat_keyed_requests();
+        world_.node(world_.living().front()).run([] { return fill_own_outbox(); });
         for (LateDelivery const& late : copies_) {
             world_.node(world_.living().front()).run([&] { return deliver(late); });
         }
@@ -292,6 +299,13 @@ private:
         delivery.posts.push({number, post.crashes, post.message});
         auto const receiver = janus::decode<std::tuple<std::int64_t>>(post.receiver.key.view());
         copies_.push_back({std::get<0>(*receiver), std::move(delivery)});
+    }
+
+    // A full wallet that pays itself is the shortest cycle of full outboxes.
+    static janus::Task<> fill_own_outbox()
+    {
+        Wallet::at(1).send(WalletMsg{.other = 1, .fate = WalletMsg::fills_outbox}.packed());
+        co_return;
     }
 
     static janus::Task<> deliver(LateDelivery late)

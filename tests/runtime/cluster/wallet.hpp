@@ -9,7 +9,7 @@ namespace world_test {
 // The message travels as a number. A new message type would change the handshake of all simulated
 // nodes in the process, and with it the runs of the other workloads.
 struct WalletMsg {
-    enum Fate : std::int64_t { credited, passed_on, refused, poisonous };
+    enum Fate : std::int64_t { credited, passed_on, refused, poisonous, fills_outbox };
 
     bool is_deposit = false; // otherwise it is a request to pay
     std::int64_t other = 0;  // the payer of a deposit, or the payee of a request
