@@ -33,6 +33,8 @@ for order in 1 -1; do
         count > 0 && /"/ { split($0, parts, "\""); names[count] = names[count] parts[2] }
         /^\};/ && count > 0 { exit }
         function declared_in(name, at, known, i, number) {
+            for (at = 1; at <= count; ++at)
+                if (index(names[at], " " name " ")) return at
             for (at = 1; at <= count; ++at) {
                 number = split(names[at], known, " ")
                 for (i = 1; i <= number; ++i)

@@ -46,12 +46,13 @@ std::string_view source_of_variation(Expr const& operation)
     if (operation.kind != ExprKind::call || !as<Call>(operation).function) {
         return {};
     }
-    std::string_view const name = as<Call>(operation).function->cpp_name;
-    if (name.starts_with("janus::random_") || name.starts_with("janus::uuid_v") ||
-        name == "janus::crypto_random") {
+    constexpr std::string_view library = "janus::";
+    std::string_view name = as<Call>(operation).function->cpp_name;
+    name.remove_prefix(name.starts_with(library) ? library.size() : name.size());
+    if (name.starts_with("random_") || name.starts_with("uuid_v") || name == "crypto_random") {
         return "is random";
     }
-    return name == "janus::now" ? "depends on the time" : "";
+    return name == "now" ? "depends on the time" : "";
 }
 
 /// Returns whether the expression only creates a function value, without running the function.
