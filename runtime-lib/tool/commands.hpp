@@ -2,6 +2,7 @@
 // The commands of the tool. Each prints its result and returns the exit code, or throws Problem.
 
 #include "open_store.hpp"
+#include "schema/grain_key.hpp"
 
 namespace janus::tool {
 
@@ -45,9 +46,6 @@ int resume_rebalancing(Command const& command);
 // Implements `janusc cert`. If the folder already has an authority, it signs the new certificate.
 int make_certificates(std::string const& cluster, std::string const& folder);
 
-// Encodes the arguments TYPE KEY..., which have one word for each part of the key. Without a
-// schema, a part is a number if it looks like one.
-StoreKey key_of(Schema const& schema, std::span<std::string const> words);
 // Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
 json::value json_of_key(Schema const& schema, std::string const& key);
 

@@ -12,8 +12,8 @@
 #include "grain/posts/stored_posts.hpp"
 #include "grain/schemas.hpp"
 #include "grain/stored_state.hpp"
+#include "schema/state_json.hpp"
 #include "seams/real_world.hpp"
-#include "state_json.hpp"
 
 namespace janus::tool {
 
@@ -38,29 +38,6 @@ std::string words_of(json::value const& key)
 }
 
 } // namespace
-
-StoreKey key_of(Schema const& schema, Words words)
-{
-    json::object const no_types;
-    json::value guessed = json::array{"tuple"};
-    for (std::string const& word : words.subspan(1)) {
-        bool const is_number = !word.empty() && word.find_first_not_of("-0123456789") == word.npos;
-        guessed.as_array().push_back(is_number ? "i64" : "String");
-    }
-    Type const key = schema.facts.is_null() ? Type(guessed, no_types) : schema.key();
-    if (key.members().size() != words.size() - 1) {
-        throw Problem(fmt::format("the key of {} is {}; pass one argument for each part", words[0],
-                                  key.name()));
-    }
-    json::array parts;
-    for (Member const& part : key.members()) {
-        std::string const& word = words[parts.size() + 1];
-        std::string const form = part.type.form();
-        bool const is_bare = form == "String" || form == "Bytes" || form == "enum";
-        parts.push_back(is_bare ? json::value(word) : parse(word));
-    }
-    return {words[0], field_of_json(1, key, parts)};
-}
 
 json::value json_of_key(Schema const& schema, std::string const& key)
 try {

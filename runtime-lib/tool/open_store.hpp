@@ -7,10 +7,12 @@
 
 #include <janus/store.hpp>
 
-#include "schema.hpp"
+#include "schema/schema.hpp"
 #include "store/member_table.hpp"
 
 namespace janus::tool {
+
+using namespace janus::schema;
 
 class OpenStore {
 public:

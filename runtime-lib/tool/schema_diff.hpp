@@ -3,9 +3,11 @@
 // state that the old version has stored, and whether the two would understand each other's
 // messages.
 
-#include "schema.hpp"
+#include "schema/schema.hpp"
 
 namespace janus::tool {
+
+using namespace janus::schema;
 
 struct Difference {
     bool loses_data; // stored data or messages would be lost, misread or unreadable

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "commands.hpp"
-#include "state_json.hpp"
+#include "schema/state_json.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_script.hpp"
 

@@ -5,7 +5,7 @@
 #include <janus/grain_view.hpp>
 #include <janus/store.hpp>
 
-#include "schema.hpp"
+#include "schema/schema.hpp"
 #include "schema_diff.hpp"
 
 namespace janus::tool {

@@ -11,8 +11,8 @@
 #include <fmt/ranges.h>
 
 #include "grain/schemas.hpp"
+#include "schema/state_json.hpp"
 #include "schema_view.hpp"
-#include "state_json.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::tool {

@@ -172,6 +172,7 @@ calendar: values
 wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
+schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
 query: values seams scheduler message actor task store grain
 transport: platform seams

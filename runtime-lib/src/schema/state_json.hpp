@@ -5,9 +5,9 @@
 // strings. Fields that the schema lacks are named "#TAG". All functions throw Problem on invalid
 // input.
 
-#include "schema.hpp"
+#include "schema/schema.hpp"
 
-namespace janus::tool {
+namespace janus::schema {
 
 json::value json_of_record(Type const& type, std::string_view fields);
 
@@ -17,4 +17,4 @@ std::string field_of_json(std::int64_t tag, Type const& type, json::value const&
 std::string hexadecimal(std::string_view bytes);
 std::string from_hexadecimal(std::string const& digits);
 
-} // namespace janus::tool
+} // namespace janus::schema

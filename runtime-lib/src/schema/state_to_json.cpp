@@ -1,4 +1,4 @@
-#include "state_json.hpp"
+#include "schema/state_json.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -8,7 +8,7 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/text.hpp>
 
-namespace janus::tool {
+namespace janus::schema {
 
 namespace {
 
@@ -170,4 +170,4 @@ std::string hexadecimal(std::string_view bytes)
     return boost::algorithm::hex_lower(std::string(bytes));
 }
 
-} // namespace janus::tool
+} // namespace janus::schema

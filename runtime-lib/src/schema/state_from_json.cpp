@@ -1,4 +1,4 @@
-#include "state_json.hpp"
+#include "schema/state_json.hpp"
 
 #include <bit>
 #include <set>
@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <janus/detail/codec/enum_names.hpp>
 
-namespace janus::tool {
+namespace janus::schema {
 
 namespace {
 
@@ -200,4 +200,4 @@ try {
     throw Problem("bytes are written as pairs of hexadecimal digits");
 }
 
-} // namespace janus::tool
+} // namespace janus::schema

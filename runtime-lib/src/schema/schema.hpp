@@ -12,11 +12,11 @@
 #include <boost/json.hpp>
 #include <janus/detail/codec/codec_format.hpp>
 
-namespace janus::tool {
+namespace janus::schema {
 
 namespace json = boost::json;
 
-// An error that ends the tool. Its message says what is wrong and what to do.
+// An error in an input of an operator. Its message says what is wrong and what to do.
 struct Problem : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
@@ -117,4 +117,4 @@ private:
     }
 };
 
-} // namespace janus::tool
+} // namespace janus::schema

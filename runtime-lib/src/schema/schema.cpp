@@ -1,4 +1,4 @@
-#include "schema.hpp"
+#include "schema/schema.hpp"
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@
 #include "values/utf8.hpp"
 #include "json/json_reader.hpp"
 
-namespace janus::tool {
+namespace janus::schema {
 
 json::value parse(std::string_view text)
 {
@@ -162,4 +162,4 @@ Member const* member_named(Type const& type, std::string_view name)
     return found == type.members().end() ? nullptr : &*found;
 }
 
-} // namespace janus::tool
+} // namespace janus::schema

@@ -1,0 +1,16 @@
+#pragma once
+// Encodes the key of a grain that an operator has typed.
+
+#include <span>
+
+#include <janus/store.hpp>
+
+#include "schema/schema.hpp"
+
+namespace janus::schema {
+
+// Encodes the arguments TYPE KEY..., which have one word for each part of the key. Without a
+// schema, a part is a number if it looks like one. Throws Problem.
+StoreKey key_of(Schema const& schema, std::span<std::string const> words);
+
+} // namespace janus::schema
