@@ -17,7 +17,9 @@ tests({
     for (const path of ["livez", "readyz?verbose", "metrics"]) {
       const [get, head, options, post] = await Promise.all(["GET", "HEAD", "OPTIONS", "POST"].map((method) => fetch(`${url}/${path}`, { method })));
       assert.deepEqual([get.status, head.status, options.status, post.status], [200, 200, 200, 405]);
-      assert.equal(Number(head.headers.get("content-length")), (await get.text()).length);
+      // The metrics change between two requests, and so does their length.
+      const lengths = [Number(head.headers.get("content-length")), (await get.text()).length];
+      assert(path === "metrics" ? lengths[0] > 1000 : lengths[0] === lengths[1]);
       for (const response of [options, post]) assert.equal(response.headers.get("allow"), "GET, HEAD, OPTIONS");
     }
     assert.match(await run(`curl -si -X OPTIONS --request-target '*' ${url}`), /^HTTP.1.1 200.*allow: GET/s);

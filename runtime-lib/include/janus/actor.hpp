@@ -22,6 +22,7 @@
 #include <janus/json.hpp>
 #include <janus/json_decode.hpp>
 #include <janus/keyed_ask.hpp>
+#include <janus/metrics.hpp>
 #include <janus/nursery.hpp>
 #include <janus/os_process.hpp>
 #include <janus/priority_queue.hpp>

@@ -63,6 +63,8 @@ public:
     /// After the step `begin_post`, returns the hook to run before the next message. If the result
     /// is empty, the grain must be resumed at once to take a post from its mailbox.
     virtual Behaviour begin_post() = 0;
+    /// Called just before the grain resumes from a wait for a message.
+    virtual void begin_message() noexcept = 0;
     /// Returns true if a crash now is the fault of a post, which will be retried or returned.
     virtual bool is_handling_post() const = 0;
     // These bracket a message that is handled in the middle of another message. In between, change

@@ -11,6 +11,7 @@
 #include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
+#include "actor/turn_timer.hpp"
 #include "message/actor_trace.hpp"
 #include "message/runtime.hpp"
 
@@ -59,6 +60,10 @@ std::size_t count_crash(Cell& cell)
 
 void report_crash(Cell& cell, FailureText const& failure)
 {
+    if (!failure.refused) {
+        cell.runtime->metrics.actor_crashes.increment(
+            actor_type_label(*cell.kind.load(std::memory_order_relaxed)));
+    }
     if (failure.reported) {
         return;
     }

@@ -237,6 +237,9 @@ Turn yield_turn(Cell& cell)
         requeue(cell);
         return Turn::over;
     }
+    if (waiter.receives && cell.cold_state != nullptr && cell.cold_state->grain != nullptr) {
+        cell.cold_state->grain->begin_message();
+    }
     // Resume at once, because handling a signal first could drop the message that was found.
     cell.waiter = nullptr;
     return resume(cell);

@@ -41,11 +41,12 @@ TurnSampler::TurnSampler(Runtime& runtime, bool sees_every_turn)
 
 std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
 {
+    TurnTimer::Timing const timing(timer_, cell, step_);
     TurnSamples* const samples = runtime_.turn_samples.load(std::memory_order_acquire);
     if (samples == nullptr) {
         detail::run_turn(cell);
         turns_ = 0;
-        return step_ = max_step_;
+        return step_ = std::min(max_step_, timer_.gap());
     }
     turns_ += step_;
     if (turns_ < gap_ &&
@@ -56,7 +57,7 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
         choose_gap(sample);
         samples->add(std::move(sample));
     }
-    return step_ = std::min(gap_ - turns_, max_step_);
+    return step_ = std::min({gap_ - turns_, max_step_, timer_.gap()});
 }
 
 // The clock of the CPU time is too slow for a short turn, and the ordinary clock would charge a

@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include "actor/turn.hpp"
+#include "actor/turn_timer.hpp"
 #include "message/turn_sample.hpp"
 
 namespace janus::detail {
@@ -24,6 +25,7 @@ private:
     void choose_gap(TurnSample const& last);
 
     Runtime& runtime_;
+    TurnTimer timer_{runtime_}; // shares the countdown, so that it adds no check to a turn
     std::uint32_t const max_step_;
     std::uint32_t step_ = 1;  // the last result of `run_turn`
     std::uint32_t turns_ = 0; // since the last sample

@@ -210,6 +210,7 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64
 
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)
 {
+    grain.runtime().metrics.dead_letters.increment("failed");
     grain.runtime().warn(fmt::format("dead letter: {} to {}, which failed with {}", message,
                                      grain.text(), error.name().view()));
 }

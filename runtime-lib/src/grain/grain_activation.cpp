@@ -204,7 +204,18 @@ bool GrainActivation::hibernate()
 
 GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
+    if (wait == Wait::message) {
+        turn_metrics_.on_receive(*this);
+    }
     return incarnation_->before_wait(wait, !listeners.is_empty());
+}
+
+// A grain that has hibernated first runs to its receive, without taking a message.
+void GrainActivation::begin_message() noexcept
+{
+    if (!has_yet_to_run(cell())) {
+        turn_metrics_.begin(*this);
+    }
 }
 
 bool GrainActivation::begin_interleaved() noexcept
@@ -215,6 +226,7 @@ bool GrainActivation::begin_interleaved() noexcept
 void GrainActivation::end_interleaved(bool untouched) noexcept
 {
     incarnation_->state().is_untouched = untouched;
+    GrainTurnMetrics::count_interleaved(*this);
 }
 
 CommitQueue* GrainActivation::commits() const
@@ -254,12 +266,14 @@ ExitReason GrainActivation::exit_reason() const
 
 Behaviour GrainActivation::fire_reminder()
 {
+    turn_metrics_.begin(*this);
     return reminders.fire(incarnation_->state());
 }
 
 // A grain that has hibernated must first run to its receive, and then gets this step again.
 Behaviour GrainActivation::begin_post()
 {
+    begin_message();
     return has_yet_to_run(cell()) ? Behaviour() : incarnation_->posts()->begin_turn();
 }
 
@@ -292,6 +306,7 @@ EffectBuffer* GrainActivation::effects()
 
 void GrainActivation::ended(Phase phase, ExitReason const& reason)
 {
+    turn_metrics_.on_exit(*this, reason);
     if (route() != nullptr) {
         route()->ended(reason);
     }

@@ -13,6 +13,7 @@
 #include "grain/grain_context.hpp"
 #include "grain/grain_reminders.hpp"
 #include "grain/store_permit.hpp"
+#include "grain/turn_metrics.hpp"
 
 namespace janus::detail {
 
@@ -39,6 +40,7 @@ public:
     bool try_release() override;
     bool hibernate() override;
     Step before_wait(Wait wait) override;
+    void begin_message() noexcept override;
     bool begin_interleaved() noexcept override;
     void end_interleaved(bool untouched) noexcept override;
     bool has_unstored_turns() const noexcept override;
@@ -102,6 +104,7 @@ private:
 
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
+    GrainTurnMetrics turn_metrics_;
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
     bool is_repeating_expiry_ = false;

@@ -63,7 +63,7 @@ Task<> ClientExchange::write(String part, bool is_last)
             append_chunk(out, part);
         }
     }
-    connection_->stream().write(out);
+    connection_->write(out);
     // Do not wait for the last part to be sent, because a server may reject it with an early
     // response instead of reading it.
     if (!is_last) {

@@ -73,7 +73,7 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
         if (self->is_chunked_) {
             append_chunk(chunk, next);
         }
-        connection->stream().write(self->is_chunked_ ? chunk : next);
+        connection->write(self->is_chunked_ ? chunk : next);
         auto sending = connection->sent(self->timeout_);
         co_await sending;
     }
@@ -86,7 +86,7 @@ bool BodyWriter::end()
         return false;
     }
     if (is_chunked_) {
-        connection_.lock()->stream().write("0\r\n\r\n");
+        connection_.lock()->write("0\r\n\r\n");
     }
     return true;
 }

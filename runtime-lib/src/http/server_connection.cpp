@@ -9,6 +9,7 @@
 #include "actor/failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "http/request_metrics.hpp"
 #include "net/socket_body.hpp"
 
 namespace janus::detail {
@@ -106,6 +107,7 @@ private:
             path_ = request.path;
             client_ = request.client;
             owes_response_ = true;
+            request_metrics_.on_request(method_.view());
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_ok()) {
@@ -241,7 +243,7 @@ private:
                 throw BadMessage{417, "only the expectation 100-continue is supported"};
             }
             if (!reader.is_done() && connection_->unread().empty()) {
-                connection_->stream().write("HTTP/1.1 100 Continue\r\n\r\n");
+                connection_->write("HTTP/1.1 100 Continue\r\n\r\n");
             }
         }
     }
@@ -290,7 +292,8 @@ private:
         out += is_chunked_ ? "Transfer-Encoding: chunked\r\n\r\n" : "\r\n";
         bool const is_small = streamed_body == nullptr && *length <= Connection::chunk_size;
         bool const has_more = upgrades || (has_body && !is_head_);
-        connection_->stream().write(has_more && is_small ? out.append(response.body.view()) : out);
+        connection_->write(has_more && is_small ? out.append(response.body.view()) : out);
+        request_metrics_.on_response(response.status);
         return !has_more || is_small;
     }
 
@@ -361,6 +364,7 @@ private:
     std::shared_ptr<Connection> connection_; // null once the connection has become a socket
     HttpServer::State& server_ = *serving_->server;
     Runtime& runtime_ = *current_cell().runtime;
+    RequestMetrics request_metrics_{runtime_};
     bool is_between_requests_ = true;
     bool owes_response_ = false;
 

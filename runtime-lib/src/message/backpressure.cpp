@@ -92,6 +92,7 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
         sender.runtime->release_waiting_senders(sender);
     }
     sender.runtime->add_waiting_sender(*target.cell, sender);
+    sender.runtime->metrics.backpressure_waits.increment();
     // Recheck, because the target may meanwhile have gained capacity or begun to wait for this
     // sender. A redundant wake-up is harmless.
     return has_capacity(target) || is_waited_for(sender);

@@ -52,6 +52,7 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
     bool const is_missed =
         slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
     if (is_missed && to.cell != nullptr) {
+        to.cell->runtime->metrics.dead_letters.increment(full ? "full" : "gone");
         PayloadOperations const& payload = *envelope->operations;
         to.cell->runtime->warn(
             fmt::format("dead letter: {} to an actor {}",
@@ -65,6 +66,7 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 void dead_letter_unmatched(std::string_view type_name, std::string_view case_name)
 {
     Cell& cell = current_cell();
+    cell.runtime->metrics.dead_letters.increment("unhandled");
     cell.runtime->warn(fmt::format("dead letter: {} got {}", shown_name(cell.body->name()),
                                    message_text(type_name, case_name)));
     if (is_acknowledged(cell.request)) {

@@ -128,6 +128,22 @@ inline bool put_in(Cell& cell, Envelope* envelope, std::uintptr_t& word, Level l
                                             std::memory_order_acquire);
 }
 
+// Returns the level of the whole mailbox for a report. Any thread may call it. If the inbox keeps
+// changing, only the messages that the actor has already taken from it are counted.
+inline Level level_seen_from_outside(Cell const& cell) noexcept
+{
+    Level const backlog = cell.backlog.load(std::memory_order_relaxed);
+    for (int attempt = 0; attempt < 8; ++attempt) {
+        std::uintptr_t const word = cell.inbox.load(std::memory_order_acquire);
+        Level const level = inbox_level(word);
+        // If the inbox has changed, its newest message may have been taken and its memory reused.
+        if (cell.inbox.load(std::memory_order_acquire) == word) {
+            return level + backlog;
+        }
+    }
+    return backlog;
+}
+
 // Publishes the consumed messages. Call it before the turn ends.
 inline void settle_consumed(Cell& cell) noexcept
 {

@@ -19,6 +19,7 @@
 #include <janus/string.hpp>
 
 #include "message/mailbox_admission.hpp"
+#include "message/metric_handles.hpp"
 #include "message/node_variables.hpp"
 #include "message/overload_report.hpp"
 #include "observe/metrics.hpp"
@@ -132,7 +133,7 @@ public:
     bool logs_json = false;
     List<String> trusted_proxies; // this field and the next are copied from `Options`
     bool uses_forwarded_header = false;
-    Metrics metrics;
+    Metrics metrics{&warn_about_metric};
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
     std::atomic<TurnSamples*> turn_samples{nullptr};
 

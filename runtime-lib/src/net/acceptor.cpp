@@ -66,7 +66,7 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
                                 certificates_
                                     ? secure(std::move(stream), certificates_->new_session(false))
                                     : std::move(stream),
-                                network_.runtime);
+                                network_.runtime, Connection::Side::server);
         connections_.push_back(made);
     }
     enqueue(std::move(made));
@@ -88,6 +88,7 @@ bool Acceptor::evict_idle()
         }
         one->idle_since = no_deadline;
         one->stream().abort();
+        network_.runtime.metrics.connections_evicted.increment("connection_limit");
     }
     return !idle.empty();
 }

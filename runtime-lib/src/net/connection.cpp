@@ -3,9 +3,16 @@
 namespace janus::detail {
 
 std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
-                                             std::unique_ptr<Stream> stream, Scheduler& scheduler)
+                                             std::unique_ptr<Stream> stream, Runtime& runtime,
+                                             Side side)
 {
     auto const made = std::make_shared<Connection>();
+    std::string_view const side_label = side == Side::server ? "server" : "client";
+    runtime.metrics.connections_opened.increment(side_label);
+    made->open_count_ = runtime.metrics.connections.handle(side_label);
+    made->open_count_.add(1);
+    made->received_bytes_ = runtime.metrics.connection_bytes.handle("received");
+    made->sent_bytes_ = runtime.metrics.connection_bytes.handle("sent");
     made->net_ = std::move(net);
     made->address_ = stream->other_address();
     made->stream_ = std::move(stream);
@@ -14,7 +21,7 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
             still->wake_reader();
         }
     });
-    made->stream_->read_through(scheduler.poller());
+    made->stream_->read_through(runtime.poller());
     made->stream_->read([known = std::weak_ptr(made)](std::string_view piece) {
         if (auto const still = known.lock()) {
             still->on_received(piece);
@@ -22,6 +29,12 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
         }
     });
     return made;
+}
+
+void Connection::write(std::string_view bytes) const
+{
+    sent_bytes_.add(static_cast<double>(bytes.size()));
+    stream_->write(bytes);
 }
 
 void Connection::wake_reader() const
@@ -33,6 +46,7 @@ void Connection::wake_reader() const
 
 void Connection::on_received(std::string_view piece)
 {
+    received_bytes_.add(static_cast<double>(piece.size()));
     LockGuard const guard(lock_);
     if (piece.empty()) {
         failure_ = stream_->failure();

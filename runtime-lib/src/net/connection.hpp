@@ -14,10 +14,16 @@ public:
     // A connection that makes no progress for this long counts as idle and may be evicted.
     static constexpr std::int64_t stall_timeout_ms = 2'000;
 
-    // The workers of `scheduler` read the stream.
-    static std::shared_ptr<Connection> open(std::shared_ptr<Net> net,
-                                            std::unique_ptr<Stream> stream, Scheduler& scheduler);
+    enum class Side : std::uint8_t { server, client };
 
+    // The workers of `runtime` read the stream.
+    static std::shared_ptr<Connection> open(std::shared_ptr<Net> net,
+                                            std::unique_ptr<Stream> stream, Runtime& runtime,
+                                            Side side);
+    ~Connection() { open_count_.add(-1); }
+
+    // Queues the bytes for sending, and counts them.
+    void write(std::string_view bytes) const;
     Stream& stream() const { return *stream_; }
     String const& address() const { return address_; }
     // Wakes the reader. This happens when bytes arrive and when all written bytes have been sent.
@@ -62,6 +68,9 @@ private:
     std::string arrived_;
     std::string unread_;
     std::size_t consumed_bytes_ = 0; // length of the consumed prefix of `unread_`
+    SeriesHandle open_count_;
+    SeriesHandle received_bytes_;
+    SeriesHandle sent_bytes_;
 };
 
 } // namespace janus::detail

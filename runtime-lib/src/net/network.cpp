@@ -88,13 +88,15 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
         is_over ? fail_with(NetError::Unreachable{}) : fail_with(NetError::Timeout{});
     }
     if (certificates == nullptr) {
-        co_return Connection::open(net, std::move(dialled->stream), runtime);
+        co_return Connection::open(net, std::move(dialled->stream), runtime,
+                                   Connection::Side::client);
     }
     SSL* const session = session_with(*certificates, to.host);
     if (session == nullptr) {
         fail_because("TLS: the host name is not valid in a certificate; use another name");
     }
-    auto const made = Connection::open(net, secure(std::move(dialled->stream), session), runtime);
+    auto const made = Connection::open(net, secure(std::move(dialled->stream), session), runtime,
+                                       Connection::Side::client);
     made->set_reader(&current_cell());
     WaitUntil handshake(deadline,
                         [&] { return made->stream().unsent() == 0 || made->has_ended(); });

@@ -13,6 +13,7 @@ void Outbox::send(Outgoing const& message)
     if (!is_open_) {
         return;
     }
+    cell_.cell->runtime->metrics.socket_messages.increment("sent");
     std::size_t const before = bytes_.size();
     message.is_framed ? void(bytes_ += message.data) : framing->write(bytes_, message);
     if (settings.slow == NetSlow::drop_oldest) {
@@ -37,7 +38,7 @@ void Outbox::send_reply(std::string_view frame)
         return;
     }
     if (replies_.empty() && !is_congested()) {
-        connection_->stream().write(frame);
+        connection_->write(frame);
         return;
     }
     if (replies_.size() >= Connection::chunk_size) {
@@ -50,7 +51,7 @@ void Outbox::send_ping()
 {
     LockGuard const guard(lock_);
     if (is_open_ && !is_congested()) {
-        connection_->stream().write(framing->ping());
+        connection_->write(framing->ping());
     }
 }
 
@@ -68,6 +69,7 @@ void Outbox::on_full()
     // `wait` needs a hard limit.
     constexpr std::size_t max_excess = std::size_t{64} << 20;
     auto const limit = static_cast<std::size_t>(std::max<std::int64_t>(settings.outbox, 0));
+    Metrics& metrics = cell_.cell->runtime->metrics;
     if (connection_->stream().unsent() == 0) {
         write_out(); // The peer is keeping up, and only the flush is late.
     } else if (settings.slow == NetSlow::drop_oldest) {
@@ -77,9 +79,11 @@ void Outbox::on_full()
         while (bytes_.size() - dropped > limit - limit / 4) {
             dropped += *next++;
         }
+        metrics.socket_messages.add(static_cast<double>(next - sizes_.begin()), "dropped");
         sizes_.erase(sizes_.begin(), next);
         bytes_.erase(0, dropped);
     } else if (settings.slow == NetSlow::close || bytes_.size() > limit + max_excess) {
+        metrics.connections_evicted.increment("slow");
         end(NetEvent::Closed{"too slow", policy_violation}, true);
     }
 }
@@ -88,10 +92,10 @@ void Outbox::write_out()
 {
     if (!replies_.empty()) {
         unsent_ += replies_.size();
-        connection_->stream().write(std::exchange(replies_, {}));
+        connection_->write(std::exchange(replies_, {}));
     }
     if (!bytes_.empty()) {
-        connection_->stream().write(bytes_);
+        connection_->write(bytes_);
         unsent_ += bytes_.size();
         if (connection_->idle_since != no_deadline) {
             // A client that only receives does not count as idle while data is sent to it.

@@ -82,6 +82,7 @@ public:
         cell.kind.store(&socket_kind, std::memory_order_relaxed);
         connection_->set_reader(&cell);
         network_.add_socket(address_of(cell));
+        cell.runtime->metrics.sockets.add(1);
     }
     ~SocketBody() override
     {
@@ -91,6 +92,7 @@ public:
         connection_->set_reader(nullptr);
         outbox_->detach();
         network_.remove_socket(address_of(cell()));
+        cell().runtime->metrics.sockets.add(-1);
     }
 
     // `owner` is the null address if the accept function has failed.
@@ -243,6 +245,7 @@ private:
         }
         for (Address const oldest :
              network_.unfinished.hold(unfinished_, address_of(cell()), bytes)) {
+            cell().runtime->metrics.connections_evicted.increment("memory");
             post_call(oldest, make_call([](Cell& socket) {
                           static_cast<SocketBody&>(*socket.body)
                               .deliver_closed({"too many unfinished messages", try_again_later});
@@ -268,6 +271,9 @@ private:
         } else if (is_at_end_ && !outbox_->settings.half_open) {
             deliver_closed({"closed", normal_closure});
         } else {
+            if (!is_at_end_) {
+                cell().runtime->metrics.socket_messages.increment("received");
+            }
             deliver_event(std::move(event));
         }
     }

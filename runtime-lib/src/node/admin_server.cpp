@@ -8,6 +8,7 @@
 #include <janus/http.hpp>
 
 #include "message/debugger.hpp"
+#include "node/metrics_scrape.hpp"
 #include "node/node.hpp"
 #include "transport/tcp_net.hpp"
 
@@ -110,7 +111,7 @@ private:
 
     HttpResponse respond(HttpRequest const& request)
     {
-        std::optional<HttpResponse> response = resource_at(request.path);
+        std::optional<HttpResponse> response = resource_for(request);
         if (!response) {
             return plain_response(404, "this port serves only /livez, /readyz and /metrics");
         }
@@ -124,12 +125,13 @@ private:
         return other.with_header("allow", admin_methods);
     }
 
-    std::optional<HttpResponse> resource_at(String const& path)
+    std::optional<HttpResponse> resource_for(HttpRequest const& request)
     {
+        String const& path = request.path;
         if (path == "/metrics") {
-            observed_.metrics.oldest_post.update(nanoseconds(observed_.clock().wall_nanoseconds()));
-            return http_response(200, observed_.metrics.text(),
-                                 "text/plain; version=0.0.4; charset=utf-8");
+            MetricsPage const page =
+                scrape_metrics(observed_, request.header("accept").unwrap_or("").view());
+            return http_response(200, page.body, page.content_type).with_header("vary", "accept");
         }
         if (path == "/readyz") {
             return health_response(readiness_());

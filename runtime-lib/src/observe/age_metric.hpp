@@ -9,7 +9,7 @@
 
 namespace janus::detail {
 
-class AgeMetric final : public MetricFamily {
+class AgeMetric final : public GaugeMetric<0> {
 public:
     /// Counts as waiting for as long as it exists. The metric must outlive it.
     class Item {
@@ -33,7 +33,7 @@ public:
     };
 
     AgeMetric(Registry& registry, std::string_view name, std::string_view help)
-        : MetricFamily(registry, Type::gauge, name, help, {})
+        : GaugeMetric(registry, name, help)
     {}
 
     /// Sets the gauge to the age of the oldest item, or to 0 if there is none. `now` must be from
@@ -42,9 +42,7 @@ public:
     {
         LockGuard const guard(items_lock_);
         Duration const oldest = start_times_.empty() ? now : std::min(*start_times_.begin(), now);
-        if (is_enabled()) {
-            set_series({}, static_cast<double>((now - oldest).millis()) / 1e3);
-        }
+        set(static_cast<double>((now - oldest).millis()) / 1e3);
     }
 
 private:

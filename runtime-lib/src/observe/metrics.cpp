@@ -1,18 +1,73 @@
 #include "observe/metrics.hpp"
 
+#include <algorithm>
+#include <iterator>
+
+#include "observe/exposition.hpp"
+
 namespace janus::detail {
 
 namespace {
 
 MetricLabel grain_type_label()
 {
-    return {"type", {}};
+    return {.name = "type", .has_grain_types = true};
+}
+
+MetricLabel http_method_label()
+{
+    return {"method", {"GET", "POST"}};
+}
+
+MetricLabel connection_side_label()
+{
+    return {"side", {"server", "client"}};
 }
 
 } // namespace
 
-Metrics::Metrics()
-    : members(registry_, "janus_members", "Members of the cluster that this node knows.",
+Metrics::Metrics(MetricWarning warn)
+    : registry_{warn}, program_(warn),
+      grain_turns(registry_, "janus_grain_turns_total",
+                  "Messages, posts and reminders that grains have handled.",
+                  {grain_type_label(), MetricLabel{"outcome", {"ok", "error"}}}),
+      grain_turn_duration(registry_, "janus_grain_turn_duration_seconds",
+                          "Time from the start of a grain's handler to its end, including waits.",
+                          {grain_type_label()}),
+      actor_turn_duration(registry_, "janus_actor_turn_duration_seconds",
+                          "Time for which an actor or grain occupies a worker without a break.",
+                          {grain_type_label()}),
+      actor_crashes(registry_, "janus_actor_crashes_total", "Crashes of actors and grains.",
+                    {grain_type_label()}),
+      backpressure_waits(registry_, "janus_backpressure_waits_total",
+                         "Times that a sender had to wait because of a full mailbox."),
+      dead_letters(registry_, "janus_dead_letters_total",
+                   "Messages that were dropped without being handled.",
+                   {MetricLabel{"reason", {"gone", "full", "unhandled", "failed"}}}),
+      http_requests(registry_, "janus_http_requests_total",
+                    "HTTP requests to which this node has responded.",
+                    {http_method_label(), MetricLabel{"status", {"200", "404", "500", "503"}}}),
+      http_duration(registry_, "janus_http_request_duration_seconds",
+                    "Time from the end of an HTTP request to the head of its response.",
+                    {http_method_label()}),
+      http_in_flight(registry_, "janus_http_requests_in_flight",
+                     "HTTP requests that wait for their response."),
+      connections(registry_, "janus_connections", "Open connections of HTTP and of sockets.",
+                  {connection_side_label()}),
+      connections_opened(registry_, "janus_connections_opened_total",
+                         "Connections that this node has accepted or made.",
+                         {connection_side_label()}),
+      connections_evicted(registry_, "janus_connections_evicted_total",
+                          "Connections that this node has closed to stay within a limit.",
+                          {MetricLabel{"reason", {"slow", "connection_limit", "memory"}}}),
+      connection_bytes(registry_, "janus_connection_bytes_total",
+                       "Bytes on the connections of HTTP and of sockets, before encryption.",
+                       {MetricLabel{"direction", {"received", "sent"}}}),
+      sockets(registry_, "janus_sockets", "Open TCP sockets, WebSockets and event streams."),
+      socket_messages(registry_, "janus_socket_messages_total",
+                      "Messages on TCP sockets, WebSockets and event streams.",
+                      {MetricLabel{"event", {"received", "sent", "dropped"}}}),
+      members(registry_, "janus_members", "Members of the cluster that this node knows.",
               {MetricLabel{"status", {"joining", "active", "draining"}}}),
       view_version(registry_, "janus_view_version", "Version of this node's membership view."),
       evictions(registry_, "janus_evictions_total",
@@ -64,18 +119,24 @@ Metrics::Metrics()
 
 void Metrics::enable(std::span<std::string_view const> grain_types)
 {
-    for (MetricFamily* const family : registry_) {
+    for (MetricFamily* const family : registry_.families) {
         family->enable(grain_types);
     }
 }
 
-std::string Metrics::text()
+std::vector<MetricValues> Metrics::values() const
 {
-    std::string all;
-    for (MetricFamily* const family : registry_) {
-        all += family->text();
+    std::vector<MetricValues> all;
+    for (MetricFamily const* const family : registry_.families) {
+        all.push_back(family->values());
     }
+    std::ranges::move(program_values(), std::back_inserter(all));
     return all;
+}
+
+std::string Metrics::text() const
+{
+    return exposition(values(), ExpositionFormat::classic);
 }
 
 } // namespace janus::detail

@@ -3,6 +3,7 @@
 
 #include "observe/age_metric.hpp"
 #include "observe/metric_family.hpp"
+#include "observe/program_metrics.hpp"
 
 namespace janus::detail {
 
@@ -10,15 +11,44 @@ namespace janus::detail {
 /// constructor. A label never holds a grain's key or an address. Any thread may use the metrics.
 class Metrics {
     MetricFamily::Registry registry_; // first, because the members below add themselves to it
+    ProgramMetrics::Ownership const program_;
 
 public:
-    Metrics();
+    explicit Metrics(MetricWarning warn = nullptr);
 
     /// Creates every series with the value 0 and starts to record. Call it before a grain is
     /// active.
     void enable(std::span<std::string_view const> grain_types);
-    /// Returns all metrics in the text format 0.0.4 of Prometheus.
-    std::string text();
+    /// Makes histograms record the sampled span of an observation as an exemplar.
+    static void set_exemplar_source(ExemplarSource source) noexcept
+    {
+        MetricSeries::set_exemplar_source(source);
+    }
+
+    ProgramMetrics& program() const noexcept { return *program_; }
+    /// Returns the metrics that the program has declared.
+    std::vector<MetricValues> program_values() const { return program().values(); }
+    /// Returns the members below, followed by the program's metrics.
+    std::vector<MetricValues> values() const;
+    /// Returns `values` in the text format 0.0.4 of Prometheus.
+    std::string text() const;
+
+    CounterMetric<2> grain_turns;                   ///< by type and outcome
+    LabelledHistogramMetric<1> grain_turn_duration; ///< by type
+    LabelledHistogramMetric<1> actor_turn_duration; ///< by type
+    CounterMetric<1> actor_crashes;                 ///< by type
+    CounterMetric<0> backpressure_waits;
+    CounterMetric<1> dead_letters; ///< by reason
+
+    CounterMetric<2> http_requests;           ///< by method and status
+    LabelledHistogramMetric<1> http_duration; ///< by method
+    GaugeMetric<0> http_in_flight;
+    GaugeMetric<1> connections;           ///< by side
+    CounterMetric<1> connections_opened;  ///< by side
+    CounterMetric<1> connections_evicted; ///< by reason
+    CounterMetric<1> connection_bytes;    ///< by direction
+    GaugeMetric<0> sockets;
+    CounterMetric<1> socket_messages; ///< by event
 
     GaugeMetric<1> members; ///< by status
     GaugeMetric<0> view_version;

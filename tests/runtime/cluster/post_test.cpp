@@ -71,8 +71,7 @@ TEST_CASE("a metric shows the age of the oldest post that is being retried", "[c
     auto const age_after = [&](janus::Duration time) {
         wallets.pass(time);
         metric.update(janus::nanoseconds(wallets.runtime().clock().wall_nanoseconds()));
-        std::string const text = metric.text();
-        return std::stoi(text.substr(text.rfind(' ')));
+        return static_cast<int>(metric.values().series.at(0).value);
     };
     wallets.pay(WalletMsg::poisonous);
     CHECK(age_after(janus::milliseconds(2'500)) == 2);

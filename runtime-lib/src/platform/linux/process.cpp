@@ -3,6 +3,8 @@
 #include "platform/platform.hpp"
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <memory>
 #include <thread>
 
@@ -90,6 +92,28 @@ void confine_sigpipe(int) noexcept {} // Linux always sends the signal to the wr
 int open_process(pid_t child) noexcept
 {
     return static_cast<int>(::syscall(SYS_pidfd_open, child, 0));
+}
+
+std::optional<std::size_t> resident_bytes()
+{
+    std::size_t mapped_pages = 0;
+    std::size_t resident_pages = 0;
+    if (std::ifstream("/proc/self/statm") >> mapped_pages >> resident_pages) {
+        return resident_pages * static_cast<std::size_t>(::getpagesize());
+    }
+    return std::nullopt;
+}
+
+std::optional<std::size_t> open_descriptor_count()
+{
+    std::error_code error;
+    std::size_t count = 0;
+    for (std::filesystem::directory_iterator entry("/proc/self/fd", error);
+         !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
+        ++count;
+    }
+    // The listing includes the descriptor through which it is read.
+    return error ? std::nullopt : std::optional(count - 1);
 }
 
 } // namespace janus::detail::platform

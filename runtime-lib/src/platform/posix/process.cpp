@@ -39,6 +39,16 @@ int open_process(pid_t) noexcept
     return -1;
 }
 
+std::optional<std::size_t> resident_bytes()
+{
+    return std::nullopt;
+}
+
+std::optional<std::size_t> open_descriptor_count()
+{
+    return std::nullopt;
+}
+
 std::string network_identity()
 {
     return "";

@@ -1,0 +1,12 @@
+#pragma once
+// Connects the metrics to the node of the running actor. The source file implements
+// janus/metrics.hpp.
+
+#include <string_view>
+
+namespace janus::detail {
+
+/// Logs a warning about a metric, on the node of the running actor if there is one.
+void warn_about_metric(std::string_view line);
+
+} // namespace janus::detail
