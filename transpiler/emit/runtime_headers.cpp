@@ -47,6 +47,7 @@ constexpr std::array headers{
     Header{"json.hpp", " Json* json_parse json_pretty json_stringify to_json "},
     Header{"json_decode.hpp", " json_decode "},
     Header{"keyed_ask.hpp", " ask_with_key "},
+    Header{"metrics.hpp", " metrics "},
     Header{"net.hpp", " Net* net_* "},
     Header{"nursery.hpp", " Nursery* SpawnedTask open_nursery spawn_sharing_task spawn_task "},
     Header{"os_process.hpp", " OsOutput OsProcess os_process "},

@@ -11,6 +11,7 @@
 #include "semantics/analyse/imported_methods.hpp"
 #include "semantics/analyse/lost_updates.hpp"
 #include "semantics/analyse/lost_writes.hpp"
+#include "semantics/analyse/metric_calls.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/posted_messages.hpp"
@@ -401,6 +402,7 @@ std::unique_ptr<Program> Analysis::run()
     find_recursive_types(*program_, environment_.diagnostics);
     check_sent_values(*program_, environment_.diagnostics);
     check_posted_messages(*program_, environment_.diagnostics);
+    check_metric_calls(*program_, environment_.diagnostics);
     check_atomic_turns(*program_, environment_.diagnostics);
     check_backfilled_fields(*program_, environment_.diagnostics);
     check_outside_actors(*program_, environment_.diagnostics);

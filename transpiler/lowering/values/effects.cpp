@@ -40,9 +40,10 @@ Effect of_local(Local const& local)
 /// Returns whether the type has reference semantics, so that every copy sees a change.
 bool is_handle(TypeRef type)
 {
-    constexpr std::array<std::string_view, 12> names{
-        "NetSocket", "NetListener", "File",        "HttpServer", "Iter",  "Channel",
-        "Task",      "Nursery",     "CancelToken", "ActorRef",   "Reply", "ClusterGroup"};
+    constexpr std::array<std::string_view, 15> names{
+        "NetSocket", "NetListener",  "File",          "HttpServer",  "Iter",
+        "Channel",   "Task",         "Nursery",       "CancelToken", "ActorRef",
+        "Reply",     "ClusterGroup", "MetricCounter", "MetricGauge", "MetricHistogram"};
     return type->kind == TypeKind::structure && type->structure->builtin &&
            std::find(names.begin(), names.end(), type->structure->name) != names.end();
 }

@@ -41,6 +41,7 @@ constexpr std::array libraries{
     Library{"std/log", "log"},
     Library{"std/math", "math"},
     Library{"std/mem", "mem"},
+    Library{"std/metrics", "metrics"},
     Library{"std/net", "net"},
     Library{"std/net/http", "http"},
     Library{"std/os", "os"},
@@ -96,7 +97,10 @@ ModuleScope& library_scope(Environment& environment, std::string_view library)
             scope.functions.emplace(name.substr(library.size() + 1), overloads);
         }
     }
-    std::string_view const prefix = library == "net" ? "Net" : library == "http" ? "Http" : "";
+    std::string_view const prefix = library == "net"       ? "Net"
+                                    : library == "http"    ? "Http"
+                                    : library == "metrics" ? "Metric"
+                                                           : "";
     for (auto const& [name, symbol] : environment.prelude.names) {
         if (symbol.is_type()) {
             scope.names.emplace(name, symbol);

@@ -69,6 +69,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     declare_part(environment, declarations, "prelude C style", prelude_c_style());
     declare_part(environment, declarations, "prelude C style handles", prelude_c_style_handles());
     declare_part(environment, declarations, "prelude files", prelude_files());
+    declare_part(environment, declarations, "prelude metrics", prelude_metrics());
     declare_part(environment, declarations, "prelude net", prelude_net());
     declare_part(environment, declarations, "prelude http types", prelude_http_types());
     declare_part(environment, declarations, "prelude http", prelude_http());

@@ -28,6 +28,7 @@ std::string_view prelude_durations();
 std::string_view prelude_arithmetic();
 std::string_view prelude_files();
 std::string_view prelude_encodings();
+std::string_view prelude_metrics();
 std::string_view prelude_net();
 std::string_view prelude_http_types();
 std::string_view prelude_http();
