@@ -34,6 +34,7 @@ if(TARGET janus_runtime)
   install(TARGETS janus_runtime EXPORT JanusRuntimeTargets
     ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT Runtime
     FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Runtime)
+  install(DIRECTORY monitoring DESTINATION "${CMAKE_INSTALL_DATADIR}/janus" COMPONENT Runtime)
   install(TARGETS janus-state RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Runtime)
   install(EXPORT JanusRuntimeTargets NAMESPACE janus::
     DESTINATION "${package_dir}" COMPONENT Runtime)

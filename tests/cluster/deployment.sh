@@ -42,8 +42,10 @@ cart_on() { # NODE
 }
 expect '["bread"]' curl -fs -d bread "$(cart_on a)"
 expect '["bread"]' curl -fs "$(cart_on b)"
+expect '# TYPE shop_items_added_total counter' curl -fs "$admin/metrics"
 
-series() { curl -fs "$admin/metrics" | sed '/^#/d; s/ [^ ]*$//'; }
+# The types of ordinary actors are not known in advance, so their series appear later.
+series() { curl -fs "$admin/metrics" | sed -E '/^#|^janus_(actor|.*mailbox)_/d; s/ [^ ]*$//'; }
 series >series_at_start
 shop --tls tls <<<$'move ann b\nadd ann apples\nmove ann a' >said.log 2>&1
 join_node c shop --tls tls --serve
@@ -51,8 +53,8 @@ end_node c KILL
 has_evicted() { curl -fs "$admin/metrics" | grep '^janus_evictions_total.* 1$' >/dev/null; }
 await has_evicted
 diff series_at_start <(series) || give_up "a series did not exist from the start"
-diff <(sed -n 's/^| `\(janus_[a-z_]*\).*/\1/p' "$root/docs/guides/operating.md" | sort) \
-    <(curl -fs "$admin/metrics" | awk '$2 == "HELP" { print $3 }' | sort) ||
+diff <(sed -En 's/^\| `((janus|process)_[a-z_]*).*/\1/p' "$root/docs/guides/operating.md" | sort) \
+    <(curl -fs "$admin/metrics" | awk '$2 == "HELP" && $3 !~ /^shop_/ { print $3 }' | sort) ||
     give_up "the manual and the node name different metrics"
 expect 'janus_migrations_total{reason="requested",outcome="migrated"} 1' curl -fs "$admin/metrics"
 
