@@ -3,6 +3,7 @@
 
 #include "open_store.hpp"
 #include "schema/grain_key.hpp"
+#include "schema/state_json.hpp"
 
 namespace janus::tool {
 
@@ -10,6 +11,7 @@ struct Command {
     OpenStore& store;
     std::span<std::string const> words; // the arguments; their number has been checked
     bool as_json;
+    Secrets secrets;
 };
 
 int list(Command const& command);
@@ -47,6 +49,6 @@ int resume_rebalancing(Command const& command);
 int make_certificates(std::string const& cluster, std::string const& folder);
 
 // Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
-json::value json_of_key(Schema const& schema, std::string const& key);
+json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets);
 
 } // namespace janus::tool

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <janus/values/text.hpp>
 
 #include "codec/change_log.hpp"
 #include "grain/posts/stored_posts.hpp"
@@ -37,20 +38,39 @@ std::string words_of(json::value const& key)
     return line.erase(0, 1);
 }
 
+json::value json_of_unreadable_key(Schema const& schema, std::string const& key, Secrets secrets)
+{
+    Type const type = schema.key();
+    for (std::size_t at = 0; secrets == Secrets::masked && at < type.members().size(); ++at) {
+        if (schema.is_secret_in_key(at)) {
+            return json::value(secret_mask);
+        }
+    }
+    return json::value(hexadecimal(key));
+}
+
 } // namespace
 
-json::value json_of_key(Schema const& schema, std::string const& key)
+json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets)
 try {
     json::object const no_types;
     json::value const any = json::array{"tuple"};
     detail::ByteCursor field(key);
     field.varint();
-    std::string_view const parts = field.counted();
-    return field.failed()
-               ? json::value(hexadecimal(key))
-               : json_of_record(schema.facts.is_null() ? Type(any, no_types) : schema.key(), parts);
+    std::string_view const bytes = field.counted();
+    if (field.failed()) {
+        return json_of_unreadable_key(schema, key, secrets);
+    }
+    json::value parts =
+        json_of_record(schema.facts.is_null() ? Type(any, no_types) : schema.key(), bytes, secrets);
+    for (std::size_t at = 0; secrets == Secrets::masked && at < parts.as_array().size(); ++at) {
+        if (schema.is_secret_in_key(at)) {
+            parts.at(at) = json::value(secret_mask);
+        }
+    }
+    return parts;
 } catch (Problem const&) {
-    return json::value(hexadecimal(key));
+    return json_of_unreadable_key(schema, key, secrets);
 }
 
 int list(Command const& command)
@@ -64,7 +84,7 @@ int list(Command const& command)
             for (StoreKey const& key : keys) {
                 ++counts[key.type];
                 if (!type.empty()) {
-                    json::value const parts = json_of_key(schema, key.key);
+                    json::value const parts = json_of_key(schema, key.key, command.secrets);
                     std::cout << (command.as_json ? text_of(parts) : words_of(parts)) << '\n';
                 }
             }
@@ -95,7 +115,7 @@ int get(Command const& command)
         schema.facts.at("state").as_array().push_back(parse(
             R"(["@schedules", ["list", ["tuple", "String", "i64", "String", "String", "i64"]]])"));
     }
-    json::value state = json_of_record(schema.state(), row.bytes);
+    json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
     if (command.as_json) {
         std::cout << text_of({{"revision", row.revision},
@@ -129,6 +149,9 @@ int set(Command const& command)
         Member const* const field = type.form() == "struct" ? member_named(type, name) : nullptr;
         if (field == nullptr) {
             throw Problem(fmt::format("there is no field '{}'; `get` shows the fields", name));
+        }
+        if (field->is_secret) {
+            refuse_mask(name, parse(words.back()));
         }
         path.push_back(static_cast<std::uint32_t>(field->tag));
         type = Type(field->type);

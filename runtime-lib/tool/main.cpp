@@ -2,6 +2,7 @@
 // program because the transpiler does not link the runtime. janusc parses the options and runs:
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
+//   janus-state --reveal text|json ACTION WORD...
 //   janus-state text|json diff OLD.json NEW.json
 //   janus-state text|json sql ENGINE SCHEMAS.json
 //   janus-state text cert CLUSTER FOLDER
@@ -76,6 +77,8 @@ constexpr Action actions[] = {
 
 int run(std::span<std::string const> words)
 {
+    bool const reveals = !words.empty() && words[0] == "--reveal";
+    words = words.subspan(reveals ? 1 : 0);
     if (words.size() == 4 && words[1] == "diff") {
         return diff(words[2], words[3], words[0] == "json");
     }
@@ -96,7 +99,8 @@ int run(std::span<std::string const> words)
         }
         char const* const where = std::getenv("JANUS_STORE");
         OpenStore store(where != nullptr ? where : "", action.run == &restore);
-        return action.run({store, words.subspan(2), words[0] == "json"});
+        return action.run({store, words.subspan(2), words[0] == "json",
+                           reveals ? Secrets::revealed : Secrets::masked});
     }
     throw Problem("see `janusc state --help`");
 }

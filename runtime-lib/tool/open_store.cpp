@@ -90,7 +90,17 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
 Schema OpenStore::schema_of(std::string const& type)
 {
     auto const found = std::ranges::find(schemas_, type, &Schema::name);
-    return found != schemas_.end() ? *found : Schema();
+    if (found == schemas_.end()) {
+        return {};
+    }
+    // After a rollback, the running program is not the one with the newest schema.
+    Schema newest = *found;
+    for (Schema const& version : schemas_) {
+        if (version.name() == type || version.was_called(type)) {
+            newest.add_secrets_of(version);
+        }
+    }
+    return newest;
 }
 
 bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)

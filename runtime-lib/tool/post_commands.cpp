@@ -50,7 +50,7 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
                 StoredPost const& post)
 {
     auto const parts_of = [&](std::string const& type, std::string const& key) {
-        return json_of_key(command.store.schema_of(type), key);
+        return json_of_key(command.store.schema_of(type), key, command.secrets);
     };
     std::string const receiver = post.receiver.type.to_std();
     json::value const from = parts_of(sender.type, sender.key);

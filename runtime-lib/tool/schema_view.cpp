@@ -112,10 +112,10 @@ std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key
     }
     Type const key_type = schema_.key();
     Type const state_type = schema_.state();
-    json::value const parts = json_of_key(schema_, key.key);
+    json::value const parts = json_of_key(schema_, key.key, Secrets::revealed);
     json::value state;
     try {
-        state = json_of_record(state_type, row.bytes);
+        state = json_of_record(state_type, row.bytes, Secrets::revealed);
     } catch (Problem const&) {
         return {}; // A version with another schema has written the row.
     }

@@ -24,7 +24,8 @@ using Keys = OpenStore::Keys;
 void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
                    std::string const& problem)
 {
-    json::value const parts = json_of_key(command.store.schema_of(key.type), key.key);
+    json::value const parts =
+        json_of_key(command.store.schema_of(key.type), key.key, command.secrets);
     report << (command.as_json ? text_of({{"type", key.type}, {"key", parts}, {"problem", problem}})
                                : fmt::format("{} {}: {}", key.type, text_of(parts), problem))
            << '\n';

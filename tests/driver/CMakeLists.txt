@@ -28,6 +28,10 @@ if(TARGET janus_runtime)
   janus_add_driver_test(nodes)
   janus_add_driver_test(simulator)
   janus_add_driver_test(state)
+  janus_add_driver_test(secrets)
+  # This test shares the build cache of the manual's tests, which has the precompiled header.
+  set_tests_properties("${JANUS_TEST_PREFIX}driver/secrets"
+    PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   janus_add_driver_test(reminders)
   janus_add_driver_test(schedules)
   janus_add_driver_test(time_zones)

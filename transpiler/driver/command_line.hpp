@@ -35,6 +35,7 @@ struct CommandLine {
     bool json = false;         // --diagnostics=json
     bool side_by_side = false; // emit
     bool check_only = false;   // fmt --check
+    bool reveals = false;      // state --reveal
     bool uses_cmake = false;   // new --cmake
     std::string out_folder;    // compile --out-dir
     std::string executable;    // build -o

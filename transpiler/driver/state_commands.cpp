@@ -17,9 +17,11 @@ namespace {
 
 int exec_tool(CommandLine const& line, Words const& operands)
 {
-    std::string const problem =
-        exec_program(program_folder() / "janus-state",
-                     joined({line.json ? "json" : "text", line.action}, operands));
+    Words words = joined({line.json ? "json" : "text", line.action}, operands);
+    if (line.reveals) {
+        words.insert(words.begin(), "--reveal");
+    }
+    std::string const problem = exec_program(program_folder() / "janus-state", words);
     return fail(fmt::format("{}; it comes with the Janus runtime", problem));
 }
 

@@ -48,6 +48,7 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
         app, "state", "Inspect or change the stored state of grains",
         {"ls", "get", "set", "rm", "outbox", "dead", "verify", "dump", "restore"}, line, format);
     add_store(command, line);
+    command.add_flag("--reveal", line.reveals, "Show the values of @secret fields");
     command.footer(
         "  ls [TYPE]                   lists the grain types, or the keys of one type\n"
         "  get TYPE KEY...             prints the state of a grain\n"

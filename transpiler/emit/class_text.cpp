@@ -209,6 +209,9 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts += "static constexpr bool grain = true;\n";
         facts += "static constexpr bool hibernates = true;\n";
         facts += fmt::format("using key = std::tuple<{}>;\n", actor.parameter_types);
+        if (!actor.secret_key.empty()) {
+            facts += list_text("static constexpr bool secret_key[]{", actor.secret_key, "};", 4);
+        }
         facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
         if (!actor.persist.empty()) {
             facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",

@@ -24,7 +24,7 @@ constexpr std::array headers{
     Header{"channel.hpp", " Channel ChannelError channel_closed "},
     Header{"cluster.hpp", " cluster ClusterEvent "},
     Header{"context.hpp", " CapabilityError Context "},
-    Header{"detail/codec/stored_field.hpp", " local_field stored_field "},
+    Header{"detail/codec/stored_field.hpp", " local_field secret_field stored_field "},
     Header{"detail/files/c_style.hpp",
            " fs_* str_* string_* time_sleep_* vector_* with_length with_lengths "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},

@@ -324,7 +324,11 @@ std::string stored_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
     for (cpp::Field const& field : fields) {
-        if (field.stored && !field.stored_as.empty()) {
+        if (field.stored && field.is_secret) {
+            text += fmt::format("archive & janus::secret_field(\"{}\", {}{});\n", field.stored_name,
+                                field.name,
+                                field.stored_as.empty() ? "" : ", " + quoted_name(field.stored_as));
+        } else if (field.stored && !field.stored_as.empty()) {
             text += fmt::format("archive & janus::stored_field(\"{}\", {}, \"{}\");\n",
                                 field.stored_name, field.name, field.stored_as);
         } else if (field.stored) {

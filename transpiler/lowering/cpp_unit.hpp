@@ -26,6 +26,7 @@ struct Field {
     bool local = false;                // holds a function, which cannot be stored
     bool has_default = false;          // the program gives the field a default
     std::string json_name = {};        // empty if it equals the Janus name
+    bool is_secret = false;
 };
 
 struct Function {
@@ -155,6 +156,7 @@ struct Actor {
     bool refuses_unknown = false; // stored state with unknown fields is rejected
     std::string schema;           // JSON; empty unless it is a grain that stores something
     std::vector<std::string> former_names;
+    std::vector<std::string> secret_key; // "true" or "false" for each part; empty without secrets
     std::string stored_name;
     std::optional<View> view;
 };

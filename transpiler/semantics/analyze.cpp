@@ -9,6 +9,7 @@
 #include "semantics/analyse/function_accesses.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/imported_methods.hpp"
+#include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/lost_updates.hpp"
 #include "semantics/analyse/lost_writes.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
@@ -412,6 +413,7 @@ std::unique_ptr<Program> Analysis::run()
     WaitingVariants variants{environment_};
     infer_suspension(*program_, environment_.diagnostics, &variants);
     check_instances(environment_, ChangingCalls{environment_});
+    mask_logged_secrets(*program_);
     find_function_accesses(*program_);
     find_captures(*program_, environment_.diagnostics);
     find_indirect_accesses(*program_);

@@ -46,6 +46,7 @@ struct Parameter {
     bool mut = false;
     bool reference = false;
     bool comptime = false;
+    List<Annotation> annotations = {};
 };
 struct Bound {
     Name name;

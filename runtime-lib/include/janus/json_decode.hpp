@@ -18,6 +18,7 @@ struct JsonPlace {
     JsonPlace const* parent = nullptr;
     std::string_view key = {};
     std::int64_t index = -1; // -1 if the value is reached by `key`
+    bool is_secret = false;  // errors must not show this value or any part of it
 
     static JsonPlace root(String const& text);
     JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
@@ -78,12 +79,14 @@ void read_json_fields(T& record, JsonPlace const& from, std::string_view prefix)
 {
     std::int64_t count = 0, position = 0;
     for_each_field(record, [&](std::string_view, auto const&) { ++count; });
-    for_each_field(record, [&](std::string_view name, auto& field) {
+    for_each_field(record, [&](std::string_view name, auto& field, bool is_secret = false) {
         std::string_view const key = json_name<Owner>(prefix, name);
         if (name[0] >= '0' && name[0] <= '9') {
-            read_json_into(field, count == 1 ? from : (from.length(count), from.at(position++)));
+            JsonPlace place = count == 1 ? from : (from.length(count), from.at(position++));
+            place.is_secret = place.is_secret || is_secret;
+            read_json_into(field, place);
         } else if (Option<JsonValue> const found = from.value.get(key)) {
-            read_json_into(field, {*found, &from, key});
+            read_json_into(field, {*found, &from, key, -1, is_secret});
         } else if (from.value.kind() != "object") {
             from.is_not("an object");
         } else if (!has_default<Owner>(prefix, name)) {

@@ -127,7 +127,7 @@ std::string warning_for(StoredType const& stored, std::vector<StoredType> const&
                : fmt::format("the store has grains of type '{}' under keys{}, which no longer "
                              "match the type of its key: their state is not read. Restore the "
                              "former key type, or keep the old grain and add a new one",
-                             stored.name, shown_key(*key));
+                             stored.name, (*known)->has_secret_key ? "" : shown_key(*key));
 }
 
 } // namespace

@@ -24,6 +24,9 @@ void JsonPlace::fail(String problem) const
 {
     std::string path;
     for (JsonPlace const* step = this; step->parent != nullptr; step = step->parent) {
+        if (step->is_secret) {
+            path.clear(); // the keys of a secret map are secret too
+        }
         path.insert(0, step->index >= 0 ? fmt::format("[{}]", step->index)
                                         : fmt::format(".{}", step->key));
     }
@@ -33,6 +36,11 @@ void JsonPlace::fail(String problem) const
 
 void JsonPlace::is_not(std::string_view expected) const
 {
+    for (JsonPlace const* step = this; step != nullptr; step = step->parent) {
+        if (step->is_secret) {
+            fail(fmt::format("expected {}, found {}", expected, secret_mask));
+        }
+    }
     String const text = value.to_text();
     fail(text.len() <= 40
              ? fmt::format("expected {}, found {}", expected, text.view())

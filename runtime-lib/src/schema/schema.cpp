@@ -1,6 +1,7 @@
 #include "schema/schema.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -10,6 +11,44 @@
 #include "json/json_reader.hpp"
 
 namespace janus::schema {
+
+namespace {
+
+constexpr std::size_t first_member_flag = 3; // after the name, the type and the stored name
+
+bool has_flag(json::value const& member, std::string_view flag)
+{
+    json::array const& parts = member.as_array();
+    return std::find(parts.begin() + std::min(parts.size(), first_member_flag), parts.end(),
+                     json::value(flag)) != parts.end();
+}
+
+json::value stored_name_of(json::value const& member)
+{
+    return member.at(member.as_array().size() > 2 ? 2 : 0);
+}
+
+// Marks the members of the struct or union `type` that are secret in `other`.
+void copy_secret_flags(json::value const& other, json::value& type)
+{
+    if (other.at(0) != type.at(0) || (type.at(0) != "struct" && type.at(0) != "union")) {
+        return;
+    }
+    for (json::value const& marked : std::span(other.as_array()).subspan(1)) {
+        for (json::value& member : std::span(type.as_array()).subspan(1)) {
+            if (stored_name_of(member) != stored_name_of(marked)) {
+                continue;
+            }
+            if (type.at(0) == "union") {
+                copy_secret_flags(marked.at(1), member.at(1));
+            } else if (has_flag(marked, "secret")) {
+                member = json::array{member.at(0), member.at(1), stored_name_of(member), "secret"};
+            }
+        }
+    }
+}
+
+} // namespace
 
 json::value parse(std::string_view text)
 {
@@ -120,15 +159,15 @@ std::vector<Member> const& Type::members() const
             continue;
         }
         static json::value const no_fields = json::array(1, "struct");
-        std::size_t const parts = one.as_array().size();
         bool const is_value = one.at(1).is_number();
-        std::string const stored_name = string_of(one.at(parts > 2 ? 2 : 0));
+        std::string const stored_name = string_of(stored_name_of(one));
         members_.push_back({string_of(one.at(0)),
                             detail::field_tag(stored_name),
                             {is_value ? no_fields : one.at(1), *types_, is_in_key_},
                             is_value ? one.at(1).as_int64() : 0,
-                            parts > 3,
-                            stored_name});
+                            has_flag(one, "default"),
+                            stored_name,
+                            has_flag(one, "secret")});
     }
     return members_;
 }
@@ -142,6 +181,31 @@ std::vector<Protocol> Type::protocols() const
         std::transform(one.begin() + 1, one.end(), std::back_inserter(all.back().names), string_of);
     }
     return all;
+}
+
+bool Schema::is_secret_in_key(std::size_t position) const
+{
+    json::value const* const positions =
+        facts.is_object() ? facts.get_object().if_contains("secret_key") : nullptr;
+    return positions != nullptr &&
+           std::ranges::count(positions->as_array(), json::value(position)) != 0;
+}
+
+void Schema::add_secrets_of(Schema const& other)
+{
+    copy_secret_flags(other.facts.at("state"), facts.at("state"));
+    for (auto& named : facts.at("types").as_object()) {
+        if (auto const* const type = other.facts.at("types").as_object().if_contains(named.key())) {
+            copy_secret_flags(*type, named.value());
+        }
+    }
+    json::array positions;
+    for (std::size_t at = 0; at + 1 < facts.at("key").as_array().size(); ++at) {
+        if (is_secret_in_key(at) || other.is_secret_in_key(at)) {
+            positions.emplace_back(at);
+        }
+    }
+    facts.as_object()["secret_key"] = std::move(positions);
 }
 
 Member const* member_numbered(Type const& type, std::int64_t number)

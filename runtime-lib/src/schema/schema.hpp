@@ -78,6 +78,7 @@ struct Member {
     std::int64_t number = 0; // the value of a case of an enum or flags
     bool has_default = false;
     std::string stored_name = {}; // the name or the "#TAG" that `tag` is derived from
+    bool is_secret = false;
 };
 
 struct Protocol {
@@ -100,6 +101,10 @@ struct Schema {
     }
     std::int64_t revision() const { return facts.at("revision").as_int64(); }
     Type key() const { return part("key"); }
+    // Returns whether the part of the key at this position is marked `@secret`.
+    bool is_secret_in_key(std::size_t position) const;
+    // Also treats as secret what `other`, another version of this schema, marks as secret.
+    void add_secrets_of(Schema const& other);
     Type state() const { return part("state"); }
     // Schemas in a store, and those that an earlier Janus has saved, describe no messages.
     bool has_messages() const { return facts.as_object().contains("messages"); }

@@ -6,6 +6,7 @@
 #include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
 #include <janus/detail/codec/enum_names.hpp>
+#include <janus/values/text.hpp>
 
 namespace janus::schema {
 
@@ -79,6 +80,9 @@ std::string record_of(Type const& type, json::value const& value)
                                              ? &value.at(static_cast<std::size_t>(field.tag - 1))
                                              : value.as_object().if_contains(field.name);
         expect(given != nullptr, type, value, names_in(type));
+        if (field.is_secret) {
+            refuse_mask(field.name, *given);
+        }
         bytes += field_of_json(field.tag, field.type, *given);
     }
     return bytes;
@@ -183,6 +187,15 @@ WireKind append_value(std::string& out, Type const& type, json::value const& val
 }
 
 } // namespace
+
+void refuse_mask(std::string_view field, json::value const& value)
+{
+    if (value == json::value(secret_mask)) {
+        throw Problem(fmt::format("{} is not the value of '{}', but its mask; set only the fields "
+                                  "that change, or read the value with `get --reveal`",
+                                  secret_mask, field));
+    }
+}
 
 std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value)
 {

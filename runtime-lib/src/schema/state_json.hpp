@@ -9,10 +9,18 @@
 
 namespace janus::schema {
 
-json::value json_of_record(Type const& type, std::string_view fields);
+enum class Secrets { masked, revealed };
+
+// With `Secrets::masked`, `secret_mask` replaces the value of a secret field. It also replaces a
+// field or a case that the schema lacks, because another version may have marked that as secret.
+json::value json_of_record(Type const& type, std::string_view fields,
+                           Secrets secrets = Secrets::masked);
 
 // Returns the encoded field, including its key.
 std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value);
+
+// Throws if the new value of a secret field is `secret_mask`, which would overwrite the secret.
+void refuse_mask(std::string_view field, json::value const& value);
 
 std::string hexadecimal(std::string_view bytes);
 std::string from_hexadecimal(std::string const& digits);

@@ -36,6 +36,8 @@ json::value json_of_float(double number)
 
 class Decoder {
 public:
+    explicit Decoder(Secrets secrets) : masks_(secrets == Secrets::masked) {}
+
     json::value record(Type const& type, std::string_view bytes)
     {
         json::object fields;
@@ -43,8 +45,11 @@ public:
             u128 const key = from.varint();
             auto const tag = static_cast<std::int64_t>(key >> 3);
             Member const* const known = member_with(type, tag);
-            fields[known ? known->name : '#' + std::to_string(tag)] =
+            json::value held =
                 value(known ? known->type : Type(), static_cast<Kind>(key & 7), from);
+            bool const may_be_secret = known ? known->is_secret : type.form() == "struct";
+            fields[known ? known->name : '#' + std::to_string(tag)] =
+                masks_ && may_be_secret ? json::value(secret_mask) : std::move(held);
         }
         if (type.form() != "tuple") {
             return fields;
@@ -108,6 +113,9 @@ private:
                 return from.at_end() ? json::value(held->name)
                                      : json::object{{held->name, record(held->type, from.rest())}};
             }
+            if (masks_ && !from.at_end()) {
+                return json::value(secret_mask);
+            }
         }
         bool const is_text =
             form == "String" || (form != "Bytes" && std::ranges::all_of(bytes, [](char c) {
@@ -155,14 +163,15 @@ private:
         }
     }
 
+    bool masks_;
     int depth_ = 0;
 };
 
 } // namespace
 
-json::value json_of_record(Type const& type, std::string_view fields)
+json::value json_of_record(Type const& type, std::string_view fields, Secrets secrets)
 {
-    return Decoder().record(type, fields);
+    return Decoder(secrets).record(type, fields);
 }
 
 std::string hexadecimal(std::string_view bytes)

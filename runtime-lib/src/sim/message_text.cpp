@@ -67,20 +67,15 @@ public:
 
     void field(std::string_view name, void* value, WireType const& type) override
     {
-        if (type.form == WireForm::reply || out_.size() > max_message_text) {
-            return;
+        if (begin_field(name, type)) {
+            write_any_value(out_, value, type);
         }
-        if (name.find_first_of("#0123456789") == 0) {
-            begin_part("(", ")");
-        } else {
-            begin_part(out_.empty() || out_.ends_with(' ') || out_.ends_with('[') ||
-                               out_.ends_with('(')
-                           ? "{ "
-                           : " { ",
-                       " }");
-            out_ += fmt::format("{}: ", name);
+    }
+    void secret_field(std::string_view name, std::string_view, void*, WireType const& type) override
+    {
+        if (begin_field(name, type)) {
+            out_ += secret_mask;
         }
-        write_any_value(out_, value, type);
     }
     void renamed_field(std::string_view name, std::string_view, void* value,
                        WireType const& type) override
@@ -106,6 +101,24 @@ public:
     }
 
 private:
+    // Writes what precedes the value of a field. Returns false if the field is left out.
+    bool begin_field(std::string_view name, WireType const& type)
+    {
+        if (type.form == WireForm::reply || out_.size() > max_message_text) {
+            return false;
+        }
+        if (name.find_first_of("#0123456789") == 0) {
+            begin_part("(", ")");
+        } else {
+            begin_part(out_.empty() || out_.ends_with(' ') || out_.ends_with('[') ||
+                               out_.ends_with('(')
+                           ? "{ "
+                           : " { ",
+                       " }");
+            out_ += fmt::format("{}: ", name);
+        }
+        return true;
+    }
     void begin_part(std::string_view opener, std::string_view closer)
     {
         out_ += std::exchange(has_parts_, true) ? ", " : opener;

@@ -6,6 +6,7 @@
 
 #include <boost/json/serializer.hpp>
 #include <fmt/format.h>
+#include <janus/values/basic_map.hpp>
 #include <janus/values/hash.hpp>
 
 #include "values/utf8.hpp"
@@ -21,6 +22,11 @@ void write_unsigned(std::string& out, u128 value)
         value /= 10;
     } while (value != 0);
     out.append(at, digits + sizeof digits);
+}
+
+void panic_secret_key(std::source_location where)
+{
+    panic("P001", "key not found: " + std::string(secret_mask), where);
 }
 
 void write_signed(std::string& out, i128 value)

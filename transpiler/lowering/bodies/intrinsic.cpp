@@ -35,6 +35,8 @@ std::string_view printer(Intrinsic which)
         return "janus::abs";
     case Intrinsic::to_text:
         return "janus::to_text";
+    case Intrinsic::mask:
+        return "janus::masked";
     case Intrinsic::error_name:
         return "janus::error_name";
     case Intrinsic::hash:
@@ -256,7 +258,7 @@ cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison
 
 cpp::Expr Intrinsics::assertion(IntrinsicCall& made)
 {
-    if (module_.tests && made.arguments[0]->kind == ExprKind::binary) {
+    if (module_.tests && made.arguments[0]->kind == ExprKind::binary && made.text != "secret") {
         return compared_assertion(made, as<Binary>(*made.arguments[0]));
     }
     cpp::Expr condition = value(*made.arguments[0], use_read);

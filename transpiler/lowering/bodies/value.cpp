@@ -129,6 +129,7 @@ cpp::Expr Values::element(semantics::Index const& made, cpp::Expr base, cpp::Exp
     TypeRef const type = made.base->type;
     bool const shares = type->kind == TypeKind::structure &&
                         type->structure->cpp_name != "janus::String"; // strings are immutable
+    at = made.hides_key ? cpp::construct("janus::SecretKey", {std::move(at)}) : std::move(at);
     if (reads && shares) {
         return cpp::method(std::move(base), "at", {std::move(at)});
     }

@@ -109,6 +109,7 @@ private:
         member.type = module_.spell(field.type);
         member.stored = field.mutable_ && !field.transient;
         member.stored_as = std::string(field.stored_as);
+        member.is_secret = field.is_secret;
         member.session = actor_.grain && is_session_field(field);
         member.initial = initial(field, member);
         if (!field.mutable_ && is_small(field.type)) {
@@ -358,6 +359,11 @@ private:
             made_.expiry_ms = std::to_string(*actor_.options.expiry_ms);
         }
         made_.schema = schema_of(actor_);
+        if (std::ranges::any_of(actor_.parameters, holds_secret)) {
+            for (Local const* const part : actor_.parameters) {
+                made_.secret_key.emplace_back(part->is_secret ? "true" : "false");
+            }
+        }
         // Reminders are stored with the state, even if there is no other state.
         made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder);
         post_traits();

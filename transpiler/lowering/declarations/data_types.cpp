@@ -173,6 +173,7 @@ private:
         lower_default(module_, declared, siblings, made);
         made.has_default = declared.initial != nullptr;
         made.json_name = std::string(declared.json_name);
+        made.is_secret = declared.is_secret;
         return made;
     }
 

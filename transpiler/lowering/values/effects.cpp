@@ -79,6 +79,7 @@ Effect of_intrinsic(IntrinsicCall& call)
     case Intrinsic::min:
     case Intrinsic::max:
     case Intrinsic::to_text:
+    case Intrinsic::mask:
     case Intrinsic::error_name:
     case Intrinsic::format_text:
     case Intrinsic::flags_has:

@@ -388,7 +388,9 @@ void unknown_annotation(Environment& environment, ast::Annotation const& annotat
     std::string const name{annotation.name.text};
     Diagnostic problem{Code::P0010, annotation.span,
                        fmt::format("`@{}` is not a valid annotation here", name)};
-    if (std::string const near{nearest_name(name, known)}; !near.empty()) {
+    if (name == "secret") {
+        problem.suggest("write it before a field, or before a variable or a parameter of an actor");
+    } else if (std::string const near{nearest_name(name, known)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `@{}`?", near));
     }
     environment.report(std::move(problem));
@@ -443,10 +445,10 @@ FieldAnnotations read_field_annotations(Environment& environment,
         } else if (name == "memory") {
             made.tag = read_memory_tag(environment, annotation);
         } else {
-            if (name != "was" && name != "tag" && !exposes_field(annotation)) {
+            if (name != "was" && name != "tag" && name != "secret" && !exposes_field(annotation)) {
                 unknown_annotation(
                     environment, annotation,
-                    {"transient", "persist", "memory", "was", "tag", "index", "column"});
+                    {"transient", "persist", "memory", "was", "tag", "index", "column", "secret"});
             }
             continue;
         }

@@ -28,6 +28,8 @@ public:
         }
     }
 
+    void nested(ast::Decl const& syntax) { declaration(syntax); }
+
 private:
     /// Accepts the annotations in `known`. Those in `later` are reported as not implemented yet.
     void check(ast::List<ast::Annotation> annotations, Names const& known, Names const& later = {})
@@ -51,8 +53,16 @@ private:
         }
     }
 
+    void parameters(ast::List<ast::Parameter> all, Names const& known)
+    {
+        for (ast::Parameter const& parameter : all) {
+            check(parameter.annotations, known);
+        }
+    }
+
     void function(ast::Function const& syntax)
     {
+        parameters(syntax.parameters, {});
         check(syntax.annotations, {"requires", "reductions"}, {"simulable"});
     }
 
@@ -66,18 +76,22 @@ private:
     void fields(ast::List<ast::Field> all)
     {
         for (ast::Field const& field : all) {
-            check(field.annotations, {"json", "tag", "was"});
+            // `@json` on a positional field gets a message of its own later.
+            check(field.annotations,
+                  field.name ? Names{"json", "secret", "tag", "was"} : Names{"json", "secret"});
         }
     }
 
     void actor(ast::Actor const& syntax)
     {
+        parameters(syntax.parameters, {"secret"});
         for (ast::ActorMember const& member : syntax.members) {
             if (member.function) {
                 function(*member.function);
             }
             if (member.hook) {
                 check(member.hook->annotations, {"reductions"});
+                parameters(member.hook->parameters, {});
             }
         }
     }
@@ -86,6 +100,9 @@ private:
     {
         if (syntax.extern_kind == ast::ExternKind::type) {
             return check(syntax.annotations, {"serializable"});
+        }
+        if (syntax.function) {
+            parameters(syntax.function->parameters, {});
         }
         // A `janus::Task` comes only from a C++ function, and cannot run on the blocking pool.
         Names known{"blocking", "requires", "simulable"};
@@ -128,6 +145,7 @@ private:
             functions(ast::as<ast::Impl>(syntax).methods);
             break;
         case ast::DeclKind::supervisor:
+            parameters(ast::as<ast::Supervisor>(syntax).parameters, {"secret"});
             for (ast::SupervisorMember const& member : ast::as<ast::Supervisor>(syntax).members) {
                 if (member.function) {
                     function(*member.function);
@@ -148,6 +166,11 @@ private:
 void check_annotation_places(Environment& environment, ast::Module const& module)
 {
     AnnotationPlaces{environment}.items(module.items);
+}
+
+void check_nested_annotation_places(Environment& environment, ast::Decl const& declaration)
+{
+    AnnotationPlaces{environment}.nested(declaration);
 }
 
 } // namespace janus::semantics

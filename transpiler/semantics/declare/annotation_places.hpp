@@ -8,5 +8,7 @@ namespace janus::semantics {
 
 /// Reports each annotation in the module that has no meaning in its position.
 void check_annotation_places(Environment& environment, ast::Module const& module);
+/// Does the same for a declaration inside a function.
+void check_nested_annotation_places(Environment& environment, ast::Decl const& declaration);
 
 } // namespace janus::semantics

@@ -134,4 +134,12 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
     }
 }
 
+TypeContext inside_trait(TypeContext context, TypeRef trait)
+{
+    for (std::size_t at = 0; at < trait->arguments.size(); ++at) {
+        context.generics.push_back({trait->trait->generics[at].name, trait->arguments[at]});
+    }
+    return context;
+}
+
 } // namespace janus::semantics

@@ -4,6 +4,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/json_names.hpp"
 #include "semantics/declare/message_names.hpp"
+#include "semantics/declare/secrets.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/substitute.hpp"
@@ -484,17 +485,10 @@ void SignatureResolver::run()
 
 } // namespace
 
-TypeContext inside_trait(TypeContext context, TypeRef trait)
-{
-    for (std::size_t at = 0; at < trait->arguments.size(); ++at) {
-        context.generics.push_back({trait->trait->generics[at].name, trait->arguments[at]});
-    }
-    return context;
-}
-
 void resolve_signatures(Environment& environment, Declarations& declarations)
 {
     SignatureResolver{environment, declarations}.run();
+    read_secrets(environment, declarations);
 }
 
 } // namespace janus::semantics

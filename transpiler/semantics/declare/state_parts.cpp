@@ -7,6 +7,7 @@ Local* add_state(Environment& environment, Actor& actor, Field const& field)
     Local* local = environment.make_local(field.name, field.span, field.type);
     local->kind = LocalKind::state;
     local->mutable_ = field.mutable_;
+    local->is_secret = field.is_secret;
     actor.state.push_back(field);
     actor.state_locals.push_back(local);
     return local;

@@ -92,6 +92,21 @@ bool may_contain(TypeRef whole, TypeRef part)
     return any_part(whole, [part](TypeRef type) { return may_be_same(type, part); });
 }
 
+bool holds_secret(Local const* parameter)
+{
+    auto const any_is_secret = [](auto const& owner) {
+        return std::ranges::any_of(owner.fields, &Field::is_secret);
+    };
+    std::function<bool(TypeRef)> const declares_one = [&](TypeRef part) {
+        return part->kind == TypeKind::structure
+                   ? any_is_secret(*part->structure)
+                   : part->kind == TypeKind::variants &&
+                         std::ranges::any_of(part->variants->cases, any_is_secret);
+    };
+    return parameter->is_secret ||
+           ContainmentSearch(declares_one, true).finds(parameter->type, false);
+}
+
 bool may_hold_reply(TypeRef type)
 {
     std::function<bool(TypeRef)> const is_candidate = [](TypeRef part) {

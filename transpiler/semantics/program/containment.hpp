@@ -20,6 +20,9 @@ bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate);
 /// Returns whether a value of the type `whole` may be, or have a part, of the type `part`.
 bool may_contain(TypeRef whole, TypeRef part);
 
+/// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field at any depth.
+bool holds_secret(Local const* parameter);
+
 /// Returns whether a value of the type may keep a `Reply` alive, which a function or a trait object
 /// also can.
 bool may_hold_reply(TypeRef type);

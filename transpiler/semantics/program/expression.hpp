@@ -47,6 +47,8 @@ struct Local {
     bool has_alias = false;
     /// The local refers into a collection that may be changed or copied while it is in scope.
     bool is_disturbed = false;
+    /// The local is marked `@secret`, or is bound to a secret value.
+    bool is_secret = false;
 };
 
 enum class ExprKind : std::uint8_t {
@@ -157,6 +159,7 @@ struct TupleElement : Expr {
 struct Index : Expr {
     Expr* base = nullptr; // list, array, map, string, bytes
     Expr* index = nullptr;
+    bool hides_key = false; // the key of a map is secret, so a panic must not show it
 };
 struct Slice : Expr {
     Expr* base = nullptr;

@@ -36,7 +36,8 @@ enum class Intrinsic : std::uint8_t {
     eprint,
     eprintln,   // any values
     log,        // message, then alternating names and values; `text` is the level
-    assert_,    // condition, [message]
+    assert_,    // condition, [message]; `text` is "secret" if the operands must not be shown
+    mask,       // a secret value; returns the text that is shown instead
     open_error, // the arguments of `Error.name(…)`; `text` is the name
     print_int,  // an integer or bool
     abs,

@@ -84,6 +84,7 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::eprintln: return "eprintln";
     case Intrinsic::log: return "log";
     case Intrinsic::assert_: return "assert";
+    case Intrinsic::mask: return "mask";
     case Intrinsic::open_error: return "open_error";
     case Intrinsic::print_int: return "print_int";
     case Intrinsic::abs: return "abs";

@@ -55,6 +55,7 @@ struct Field {
     MemoryTag tag = MemoryTag::none; // only for state fields
     std::string_view stored_as = {}; // from `@was`, or "#7" for `@tag(7)`; if empty, `name`
     std::string_view json_name = {}; // from `@json`; if empty, `name`
+    bool is_secret = false;          // @secret
 };
 
 struct TypeParameter {
@@ -95,6 +96,7 @@ struct Variants : Entity {
     bool recursive = false;            // a payload contains the type itself, and is boxed
     std::string_view stored_name = {}; // from `@name` on a message
     std::vector<std::string_view> former_names = {}; // from `@was` on a message, the latest first
+    bool reaches_secret_key = false; // a grain with a secret key receives this message
 };
 
 struct Trait : Entity {

@@ -39,6 +39,13 @@ std::string declared_name(Entity const& entity)
     return (entity.module ? entity.module->path + "." : "") + std::string(entity.name);
 }
 
+bool reaches_secret_key(TypeRef message)
+{
+    return message->kind == TypeKind::one_of
+               ? std::ranges::any_of(message->arguments, reaches_secret_key)
+               : message->kind == TypeKind::variants && message->variants->reaches_secret_key;
+}
+
 class SchemaWriter {
 public:
     /// Maps the type parameters in scope to the schemas of their arguments.
@@ -54,7 +61,9 @@ public:
             return reference(written->arguments[0], bound);
         }
         if (is_library_type(written, {"GrainRef"})) {
-            return R"(["struct", ["type", "String"], ["key", "Bytes"]])";
+            return reaches_secret_key(written->arguments[0])
+                       ? R"(["struct", ["type", "String"], ["key", "Bytes", "key", "secret"]])"
+                       : R"(["struct", ["type", "String"], ["key", "Bytes"]])";
         }
         Texts const parts = arguments(written, bound);
         switch (written->kind) {
@@ -108,15 +117,24 @@ public:
     {
         Texts members;
         for (Field const& field : all) {
-            if (field.transient || is_local_object(field.type)) {
-                continue;
+            if (!field.transient && !is_local_object(field.type)) {
+                members.push_back(member(field, bound));
             }
-            std::string const described = type(field.type, bound);
-            members.push_back(marks_defaults && field.initial
-                                  ? formed(field.name, {described, key_of(field), R"("default")"})
-                                  : stored_member(field.name, described, field.stored_as));
         }
         return members;
+    }
+
+    std::string member(Field const& field, Bound const& bound)
+    {
+        Texts parts{type(field.type, bound), key_of(field)};
+        if (marks_defaults && field.initial) {
+            parts.push_back(json_string("default"));
+        }
+        if (field.is_secret) {
+            parts.push_back(json_string("secret"));
+        }
+        return parts.size() > 2 ? formed(field.name, parts)
+                                : stored_member(field.name, parts[0], field.stored_as);
     }
 
 private:
@@ -254,6 +272,18 @@ std::string view_member(Actor const& grain)
                        json_string(grain.options.view), fmt::join(columns, ",\n    "));
 }
 
+/// Returns the member `secret_key`, followed by a comma, or nothing if no parameter is secret.
+std::string secret_key_member(Actor const& grain)
+{
+    Texts positions;
+    for (std::size_t at = 0; at < grain.parameters.size(); ++at) {
+        if (grain.parameters[at]->is_secret) {
+            positions.push_back(std::to_string(at));
+        }
+    }
+    return positions.empty() ? "" : fmt::format("\n  \"secret_key\": {},", json_array(positions));
+}
+
 /// `more` holds further members of the JSON object, each followed by a comma.
 std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_view more)
 {
@@ -280,7 +310,7 @@ std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_v
                        json_string(actor.options.stored_name), json_array(older),
                        actor.options.revision, json_array(migrates), formed("tuple", key),
                        state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
-                       view_member(actor), more, fmt::join(types, ","));
+                       secret_key_member(actor) + view_member(actor), more, fmt::join(types, ","));
 }
 
 } // namespace
@@ -301,8 +331,9 @@ std::string schema_with_messages_of(Actor const& grain)
     Texts session;
     for (Field const& field : grain.state) {
         if (is_session_field(field)) {
-            session.push_back(
-                stored_member(field.name, writer.type(field.type, {}), field.stored_as));
+            Field without_default = field;
+            without_default.initial = nullptr;
+            session.push_back(writer.member(without_default, {}));
         }
     }
     if (!session.empty()) {

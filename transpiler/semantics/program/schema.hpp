@@ -2,13 +2,15 @@
 //! `janusc schema` and `janusc state`.
 //!
 //!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
+//!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
 //!               view: {name, columns: [[name, column type, role]…]}}
 //!   type     = "i64" | "String" | … | a key of `types`
 //!            | ["option" | "list" | "set" | "map" | "reply", element] | ["array", element, length]
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
 //!            | ["enum" | "flags", [name, number, stored name]…]
-//!   member   = [name, type] | [name, type, stored name] | [name, type, stored name, "default"]
+//!   member   = [name, type] | [name, type, stored name, flag…]
+//!   flag     = "default" | "secret"
 //!   protocol = [type, name, former name…]
 #pragma once
 

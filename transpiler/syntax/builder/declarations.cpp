@@ -161,7 +161,7 @@ ast::Variant Builder::variant(NodeView node)
         case K::payload_tuple:
             result.tuple = true;
             for (NodeView const part : child) {
-                slot(part);
+                fields.push_back(field(part));
             }
             break;
         case K::payload_record:

@@ -135,7 +135,8 @@ ast::Parameter Builder::parameter(NodeView node)
 {
     ast::Parameter result;
     result.span = span(node);
-    NodeView const written = node.front();
+    result.annotations = annotations(node);
+    NodeView const written = node.find(K::name);
     result.name = name(written);
     for (std::uint32_t token = node.first(); token < written.first(); ++token) {
         result.mut = result.mut || is(token, T::word_mut);

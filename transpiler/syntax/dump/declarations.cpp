@@ -160,6 +160,7 @@ void Dumper::parameters(ast::List<ast::Parameter> list)
     bool first = true;
     for (auto const& parameter : list) {
         put(first ? "" : ", ");
+        annotations(parameter.annotations);
         put(parameter.comptime ? "comptime " : "");
         put(parameter.reference ? "&" : "");
         put(parameter.mut ? "mut " : "");

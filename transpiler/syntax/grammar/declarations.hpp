@@ -86,13 +86,15 @@ struct parameter_name : sor<name, seq<at<word_token, tok<T::colon>>, any_name>> 
 struct parameter_modifiers
     : seq<opt<tok<T::word_comptime, T::word_mut>, at<sor<word_token, tok<T::ampersand, T::star>>>>,
           opt<sor<seq<tok<T::ampersand>, opt<tok<T::word_mut>, at<word_token>>>, tok<T::star>>>> {};
-struct parameter : node<K::parameter, parameter_modifiers, parameter_name, opt<colon_type>,
-                        opt<tok<T::equal>, nl, need_expression>> {};
+struct parameter_parts : seq<parameter_modifiers, parameter_name, opt<colon_type>,
+                             opt<tok<T::equal>, nl, need_expression>> {};
+struct parameter : node<K::parameter, star<annotation>, parameter_parts> {};
+struct plain_parameter : node<K::parameter, parameter_parts> {};
 struct parameters : node<K::parameters, bracketed<paren_open, parameter, paren_close>> {};
 struct closure_parameters
     : node<K::parameters,
            with_commas<Commas::in_list, paren_open,
-                       opt<comma_list<parameter>, opt<nl, tok<T::comma>>>, paren_close>> {};
+                       opt<comma_list<plain_parameter>, opt<nl, tok<T::comma>>>, paren_close>> {};
 struct need_parameters : need<expect_parameters, parameters> {};
 
 struct generic_parameter
@@ -197,7 +199,9 @@ struct struct_declaration
            opt<generics>,
            sor<body<seq<nl, star<struct_member>>>, need<expect_body, at<terminator>>>> {};
 
-struct tuple_payload : node<K::payload_tuple, bracketed<paren_open, type, paren_close>> {};
+struct positional_field : node<K::field, star<annotation>, type> {};
+struct tuple_payload
+    : node<K::payload_tuple, bracketed<paren_open, positional_field, paren_close>> {};
 struct record_payload
     : node<K::payload_record,
            enclosed<brace_open, star<not_at<arms_end>, field_required, opt<tok<T::comma>>, nl>,

@@ -14,7 +14,15 @@
 
 namespace janus {
 
+/// Used by generated code. Marks the key in `map[key]` as one that a panic must not show.
+template <class K> struct SecretKey {
+    K const& key; ///< The key, which must outlive this object.
+};
+template <class K> SecretKey(K const&) -> SecretKey<K>;
+
 namespace detail {
+
+[[noreturn]] void panic_secret_key(std::source_location where);
 
 // A key with the source location of its use, so that `operator[]` can report where it panicked.
 template <class K> struct KeyAt {
@@ -23,8 +31,12 @@ template <class K> struct KeyAt {
     KeyAt(U const& value, std::source_location at = std::source_location::current())
         : key(value), where(at)
     {}
+    KeyAt(SecretKey<K> secret, std::source_location at = std::source_location::current())
+        : key(secret.key), where(at), is_secret(true)
+    {}
     K key;
     std::source_location where;
+    bool is_secret = false;
 };
 
 template <class K> [[noreturn]] void panic_key(K const& key, std::source_location where);
@@ -116,13 +128,28 @@ public:
         }
         return std::get<1>(*entry);
     }
-    V const& operator[](detail::KeyAt<K> wanted) const { return at(wanted.key, wanted.where); }
+    V const& at(SecretKey<K> secret,
+                std::source_location where = std::source_location::current()) const
+    {
+        if (!entry_of(secret.key)) {
+            detail::panic_secret_key(where);
+        }
+        return at(secret.key);
+    }
+    V const& operator[](detail::KeyAt<K> wanted) const
+    {
+        return wanted.is_secret ? at(SecretKey<K>{wanted.key}, wanted.where)
+                                : at(wanted.key, wanted.where);
+    }
     /// Returns a value for changing it in place, as in `m[k].push(x)`. Panics with P001 for an
     /// absent key. Janus's `m[k] = v` calls `set` instead.
     V& operator[](detail::KeyAt<K> wanted)
     {
         value_type* const entry = table_.own().change(wanted.key);
         if (!entry) [[unlikely]] {
+            if (wanted.is_secret) {
+                detail::panic_secret_key(wanted.where);
+            }
             detail::panic_key(wanted.key, wanted.where);
         }
         return std::get<1>(*entry);

@@ -20,8 +20,18 @@ namespace janus {
 
 /// Returns the text of any value, such as `Some(1)`, `null` or `Point { x: 1.0 }`. Floats have the
 /// shortest exact form, strings are quoted inside containers, and errors show only their name. The
-/// text is derived from the type's fields, unless the type has a member `to_text()`.
+/// text is derived from the type's fields, unless the type has a member `to_text()`. A secret field
+/// shows as `secret_mask`.
 template <class T> String to_text(T const& value);
+
+/// The text that is shown instead of the value of a `@secret` field.
+inline constexpr std::string_view secret_mask = "<secret>";
+
+/// Used by generated code. Returns `secret_mask` for a secret that would be logged.
+template <class T> String masked(T const&)
+{
+    return secret_mask;
+}
 
 namespace detail {
 
@@ -94,7 +104,7 @@ template <class T> void write_fields(std::string& out, T const& record)
 {
     bool first = true;
     bool positional = false;
-    for_each_field(record, [&](std::string_view name, auto const& field) {
+    for_each_field(record, [&](std::string_view name, auto const& field, bool is_secret = false) {
         if (first) {
             positional = !name.empty() && name[0] >= '0' && name[0] <= '9';
             out += positional ? "(" : " { ";
@@ -106,7 +116,11 @@ template <class T> void write_fields(std::string& out, T const& record)
             out += name;
             out += ": ";
         }
-        write_text(out, field, true);
+        if (is_secret) {
+            out += secret_mask;
+        } else {
+            write_text(out, field, true);
+        }
     });
     out += first ? "" : positional ? ")" : " }";
 }

@@ -15,6 +15,10 @@
 #include <janus/values/forward.hpp>
 #include <janus/values/type_info.hpp>
 
+namespace janus {
+template <class T> struct SecretField;
+}
+
 namespace janus::detail {
 
 template <template <class...> class Template, class T> inline constexpr bool is_instance = false;
@@ -72,13 +76,20 @@ public:
         function_(std::string_view(field.name()), field.value());
         return *this;
     }
+    template <class T>
+        requires std::is_invocable_v<Function&, std::string_view, T&, bool>
+    FieldVisitor& operator&(SecretField<T> const& field)
+    {
+        function_(std::string_view(field.name()), field.value(), true);
+        return *this;
+    }
 
 private:
     Function& function_;
 };
 
 // Calls `function(name, field)` for each field of a record, in declaration order. A type without
-// `serialize` has none.
+// `serialize` has none. If `function` accepts a third argument, it gets `true` for a secret field.
 template <class T, class Function> void for_each_field(T const& record, Function function)
 {
     if constexpr (Record<T>) {

@@ -1,6 +1,7 @@
 #include "semantics/check/actors/actor_state.hpp"
 
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/declarations.hpp"
 #include "semantics/declare/state_parts.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/program/schema.hpp"
@@ -34,6 +35,7 @@ void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryT
     }
     field.transient = field.tag != MemoryTag::none || !field.mutable_;
     field.stored_as = read_stored_name(environment_, syntax.annotations);
+    field.is_secret = find_annotation(syntax.annotations, "secret") != nullptr;
 }
 
 /// Returns whether the type contains an error type. That error has already been reported.

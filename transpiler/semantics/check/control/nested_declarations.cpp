@@ -4,6 +4,7 @@
 #include "semantics/check/calls/argument_names.hpp"
 #include "semantics/check/default_values.hpp"
 #include "semantics/check/functions.hpp"
+#include "semantics/declare/annotation_places.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/returns_value.hpp"
 
@@ -69,6 +70,7 @@ ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*
 
 Stmt* NestedDeclarations::nested_declaration(ast::DeclStmt const& syntax)
 {
+    check_nested_annotation_places(environment_, *syntax.declaration);
     switch (nested_kind(*syntax.declaration)) {
     case Nested::closure:
         return nested_function(ast::as<ast::Function>(*syntax.declaration), syntax.span);

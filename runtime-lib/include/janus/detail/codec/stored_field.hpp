@@ -22,6 +22,19 @@ template <class T> StoredField<T> stored_field(char const* name, T& value, std::
     return StoredField<T>(name, value, key);
 }
 
+template <class T> struct SecretField : StoredField<T> {
+    using StoredField<T>::StoredField;
+};
+
+/// Makes a name-value pair for `serialize` whose value is masked in all text that is derived from
+/// the record, like that of a `@secret` field. It is encoded like any other field, under `key` if
+/// that is given.
+template <class T>
+SecretField<T> secret_field(char const* name, T& value, std::string_view key = {})
+{
+    return SecretField<T>(name, value, key.empty() ? name : key);
+}
+
 // Wraps a field that has no encoding, such as a function. An archive skips it, unless the archive
 // overloads `operator&` for it because it must know that such a field exists.
 template <class T> class LocalField {

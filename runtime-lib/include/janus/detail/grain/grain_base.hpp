@@ -93,6 +93,7 @@ struct GrainType {
     Protocols (*returned_protocols)();
     Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never
     ExposedType const* exposed = nullptr; // null unless the type has `@index`, `@column` or `@view`
+    bool has_secret_key = false;          // the key may be shown only through `key_text`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

@@ -263,13 +263,38 @@ Body* make_grain_body(Cell& cell, GrainActivation& activation, std::string const
 // Cuts the text of a long key short, and adds a checksum that tells such keys apart.
 std::string shorten_key_text(std::string text);
 
+// The trait `secret_key` says for each part of the key whether it is marked `@secret`. It is also
+// present if the key only contains a secret field.
+template <class T>
+concept HasSecretKey = requires { actor_traits<T>::secret_key; };
+
+template <class T> std::string masked_key_text(typename actor_traits<T>::key const& key)
+{
+    if constexpr (HasSecretKey<T>) {
+        std::string text = "(";
+        std::size_t at = 0;
+        auto const write = [&](auto const& part) {
+            text += at == 0 ? "" : ", ";
+            if (actor_traits<T>::secret_key[at++]) {
+                text += secret_mask;
+            } else {
+                write_text(text, part, true);
+            }
+        };
+        std::apply([&](auto const&... parts) { (write(parts), ...); }, key);
+        return text + ')';
+    } else {
+        return to_text(key).to_std();
+    }
+}
+
 // A key is valid only in its canonical encoding, because lookups compare bytes.
 template <class T> std::string key_text_of(std::string const& bytes)
 {
     using Key = typename actor_traits<T>::key;
     Option<Key> const key = decode<Key>(bytes);
     bool const fits = key.is_some() && encode_key(*key) == Option<std::string>(bytes);
-    return fits ? shorten_key_text(to_text(*key).to_std()) : std::string();
+    return fits ? shorten_key_text(masked_key_text<T>(*key)) : std::string();
 }
 
 template <class T>
@@ -297,7 +322,8 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          key_retention_of<T>(),
                                          returned_protocols_of<T>(),
                                          expiry_of<T>(),
-                                         exposed_type_of<T>()};
+                                         exposed_type_of<T>(),
+                                         HasSecretKey<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

@@ -100,6 +100,12 @@ public:
     {
         field(key, value, type);
     }
+    // Visits a secret field. A visitor that shows values to people must override this function.
+    virtual void secret_field(std::string_view name, std::string_view key, void* value,
+                              WireType const& type)
+    {
+        renamed_field(name, key, value, type);
+    }
     // Visits an element of a collection, an option or a box. Returns false to discard the element.
     virtual bool element(void* value, WireType const& type) = 0;
 
@@ -111,6 +117,11 @@ public:
     template <class T> PartVisitor& operator&(StoredField<T> const& part)
     {
         renamed_field(part.name(), part.key, &part.value(), wire_type<T>);
+        return *this;
+    }
+    template <class T> PartVisitor& operator&(SecretField<T> const& part)
+    {
+        secret_field(part.name(), part.key, &part.value(), wire_type<T>);
         return *this;
     }
     template <class T> PartVisitor& operator&(LocalField<T> const& part)

@@ -1,0 +1,198 @@
+#include "semantics/analyse/logged_secrets.hpp"
+
+#include "semantics/program/walk.hpp"
+
+#include <utility>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Returns whether the expression names a secret field or variable, or a part of one.
+bool names_secret(Expr const& value)
+{
+    switch (value.kind) {
+    case ExprKind::local:
+        return as<LocalRef>(value).local->is_secret;
+    case ExprKind::field:
+        return as<FieldAccess>(value).field->is_secret ||
+               names_secret(*as<FieldAccess>(value).base);
+    case ExprKind::tuple_element:
+        return names_secret(*as<TupleElement>(value).base);
+    case ExprKind::index:
+        return names_secret(*as<Index>(value).base);
+    case ExprKind::slice:
+        return names_secret(*as<Slice>(value).base);
+    case ExprKind::convert:
+        return names_secret(*as<Convert>(value).operand);
+    case ExprKind::propagate:
+        return names_secret(*as<Propagate>(value).operand);
+    case ExprKind::coalesce:
+        return names_secret(*as<Coalesce>(value).operand) ||
+               names_secret(*as<Coalesce>(value).otherwise);
+    case ExprKind::option_chain:
+        return names_secret(*as<OptionChain>(value).body);
+    case ExprKind::call:
+        return is_unwrap(*as<Call>(value).function) && names_secret(*as<Call>(value).arguments[0]);
+    case ExprKind::intrinsic: {
+        auto const& call = as<IntrinsicCall>(value);
+        return (call.intrinsic == Intrinsic::to_text || call.intrinsic == Intrinsic::format_text) &&
+               names_secret(*call.arguments[0]);
+    }
+    default:
+        return false;
+    }
+}
+
+/// Marks every local that a pattern binds as secret.
+class SecretBindings final : public Visitor {
+public:
+    void bind(Local& local) override { local.is_secret = true; }
+};
+
+void bind_to_secret(Pattern* pattern)
+{
+    if (pattern) {
+        SecretBindings().visit(pattern);
+    }
+}
+
+template <class Fields> void bind_secret_fields(Fields const& fields, NodeList<Pattern*> elements)
+{
+    for (std::size_t at = 0; at < elements.size() && at < fields.size(); ++at) {
+        if (fields[at].is_secret) {
+            bind_to_secret(elements[at]);
+        }
+    }
+}
+
+/// Visits the program in evaluation order, so that a local is marked before its uses.
+class SecretMasking final : public Visitor {
+public:
+    explicit SecretMasking(Program& program) : program_(program)
+    {
+        for (Struct& structure : program.structs) {
+            if (structure.builtin && structure.name == "String") {
+                string_ = program.types.structure(&structure);
+            }
+        }
+    }
+
+    void visit(Expr*& slot) override
+    {
+        mark_bindings(*slot);
+        for_each_child(*slot, *this);
+        if (slot->kind == ExprKind::intrinsic) {
+            mask_arguments(as<IntrinsicCall>(*slot));
+        } else if (slot->kind == ExprKind::call && panics_with_message(as<Call>(*slot))) {
+            mask(as<Call>(*slot).arguments.back());
+        } else if (slot->kind == ExprKind::index) {
+            auto& element = as<Index>(*slot);
+            element.hides_key = is_map(element.base->type) && names_secret(*element.index);
+        }
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::for_ && names_secret(*as<For>(*slot).iterable)) {
+            bind_to_secret(as<For>(*slot).pattern);
+        }
+        for_each_child(*slot, *this);
+        if (slot->kind != StmtKind::let) {
+            return;
+        }
+        if (Let const& let = as<Let>(*slot); let.value && names_secret(*let.value)) {
+            bind_to_secret(let.pattern);
+            if (let.local) {
+                let.local->is_secret = true;
+            }
+        }
+    }
+
+    void visit(Pattern*& slot) override
+    {
+        if (slot->kind == PatternKind::case_) {
+            auto const& pattern = as<CasePattern>(*slot);
+            bind_secret_fields(pattern.case_->fields, pattern.elements);
+        } else if (slot->kind == PatternKind::structure) {
+            bind_secret_fields(slot->type->structure->fields, as<StructPattern>(*slot).elements);
+        }
+        for_each_child(*slot, *this);
+    }
+
+private:
+    static void mark_bindings(Expr& node)
+    {
+        if (node.kind == ExprKind::if_ && names_secret(*as<If>(node).condition)) {
+            bind_to_secret(as<If>(node).pattern);
+        } else if (node.kind == ExprKind::match && names_secret(*as<Match>(node).value)) {
+            for (MatchArm const& arm : as<Match>(node).arms) {
+                bind_to_secret(arm.pattern);
+            }
+        } else if (node.kind == ExprKind::option_chain) {
+            auto const& chain = as<OptionChain>(node);
+            chain.local->is_secret = names_secret(*chain.operand);
+        }
+    }
+
+    static bool panics_with_message(Call const& call)
+    {
+        Function const& called = *call.function;
+        return called.kind == FunctionKind::builtin &&
+               (called.name == "panic" || called.name == "expect");
+    }
+
+    void mask_arguments(IntrinsicCall& call)
+    {
+        NodeList<Expr*> shown;
+        if (call.intrinsic == Intrinsic::log || call.intrinsic == Intrinsic::open_error) {
+            shown = call.arguments;
+        } else if (call.intrinsic == Intrinsic::assert_) {
+            shown = call.arguments.subspan(1);
+            Expr const& condition = *call.arguments[0];
+            if (condition.kind == ExprKind::binary &&
+                (names_secret(*as<Binary>(condition).left) ||
+                 names_secret(*as<Binary>(condition).right))) {
+                call.text = "secret";
+            }
+        }
+        for (Expr*& argument : shown) {
+            mask(argument);
+        }
+    }
+
+    void mask(Expr*& shown)
+    {
+        if (names_secret(*shown)) {
+            auto* const made = program_.arena->make<IntrinsicCall>();
+            made->kind = ExprKind::intrinsic;
+            made->span = shown->span;
+            made->type = string_;
+            made->intrinsic = Intrinsic::mask;
+            made->arguments = program_.arena->list(std::vector{std::exchange(shown, made)});
+        } else if (shown->kind == ExprKind::interpolation) {
+            for (InterpolationPart& part : as<Interpolation>(*shown).parts) {
+                if (part.value) {
+                    part.format = names_secret(*part.value) ? "" : part.format;
+                    mask(part.value);
+                }
+            }
+        } else if (shown->kind == ExprKind::binary && shown->type == string_) {
+            mask(as<Binary>(*shown).left);
+            mask(as<Binary>(*shown).right);
+        }
+    }
+
+    Program& program_;
+    TypeRef string_ = nullptr;
+};
+
+} // namespace
+
+void mask_logged_secrets(Program& program)
+{
+    SecretMasking masking{program};
+    for_each_root(program, masking);
+}
+
+} // namespace janus::semantics

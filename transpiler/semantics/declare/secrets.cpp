@@ -1,0 +1,126 @@
+#include "semantics/declare/secrets.hpp"
+
+#include "semantics/declare/columns.hpp"
+#include "semantics/program/containment.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace janus::semantics {
+
+namespace {
+
+bool read_secret_mark(Environment& environment, ast::List<ast::Annotation> annotations)
+{
+    ast::Annotation const* const mark = find_annotation(annotations, "secret");
+    if (mark && !mark->arguments.empty()) {
+        environment.report(
+            Diagnostic{Code::S2001, mark->span, "`@secret` takes no arguments"}.suggest(
+                "write `@secret`"));
+    }
+    return mark != nullptr;
+}
+
+template <class Fields>
+void mark_secret_fields(Environment& environment, Fields& fields, ast::List<ast::Field> syntax)
+{
+    for (std::size_t at = 0; at < syntax.size(); ++at) {
+        fields[at].is_secret = read_secret_mark(environment, syntax[at].annotations);
+    }
+}
+
+void mark_secret_parameters(Environment& environment, std::vector<Local*> const& parameters,
+                            ast::List<ast::Parameter> syntax)
+{
+    for (ast::Parameter const& written : syntax) {
+        if (!read_secret_mark(environment, written.annotations)) {
+            continue;
+        }
+        auto const found = std::ranges::find(parameters, written.name.text, &Local::name);
+        if (found != parameters.end()) {
+            (*found)->is_secret = true;
+        } else {
+            environment.report(
+                Diagnostic{Code::P0010, written.span, "a whole message cannot be `@secret`"}
+                    .suggest("write `@secret` before the fields of its cases"));
+        }
+    }
+}
+
+bool declares_one_name(ast::StateField const& variable)
+{
+    auto const* const let = ast::get_if<ast::Let>(variable.statement);
+    auto const* const path = let ? ast::get_if<ast::PathPattern>(let->pattern) : nullptr;
+    return !let || (path && !path->positional && !path->named);
+}
+
+void check_secret_variable(Environment& environment, ast::StateField const& variable)
+{
+    if (!read_secret_mark(environment, variable.annotations)) {
+        return;
+    }
+    Span const mark = find_annotation(variable.annotations, "secret")->span;
+    if (!declares_one_name(variable)) {
+        environment.report(
+            Diagnostic{Code::P0010, mark, "`@secret` cannot be used with a pattern"}.suggest(
+                "declare the secret with a `let` of its own"));
+    }
+    if (auto const exposing = std::ranges::find_if(variable.annotations, exposes_field);
+        exposing != variable.annotations.end()) {
+        environment.report(
+            Diagnostic{Code::P0010, mark,
+                       fmt::format("a `@secret` field cannot have `@{}`", exposing->name.text)}
+                .note("a column is readable in SQL and appears in the results of queries")
+                .suggest("expose another field, such as a hash of the secret"));
+    }
+}
+
+void read_secret_key(Environment& environment, Actor const& grain)
+{
+    auto const part = std::ranges::find_if(grain.parameters, holds_secret);
+    if (!grain.grain || part == grain.parameters.end()) {
+        return;
+    }
+    for (TypeRef const protocol : grain.protocols) {
+        protocol->variants->reaches_secret_key = true;
+    }
+    if (!grain.columns.empty()) {
+        environment.report(
+            Diagnostic{Code::P0010, (*part)->span,
+                       "a grain with a secret key cannot have `@index` or `@column`"}
+                .at(grain.columns.front().span, "each row with this column also has the key")
+                .suggest("use a hash of the secret as the key"));
+    }
+}
+
+} // namespace
+
+void read_secrets(Environment& environment, Declarations const& declarations)
+{
+    for (auto const& declared : declarations.structs) {
+        mark_secret_fields(environment, declared.entity->fields, declared.syntax->fields);
+    }
+    for (auto const& declared : declarations.variants) {
+        for (std::size_t at = 0; at < declared.syntax->variants.size(); ++at) {
+            mark_secret_fields(environment, declared.entity->cases[at].fields,
+                               declared.syntax->variants[at].fields);
+        }
+    }
+    for (auto const& declared : declarations.actors) {
+        mark_secret_parameters(environment, declared.entity->parameters,
+                               declared.syntax->parameters);
+        read_secret_key(environment, *declared.entity);
+        for (ast::ActorMember const& member : declared.syntax->members) {
+            if (member.state) {
+                check_secret_variable(environment, *member.state);
+            }
+        }
+    }
+    for (auto const& declared : declarations.supervisors) {
+        mark_secret_parameters(environment, declared.entity->parameters,
+                               declared.syntax->parameters);
+    }
+}
+
+} // namespace janus::semantics

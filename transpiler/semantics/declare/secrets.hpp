@@ -1,0 +1,12 @@
+//! Reads the annotation `@secret`.
+#pragma once
+
+#include "semantics/declare/declarations.hpp"
+
+namespace janus::semantics {
+
+/// Marks the secret fields of types, and the secret parameters of actors and supervisors. Reports
+/// a secret that a query or a view would expose. Call it after all signatures have been resolved.
+void read_secrets(Environment& environment, Declarations const& declarations);
+
+} // namespace janus::semantics
