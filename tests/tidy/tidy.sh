@@ -195,7 +195,7 @@ program: values seams observe scheduler message actor store grain transport sim 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
 public_headers='
 values: box bytes deque error hash_map list option process result set string values version
-values: priority_queue sorted_map
+values: priority_queue setting_values sorted_map
 codec: codec input_archive output_archive
 wire: boost_archives serialized
 json: json json_decode
@@ -217,7 +217,7 @@ http: http
 node: cluster options system
 remote: remote
 sim: sim
-program: program testing
+program: program settings testing
 everybody: actor core precompiled'
 
 check_layers_of() { # FOLDER LAYERS

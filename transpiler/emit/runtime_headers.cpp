@@ -58,6 +58,7 @@ constexpr std::array headers{
     Header{"remote.hpp", " NodeChoice child_on pool_on spawn_on start_child_on "},
     Header{"select.hpp", " Selecting "},
     Header{"serialized.hpp", " Serialized "},
+    Header{"settings.hpp", " DeclaredSettings settings "},
     Header{"sim.hpp", " sim_* "},
     Header{"sorted_map.hpp", " SortedMap "},
     Header{"supervisor.hpp", " AutoShutdown Backoff ChildSpec ChildStatus Intensity Restart "

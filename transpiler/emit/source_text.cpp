@@ -52,9 +52,13 @@ std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
 {
     std::string tests;
     for (cpp::Test const& test : unit.tests) {
-        tests += fmt::format("        janus::test_case({}, {}, {}, &{}),\n",
-                             lowering::quoted(test.title), lowering::quoted(source_name), test.line,
-                             test.function);
+        std::string functions = "&" + test.function;
+        for (std::string const& settings : test.settings) {
+            functions += ", &" + settings;
+        }
+        tests +=
+            fmt::format("        janus::test_case({}, {}, {}, {}),\n", lowering::quoted(test.title),
+                        lowering::quoted(source_name), test.line, functions);
     }
     return render("tests.cpp.in", {{"namespace", unit.name_space},
                                    {"number", std::to_string(unit.number)},
@@ -92,7 +96,7 @@ std::string tables_text(cpp::Unit const& unit)
     std::string text;
     if (!unit.types_elsewhere) {
         for (cpp::DataType const& type : unit.types) {
-            text += wire_text(type);
+            text += wire_text(type) + settings_text(type);
         }
     }
     for (cpp::Actor const& actor : unit.actors) {

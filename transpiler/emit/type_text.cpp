@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace janus::emit {
 
@@ -124,6 +125,16 @@ std::string row_fields_text(cpp::DataType const& type)
         names.push_back(field.name);
     }
     return "\n" + list_text("auto janus_fields() { return std::tie(", names, "); }", 4);
+}
+
+std::string current_settings_text(cpp::DataType const& type)
+{
+    return type.settings
+               ? fmt::format("\n/// Returns the settings of the caller's node.\nstatic {} "
+                             "const& current(std::source_location = "
+                             "std::source_location::current());\n",
+                             type.name)
+               : "";
 }
 
 std::vector<std::string> case_names(cpp::DataType const& type)
@@ -349,7 +360,7 @@ std::string type_text(cpp::DataType const& type)
                            type.has_custom_equality
                                ? own_equality_text(type.name, type.fields)
                                : equality_text(type.name, type.fields, type.defers_equality),
-                           row_fields_text(type));
+                           row_fields_text(type) + current_settings_text(type));
     case cpp::DataKind::sum:
         return sum_text(type);
     case cpp::DataKind::enumeration:
@@ -393,6 +404,30 @@ std::string type_facts_text(cpp::DataType const& type)
                                               {"field", one.reply_field}});
     }
     return text;
+}
+
+std::string settings_text(cpp::DataType const& type)
+{
+    if (!type.settings) {
+        return {};
+    }
+    std::string fields;
+    for (std::size_t at = 0; at < type.fields.size(); ++at) {
+        cpp::Field const& field = type.fields[at];
+        cpp::Setting const& setting = (*type.settings)[at];
+        std::vector<std::string> parts{
+            quoted_name(field.stored_name), fmt::format("&{}::{}", type.qualified, field.name),
+            lowering::quoted(fmt::format("{}", fmt::join(setting.help, "\n")))};
+        if (setting.is_required || field.is_secret) {
+            parts.push_back(fmt::format("{{.is_required = {}, .is_secret = {}}}",
+                                        setting.is_required, field.is_secret));
+        }
+        fields += list_text("{", parts, "},", 4);
+    }
+    return "\n" + render("settings.cpp.in", {{"namespace", type.name_space},
+                                             {"type", type.qualified},
+                                             {"name", type.name},
+                                             {"fields", fields}});
 }
 
 std::string wire_text(cpp::DataType const& type)

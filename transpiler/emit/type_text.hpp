@@ -16,6 +16,9 @@ std::string type_facts_text(lowering::cpp::DataType const& type);
 /// Returns the definition of a message's `wire` member, or an empty string for other types.
 std::string wire_text(lowering::cpp::DataType const& type);
 
+/// Returns the code that declares the fields of a `@settings` struct as options, or nothing.
+std::string settings_text(lowering::cpp::DataType const& type);
+
 /// Returns the body of `serialize`, with one line for each stored field.
 std::string stored_text(std::vector<lowering::cpp::Field> const& fields);
 

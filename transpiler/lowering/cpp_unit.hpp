@@ -58,6 +58,12 @@ struct Case {
     std::string number;      // the value of an enum case
 };
 
+/// What a field of a `@settings` struct needs to become an option.
+struct Setting {
+    Lines help;
+    bool is_required = false;
+};
+
 enum class DataKind : std::uint8_t { structure, sum, enumeration, unique, forward, trait };
 
 struct DataType {
@@ -85,6 +91,7 @@ struct DataType {
     bool has_custom_equality = false; // with `janus_equal`
     bool defers_equality = false;     // its fields can only be compared once all types are known
     bool is_row = false;              // queries fill in its fields through `janus_fields`
+    std::optional<std::vector<Setting>> settings; // for `@settings`, one for each field
 };
 
 /// A member of an `Impl`, spelled as code outside of every namespace sees it.
@@ -204,6 +211,7 @@ struct Test {
     std::string title;
     std::string function; // in the namespace of the module
     std::uint32_t line = 0;
+    std::vector<std::string> settings; // the functions that return the test's settings
 };
 
 struct Unit {

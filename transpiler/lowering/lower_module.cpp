@@ -81,11 +81,16 @@ private:
     {
         unit_.number = module_.module.file;
         for (Test const& test : module_.module.tests) {
+            std::vector<std::string> settings;
+            for (Function* const made : test.settings) {
+                function(*made, {});
+                settings.push_back(module_.names.simple(made));
+            }
             function(*test.function, {fmt::format("// test \"{}\"", test.title)});
             std::uint32_t const line =
                 module_.file ? module_.file->position(test.span.begin).line : 0;
             unit_.tests.push_back(
-                {std::string(test.title), module_.names.simple(test.function), line});
+                {std::string(test.title), module_.names.simple(test.function), line, settings});
         }
     }
 

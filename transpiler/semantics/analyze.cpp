@@ -30,11 +30,13 @@
 #include "semantics/check/globals.hpp"
 #include "semantics/check/receivers.hpp"
 #include "semantics/check/script_globals.hpp"
+#include "semantics/check/settings_uses.hpp"
 #include "semantics/check/supervisors.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/declare/annotation_places.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/declare/settings.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/generics/changing_calls.hpp"
@@ -274,6 +276,7 @@ void Analysis::check_bodies()
         checker.function_body(*declared.entity, *declared.syntax->body);
         checker.finish();
     }
+    check_test_settings(environment_, declarations_);
     for (Module const& module : program_->module_storage) {
         if (module.main) {
             check_main(*module.main);
@@ -387,6 +390,7 @@ std::unique_ptr<Program> Analysis::run()
     }
     report_sibling_clashes();
     resolve_signatures(environment_, declarations_);
+    declare_settings(environment_, declarations_);
     warn_of_equal_overloads();
     order_modules();
     check_bodies();
@@ -404,6 +408,7 @@ std::unique_ptr<Program> Analysis::run()
     check_posted_messages(*program_, environment_.diagnostics);
     check_atomic_turns(*program_, environment_.diagnostics);
     check_backfilled_fields(*program_, environment_.diagnostics);
+    refuse_early_settings(environment_);
     check_outside_actors(*program_, environment_.diagnostics);
     check_c_functions(*program_, environment_.diagnostics);
     check_imported_methods(*program_, environment_.diagnostics);

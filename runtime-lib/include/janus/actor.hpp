@@ -30,6 +30,7 @@
 #include <janus/registry.hpp>
 #include <janus/remote.hpp>
 #include <janus/select.hpp>
+#include <janus/settings.hpp>
 #include <janus/sim.hpp>
 #include <janus/sorted_map.hpp>
 #include <janus/supervisor.hpp>

@@ -7,6 +7,7 @@
 
 #include <janus/list.hpp>
 #include <janus/seams.hpp>
+#include <janus/setting_values.hpp>
 #include <janus/string.hpp>
 #include <janus/values/time_values.hpp>
 
@@ -77,6 +78,8 @@ struct Options {
     bool ends_on_signals = false;
     /// The arguments after the runtime's options, which `janus::args()` returns.
     List<String> arguments;
+    /// The program's own settings, which `janus::settings` returns.
+    SettingValues settings;
 
     /// Reads the options from the command line, the environment and janus.toml. The program's name
     /// is the last component of `argv[0]`. Call it before starting any thread.

@@ -23,15 +23,20 @@ struct TestCase {
     unsigned line = 0;      ///< The line on which the test begins.
     /// Runs the test to completion, and throws if the test fails.
     std::function<void(ActorSystem&)> body;
+    /// Changes the settings of the test's nodes before they start. It may be empty.
+    std::function<void(SettingValues&)> change_settings = {};
 };
 
 /// Returns a test that runs `function` with `ActorSystem::run`. The test fails if the function
-/// panics, throws or returns an error.
-template <class Function>
-TestCase test_case(std::string_view title, std::string_view file, unsigned line, Function function)
+/// panics, throws or returns an error. Each of `settings` returns a struct of settings, with which
+/// the test then runs.
+template <class Function, class... Settings>
+TestCase test_case(std::string_view title, std::string_view file, unsigned line, Function function,
+                   Settings (*... settings)())
 {
     return {title, file, line,
-            [function](ActorSystem& system) { detail::exit_code_of(system.run(function)); }};
+            [function](ActorSystem& system) { detail::exit_code_of(system.run(function)); },
+            [=]([[maybe_unused]] SettingValues& values) { (values.set(settings()), ...); }};
 }
 
 /// Used by generated code. A module defines a variable of this class to register its tests.

@@ -16,6 +16,7 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/list.hpp>
 #include <janus/seams.hpp>
+#include <janus/setting_values.hpp>
 #include <janus/string.hpp>
 
 #include "message/mailbox_admission.hpp"
@@ -128,6 +129,7 @@ public:
     GrainHost* grain_host = nullptr;
     ClusterMember* cluster_member = nullptr;
     List<String> arguments;
+    SettingValues settings;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
     bool logs_json = false;
     List<String> trusted_proxies; // this field and the next are copied from `Options`

@@ -79,6 +79,7 @@ Node::Node(Options options, Seams seams)
 {
     survive_file_size_limit();
     runtime_->arguments = options_.arguments;
+    runtime_->settings = options_.settings;
     runtime_->log_level = options_.log_level;
     runtime_->logs_json = options_.logs_json;
     runtime_->trusted_proxies = options_.trusted_proxies;

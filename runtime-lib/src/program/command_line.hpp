@@ -7,9 +7,7 @@
 
 #include <janus/options.hpp>
 
-namespace CLI {
-class App;
-}
+#include "program/settings/setting_options.hpp"
 
 namespace janus::detail {
 
@@ -18,6 +16,7 @@ std::string program_name(int argc, char const* const* argv);
 
 // Works like Options::from_command_line, but lets `describe_more` add further options.
 Options read_command_line(int argc, char const* const* argv, std::string program,
+                          SettingOptions& settings,
                           std::function<void(CLI::App&)> const& describe_more);
 
 } // namespace janus::detail

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 #include <fstream>
 #include <optional>
@@ -9,6 +10,7 @@
 #include <fmt/format.h>
 #include <toml_library.hpp>
 
+#include "program/nearest_option.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::detail {
@@ -42,6 +44,14 @@ toml::table parse_config(std::string const& path)
     }
 }
 
+// The integers of TOML end at 2^63 - 1, so a larger one must be written as a string.
+bool is_too_large_for_toml(std::string const& text)
+{
+    std::uint64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return number > INT64_MAX;
+}
+
 // Returns nothing if the value is not of the type.
 std::optional<std::vector<std::string>> values_of(toml::node const& node, ConfigType type)
 {
@@ -49,10 +59,15 @@ std::optional<std::vector<std::string>> values_of(toml::node const& node, Config
     if (node.is_boolean() && type == ConfigType::boolean) {
         return Values{node.as_boolean()->get() ? "true" : "false"};
     }
-    if (node.is_integer() && (type == ConfigType::integer || type == ConfigType::duration)) {
+    bool const is_numeric = type == ConfigType::integer || type == ConfigType::number;
+    if (node.is_integer() && (is_numeric || type == ConfigType::duration)) {
         return Values{std::to_string(node.as_integer()->get())};
     }
-    if (node.is_string() && type != ConfigType::boolean && type != ConfigType::integer) {
+    if (node.is_floating_point() && type == ConfigType::number) {
+        return Values{fmt::format("{}", node.as_floating_point()->get())};
+    }
+    if (node.is_string() && type != ConfigType::boolean &&
+        (!is_numeric || is_too_large_for_toml(node.as_string()->get()))) {
         return Values{node.as_string()->get()};
     }
     if (!node.is_array() || type != ConfigType::list) {
@@ -68,6 +83,28 @@ std::optional<std::vector<std::string>> values_of(toml::node const& node, Config
     return values;
 }
 
+std::optional<std::vector<std::string>> values_of(toml::node const& node, ConfigKey const& key)
+{
+    if (key.is_optional && node.is_string() && node.as_string()->get().empty()) {
+        return std::vector<std::string>(1);
+    }
+    if (!key.is_array) {
+        return values_of(node, key.type);
+    }
+    if (!node.is_array()) {
+        return std::nullopt;
+    }
+    std::vector<std::string> values;
+    for (toml::node const& element : *node.as_array()) {
+        auto const value = values_of(element, key.type);
+        if (!value) {
+            return std::nullopt;
+        }
+        values.push_back(value->front());
+    }
+    return values;
+}
+
 std::string_view description_of(ConfigType type)
 {
     switch (type) {
@@ -75,6 +112,8 @@ std::string_view description_of(ConfigType type)
         return "true or false, without quotes";
     case ConfigType::integer:
         return "an integer, without quotes";
+    case ConfigType::number:
+        return "a number, without quotes";
     case ConfigType::duration:
         return "a duration, such as \"30s\"";
     case ConfigType::list:
@@ -94,13 +133,25 @@ std::string shown_key(std::string const& key)
     return is_bare ? fmt::format("'{}'", key) : "this key";
 }
 
+std::string unknown_key_message(std::string const& key, ConfigKeys const& keys)
+{
+    std::vector<std::string> known;
+    for (auto const& entry : keys) {
+        known.push_back(entry.first);
+    }
+    std::string const hint = suggest_option(key, known);
+    return fmt::format("{} is not an option{}", shown_key(key),
+                       hint.empty() ? "; write lines like log_level = \"warn\", without tables"
+                                    : hint);
+}
+
 // The table belongs to janusc. But a line that is appended to the file ends up in the table, and an
 // option such as `store` must not be ignored there.
-void check_project_table(std::string const& path, toml::table const& table,
-                         std::map<std::string, ConfigType> const& types)
+void check_project_table(std::string const& path, toml::table const& table, ConfigKeys const& keys)
 {
     for (auto const& [name, node] : table) {
-        if (types.contains(std::string(name.str()))) {
+        bool const is_for_janusc = name == "name" || name == "entry" || name == "imports";
+        if (!is_for_janusc && keys.contains(std::string(name.str()))) {
             throw ConfigError(fmt::format("{}:{}: '{}' is an option; move it above [project]", path,
                                           name.source().begin.line, name.str()));
         }
@@ -109,27 +160,30 @@ void check_project_table(std::string const& path, toml::table const& table,
 
 } // namespace
 
-std::map<std::string, ConfigEntry> read_config_file(std::string const& path,
-                                                    std::map<std::string, ConfigType> const& types)
+std::map<std::string, ConfigEntry> read_config_file(std::string const& path, ConfigKeys const& keys,
+                                                    UnknownKeys unknown)
 {
     std::map<std::string, ConfigEntry> entries;
     for (auto const& [name, node] : parse_config(path)) {
         std::string const key(name.str());
         if (key == "project" && node.is_table()) {
-            check_project_table(path, *node.as_table(), types);
+            check_project_table(path, *node.as_table(), keys);
             continue;
         }
         unsigned const line = name.source().begin.line;
-        auto const type = types.find(key);
-        if (type == types.end()) {
-            throw ConfigError(fmt::format(
-                "{}:{}: {} is not an option; write lines like log_level = \"warn\", without tables",
-                path, line, shown_key(key)));
+        auto const known = keys.find(key);
+        if (known == keys.end() && unknown == UnknownKeys::ignored) {
+            continue;
         }
-        auto const values = values_of(node, type->second);
+        if (known == keys.end()) {
+            throw ConfigError(fmt::format("{}:{}: {}", path, line, unknown_key_message(key, keys)));
+        }
+        auto const values = values_of(node, known->second);
         if (!values) {
-            throw ConfigError(fmt::format("{}:{}: '{}' must be {}", path, line, key,
-                                          description_of(type->second)));
+            throw ConfigError(
+                fmt::format("{}:{}: '{}' must be {}{}", path, line, key,
+                            known->second.is_array ? "an array, and each element " : "",
+                            description_of(known->second.type)));
         }
         entries[key] = {*values, line};
     }

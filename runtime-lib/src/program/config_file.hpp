@@ -12,10 +12,21 @@ namespace janus::detail {
 enum class ConfigType {
     boolean,
     integer,
+    number, ///< A float or an integer.
     string,
     duration, ///< A string, or an integer number of milliseconds.
     list,     ///< An array of strings, or one string with commas.
 };
+
+struct ConfigKey {
+    ConfigType type = ConfigType::string;
+    bool is_array = false;    ///< The value is an array whose elements are of `type`.
+    bool is_optional = false; ///< An empty string may stand for no value.
+};
+
+using ConfigKeys = std::map<std::string, ConfigKey>;
+
+enum class UnknownKeys { refused, ignored };
 
 struct ConfigEntry {
     /// The values, written as on a command line. There is exactly one unless the entry is a list.
@@ -28,10 +39,10 @@ struct ConfigError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-/// Reads the TOML 1.0 file at `path`, whose keys must be among those of `types`, and skips its
-/// `[project]` table. Throws ConfigError for a file that cannot be read, and, with the file and the
-/// line, for a syntax error, an unknown key or a value of the wrong type.
-std::map<std::string, ConfigEntry> read_config_file(std::string const& path,
-                                                    std::map<std::string, ConfigType> const& types);
+/// Reads the values of `keys` from the TOML 1.0 file at `path`, and skips its `[project]` table.
+/// Throws ConfigError for a file that cannot be read, and, with the file and the line, for a syntax
+/// error, a refused key or a value of the wrong type.
+std::map<std::string, ConfigEntry> read_config_file(std::string const& path, ConfigKeys const& keys,
+                                                    UnknownKeys unknown);
 
 } // namespace janus::detail

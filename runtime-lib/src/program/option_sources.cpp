@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <janus/list.hpp>
 #include <janus/string.hpp>
 
 #include "observe/log_line.hpp"
@@ -44,13 +45,18 @@ std::string default_of(CLI::Option const& option)
 // as a number, by rules that depend on its version.
 std::string flag_problem(std::string const& text)
 {
-    String const word = String(text).to_ascii_uppercase();
-    for (char const* const known : {"TRUE", "FALSE", "YES", "NO", "ON", "OFF", "1", "0"}) {
-        if (word.view() == known) {
-            return {};
+    return read_flag(text) ? "" : "the value is not valid; write true or false";
+}
+
+std::vector<std::string> split_at_commas(std::vector<std::string> const& texts)
+{
+    std::vector<std::string> elements;
+    for (std::string const& text : texts) {
+        for (String const& element : text.empty() ? List<String>() : String(text).split(",")) {
+            elements.push_back(element.trim_ascii().to_std());
         }
     }
-    return "the value is not valid; write true or false";
+    return elements;
 }
 
 // An empty variable counts as not set.
@@ -58,12 +64,6 @@ std::optional<std::string> variable(std::string const& name)
 {
     char const* const value = std::getenv(name.c_str());
     return value != nullptr && *value != '\0' ? std::optional<std::string>(value) : std::nullopt;
-}
-
-// A JSON string is a basic string of TOML, except that TOML does not allow a literal DEL.
-std::string toml_quoted(std::string const& text)
-{
-    return String(json_quoted(text)).replace("\x7F", "\\u007f").to_std();
 }
 
 // Returns the value of an option that is set, as TOML. `omits_password` is set if something is left
@@ -96,6 +96,38 @@ std::string toml_value(CLI::Option const& option, bool& omits_password)
 
 } // namespace
 
+std::optional<bool> read_flag(std::string const& text)
+{
+    String const word = String(text).to_ascii_uppercase();
+    for (char const* const known : {"TRUE", "YES", "ON", "1"}) {
+        if (word.view() == known) {
+            return true;
+        }
+    }
+    for (char const* const known : {"FALSE", "NO", "OFF", "0"}) {
+        if (word.view() == known) {
+            return false;
+        }
+    }
+    return std::nullopt;
+}
+
+std::string variable_of_key(std::string_view key)
+{
+    return "JANUS_" + String(key).to_ascii_uppercase().to_std();
+}
+
+// A JSON string is a basic string of TOML, except that TOML does not allow a literal DEL.
+std::string toml_quoted(std::string const& text)
+{
+    return String(json_quoted(text)).replace("\x7F", "\\u007f").to_std();
+}
+
+std::string config_line(std::string_view setting, std::string_view comment)
+{
+    return fmt::format("{:40} # {}\n", setting, comment);
+}
+
 OptionSources::OptionSources(CLI::App& app)
     : options_(app.get_options([](CLI::Option* option) { return option->get_configurable(); }))
 {
@@ -125,29 +157,58 @@ std::optional<std::string> OptionSources::config_path() const
     return std::nullopt;
 }
 
+void OptionSources::add_key(CLI::Option const& option, ConfigKey key)
+{
+    keys_[key_of(option)] = key;
+}
+
+auto OptionSources::find_in_environment_or_file(std::string const& key) const
+    -> std::optional<Found>
+{
+    std::string const name = variable_of_key(key);
+    if (auto const value = variable(name)) {
+        return Found{{*value}, {name}};
+    }
+    if (auto const entry = in_file_.find(key); entry != in_file_.end()) {
+        return Found{entry->second.values, {config_path().value_or(""), entry->second.line}};
+    }
+    return std::nullopt;
+}
+
 void OptionSources::complete()
 {
-    std::map<std::string, ConfigType> types;
     for (CLI::Option const* const option : options_) {
-        types[key_of(*option)] = config_type_of(*option);
+        add_key(*option, {config_type_of(*option)});
     }
-    std::optional<std::string> const path = config_path();
-    auto const in_file =
-        path ? read_config_file(*path, types) : std::map<std::string, ConfigEntry>();
+    if (std::optional<std::string> const path = config_path()) {
+        in_file_ = read_config_file(*path, keys_, unknown_keys_);
+    }
     for (CLI::Option* const option : options_) {
         if (option->count() != 0) {
             continue;
         }
         std::string const key = key_of(*option);
-        std::string const name = "JANUS_" + String(key).to_ascii_uppercase().to_std();
-        if (auto const value = variable(name)) {
-            set(*option, {*value}, {name});
-        } else if (auto const entry = in_file.find(key); entry != in_file.end()) {
-            set(*option, entry->second.values, {*path, entry->second.line});
+        if (auto const found = find_in_environment_or_file(key)) {
+            set(*option, found->values, found->origin);
         } else if (auto const store = variable("JANUS_DEFAULT_STORE"); store && key == "store") {
             set(*option, {*store}, {"JANUS_DEFAULT_STORE"}); // `janusc run` sets this variable
         }
     }
+}
+
+std::optional<std::vector<std::string>> OptionSources::find_values(CLI::Option const& option)
+{
+    std::string const key = key_of(option);
+    bool const is_array = keys_.at(key).is_array;
+    if (option.count() != 0) {
+        return is_array ? split_at_commas(option.results()) : option.results();
+    }
+    std::optional<Found> const found = find_in_environment_or_file(key);
+    if (!found) {
+        return std::nullopt;
+    }
+    origins_[option.get_name()] = found->origin;
+    return is_array && found->origin.line == 0 ? split_at_commas(found->values) : found->values;
 }
 
 void OptionSources::set(CLI::Option& option, std::vector<std::string> const& values, Origin origin)
@@ -180,7 +241,12 @@ std::string OptionSources::message_of(CLI::Error const& error) const
             "{}: the value is not valid, and is not shown because it may contain a password",
             subject);
     }
-    auto const found = origins_.find(subject);
+    return with_origin(subject, message);
+}
+
+std::string OptionSources::with_origin(std::string const& flag, std::string const& message) const
+{
+    auto const found = origins_.find(flag);
     if (found == origins_.end()) {
         return message;
     }
@@ -202,16 +268,21 @@ std::string OptionSources::printed_line(CLI::Option const& option) const
         bool const is_bare = type == ConfigType::boolean || type == ConfigType::integer;
         setting = fmt::format("{} = {}", key, is_bare ? fallback : toml_quoted(fallback));
     }
-    std::string source = option.count() != 0 ? "command line" : "default";
-    if (auto const origin = origins_.find(option.get_name()); origin != origins_.end()) {
-        source = toml_quoted(origin->second.name); // a file name could otherwise end the comment
-        source = source.substr(1, source.size() - 2);
-    }
-    return fmt::format("{:40} # {}{}\n", setting, source,
-                       omits_password ? "; passwords are left out" : "");
+    return config_line(setting,
+                       source_of(option) + (omits_password ? "; passwords are left out" : ""));
 }
 
-void OptionSources::print_if_asked() const
+std::string OptionSources::source_of(CLI::Option const& option) const
+{
+    auto const origin = origins_.find(option.get_name());
+    if (origin == origins_.end()) {
+        return option.count() != 0 ? "command line" : "default";
+    }
+    std::string const quoted = toml_quoted(origin->second.name); // it could end the comment
+    return quoted.substr(1, quoted.size() - 2);
+}
+
+void OptionSources::print_if_asked(std::string const& more_lines) const
 {
     if (!prints_) {
         return;
@@ -220,7 +291,7 @@ void OptionSources::print_if_asked() const
     for (CLI::Option const* const option : options_) {
         text += printed_line(*option);
     }
-    fmt::print("{}", text);
+    fmt::print("{}{}", text, more_lines);
     std::exit(0);
 }
 

@@ -13,6 +13,7 @@
 
 #include "program/command_line.hpp"
 #include "program/duration_option.hpp"
+#include "program/nearest_option.hpp"
 #include "program/number_option.hpp"
 #include "program/option_sources.hpp"
 #include "store/store_address.hpp"
@@ -231,11 +232,16 @@ std::vector<std::string> words_to_parse(CLI::App const& app, std::span<std::stri
 }
 
 // The option's value is not shown, because it may contain a password.
-std::string unknown_option_message(std::string const& argument)
+std::string unknown_option_message(CLI::App const& app, std::string const& argument)
 {
+    std::vector<std::string> known;
+    for (CLI::Option const* const option : app.get_options()) {
+        known.push_back(option->get_name());
+    }
     std::string const name = argument.substr(0, argument.find('='));
-    return fmt::format("unknown option{} (the program's own arguments follow '--')",
-                       detail::may_contain_password(name) ? "" : fmt::format(" '{}'", name));
+    return fmt::format("unknown option{} (the program's own arguments follow '--'){}",
+                       detail::may_contain_password(name) ? "" : fmt::format(" '{}'", name),
+                       detail::suggest_option(name, known));
 }
 
 [[noreturn]] void leave(std::string const& program, std::string const& text)
@@ -260,10 +266,12 @@ Options Options::from_command_line(int argc, char const* const* argv)
 
 Options Options::from_command_line(int argc, char const* const* argv, std::string program)
 {
-    return detail::read_command_line(argc, argv, std::move(program), [](CLI::App&) {});
+    detail::SettingOptions declared(detail::SettingOptions::Use::whole_program);
+    return detail::read_command_line(argc, argv, std::move(program), declared, [](CLI::App&) {});
 }
 
 Options detail::read_command_line(int argc, char const* const* argv, std::string program,
+                                  SettingOptions& settings,
                                   std::function<void(CLI::App&)> const& describe_more)
 {
     Options options;
@@ -277,23 +285,26 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
     describe_more(app);
 
     std::vector<std::string> const all(argv + (argc > 0 ? 1 : 0), argv + argc);
-    std::size_t const end = std::min(options_end(app, all), all.size());
-    for (std::size_t i = end < all.size() && all[end] == "--" ? end + 1 : end; i < all.size();
-         ++i) {
-        options.arguments.push(String(all[i]));
-    }
     try {
+        settings.describe(app, sources);
+        std::size_t const end = std::min(options_end(app, all), all.size());
+        for (std::size_t i = end < all.size() && all[end] == "--" ? end + 1 : end; i < all.size();
+             ++i) {
+            options.arguments.push(String(all[i]));
+        }
         app.parse(words_to_parse(app, std::span(all).first(end)));
         sources.complete();
-        sources.print_if_asked();
+        settings.read(sources);
+        sources.print_if_asked(settings.printed_lines(sources));
         check_values(app, options);
         check_together(app, options.cluster);
+        options.settings = settings.values();
     } catch (CLI::Success const& request) { // --help or --version
         std::exit(app.exit(request, std::cout, std::cerr));
     } catch (CLI::Error const& error) {
         std::vector<std::string> const unknown = app.remaining();
         leave(options.program, unknown.empty() ? sources.message_of(error)
-                                               : unknown_option_message(unknown.front()));
+                                               : unknown_option_message(app, unknown.front()));
     } catch (detail::ConfigError const& error) {
         leave(options.program, error.what());
     }

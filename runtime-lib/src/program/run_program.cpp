@@ -86,11 +86,13 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     // better.
     bool const named = !name.empty() && name != "main";
     SimSettings simulation;
+    SettingOptions settings(SettingOptions::Use::whole_program);
     Options options =
         read_command_line(argc, argv, named ? std::string(name) : program_name(argc, argv),
-                          [&](CLI::App& app) { describe_simulation(app, simulation); });
+                          settings, [&](CLI::App& app) { describe_simulation(app, simulation); });
     log::set_level(options.log_level);
     if (simulation.on) {
+        simulation.setting_flags = settings.given_flags();
         return simulate(simulation, options, {main_job(run)});
     }
     skip_sqlite_statistics();

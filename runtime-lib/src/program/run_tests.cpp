@@ -74,7 +74,7 @@ std::vector<SimJob> jobs_of(std::vector<TestCase> const& tests, MainFunction con
     std::vector<SimJob> jobs;
     for (TestCase const& test : tests) {
         std::string const place = fmt::format("{}:{}", test.file, test.line);
-        jobs.push_back({std::string(test.title), place, test.body});
+        jobs.push_back({std::string(test.title), place, test.body, test.change_settings});
     }
     if (main) {
         jobs.push_back(main_job(main));
@@ -121,7 +121,11 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
     std::string const start = fmt::format("{}:{}", test.file, test.line);
     return failure_of(
         [&] {
-            ActorSystem system(options, seams);
+            Options own = options;
+            if (test.change_settings) {
+                test.change_settings(own.settings);
+            }
+            ActorSystem system(own, seams);
             test.body(system);
             system.stop();
         },
@@ -132,11 +136,13 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
 {
     std::string filter;
     SimSettings simulation;
-    Options const options = read_command_line(argc, argv, std::string(name), [&](CLI::App& app) {
-        app.add_option("--filter", filter, "run only the tests whose name contains TEXT")
-            ->type_name("TEXT");
-        describe_simulation(app, simulation);
-    });
+    SettingOptions settings(SettingOptions::Use::part_of_program);
+    Options const options =
+        read_command_line(argc, argv, std::string(name), settings, [&](CLI::App& app) {
+            app.add_option("--filter", filter, "run only the tests whose name contains TEXT")
+                ->type_name("TEXT");
+            describe_simulation(app, simulation);
+        });
     log::set_level(options.log_level);
     std::vector<TestCase> tests = registered_tests();
     std::size_t const all = tests.size();
@@ -145,6 +151,7 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
     });
     if (simulation.on) {
         simulation.filter = filter;
+        simulation.setting_flags = settings.given_flags();
         return simulate(simulation, options, jobs_of(tests, all == 0 ? main : nullptr));
     }
     return run_all(tests, options, all - tests.size());

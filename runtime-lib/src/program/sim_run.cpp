@@ -208,6 +208,9 @@ private:
                        default_max_turns * static_cast<std::uint64_t>(limit_factor(settings_))};
         made.options = options;
         made.options.store = "memory";
+        if (job_.change_settings) {
+            job_.change_settings(made.options.settings);
+        }
         made.listener = &recorder_;
         return made;
     }

@@ -73,7 +73,12 @@ std::string command_for(SimRun const& run, std::string const& filter)
     }
     line += filter.empty() ? "" : " --filter " + quoted_for_shell(filter);
     line += by_janusc ? " " + settings.repeat_as : "";
-    line += run.options->arguments.is_empty() ? "" : by_janusc ? " -- --" : " --";
+    bool const has_arguments = !run.options->arguments.is_empty();
+    line += by_janusc && (has_arguments || !settings.setting_flags.empty()) ? " --" : "";
+    for (std::string const& flag : settings.setting_flags) {
+        line += " " + quoted_for_shell(flag);
+    }
+    line += has_arguments ? " --" : "";
     for (String const& argument : run.options->arguments) {
         line += " " + quoted_for_shell(argument.view());
     }

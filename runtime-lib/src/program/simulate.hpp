@@ -30,6 +30,7 @@ struct SimSettings {
     Duration time = default_sim_time;
     std::string filter;    // has selected the tests, and is repeated in the command of a report
     std::string repeat_as; // the files given to janusc, for the command that reproduces a failure
+    std::vector<std::string> setting_flags; // the program's settings, for that command too
 };
 
 // A test or a main function that is run for each seed. `run` throws if the job fails.
@@ -37,6 +38,7 @@ struct SimJob {
     std::string title;
     std::string place;
     std::function<void(ActorSystem&)> run;
+    std::function<void(SettingValues&)> change_settings = {}; // may be empty
 };
 
 // Wraps a main function as a job that fails if the exit code is not 0.

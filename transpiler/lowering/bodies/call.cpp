@@ -423,6 +423,10 @@ cpp::Expr Calls::function_value(Expr& expression)
         lambda.body.push_back(cpp::jump("return", cpp::call(module_.names.member(&function) +
                                                                 type_arguments(made.type_arguments),
                                                             std::move(arguments))));
+    } else if (function.is_static && function.owner->structure &&
+               function.owner->structure->current == &function) {
+        lambda.body.push_back(
+            cpp::jump("return", cpp::call(module_.spell(function.owner) + "::" + name, {})));
     } else if (method) {
         cpp::Expr const receiver = arguments[0];
         arguments.erase(arguments.begin());

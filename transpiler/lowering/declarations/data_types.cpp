@@ -54,6 +54,9 @@ public:
         made.kind = cpp::DataKind::structure;
         made.has_custom_equality = has_custom_equality(declared.methods);
         made.is_row = declared.is_row;
+        if (declared.current) {
+            made.settings = settings(declared);
+        }
         module_.hidden = field_names(module_, declared.fields);
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, module_.hidden));
@@ -142,6 +145,21 @@ private:
         made.stored_name = stored_name(module_, entity.name);
         made.qualified = module_.qualified(entity);
         make_generic(made, generics);
+        return made;
+    }
+
+    std::vector<cpp::Setting> settings(Struct const& declared) const
+    {
+        std::vector<cpp::Setting> made;
+        std::uint32_t from = declared.span.end;
+        for (Field const& one : declared.fields) {
+            cpp::Lines help = module_.comments.doc(from, one.span.begin);
+            for (std::string& line : help) {
+                line.erase(0, line.find_first_not_of(' ', std::string_view("///").size()));
+            }
+            made.push_back({help, !one.initial && one.type->kind != TypeKind::option});
+            from = one.span.end;
+        }
         return made;
     }
 

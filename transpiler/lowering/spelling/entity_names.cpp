@@ -301,6 +301,9 @@ void EntityNames::add_module(Module const& module)
     }
     for (Test const& test : module.tests) {
         add_function(module, *test.function);
+        for (Function const* const settings : test.settings) {
+            add_function(module, *settings);
+        }
     }
 }
 

@@ -28,7 +28,16 @@ public:
         }
     }
 
-    void nested(ast::Decl const& syntax) { declaration(syntax); }
+    void nested(ast::Decl const& syntax)
+    {
+        if (ast::Annotation const* const mark = find_annotation(syntax.annotations, "settings")) {
+            environment_.report(
+                Diagnostic{Code::P0010, mark->span, "`@settings` is not allowed inside a function"}
+                    .suggest("move the struct out of the function"));
+        } else {
+            declaration(syntax);
+        }
+    }
 
 private:
     /// Accepts the annotations in `known`. Those in `later` are reported as not implemented yet.
@@ -128,7 +137,9 @@ private:
         case ast::DeclKind::structure:
             fields(ast::as<ast::Struct>(syntax).fields);
             functions(ast::as<ast::Struct>(syntax).methods);
-            break;
+            return check(syntax.annotations, {"settings"});
+        case ast::DeclKind::test:
+            return check(syntax.annotations, {"settings"});
         case ast::DeclKind::variants:
             for (ast::Variant const& variant : ast::as<ast::Variants>(syntax).variants) {
                 check(variant.annotations, {"json", "tag", "was"});

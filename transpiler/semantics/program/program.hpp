@@ -71,6 +71,7 @@ struct Struct : Entity {
     bool is_value = false; // a built-in whose copies are independent, unlike a handle's
     bool implied = false;  // created from a literal; its type parameters are implicit
     bool is_row = false;   // declared by the compiler for the results of a grain's queries
+    Function const* current = nullptr; // the method that `@settings` declares; null without it
 };
 
 struct Case {
@@ -370,6 +371,7 @@ struct Test {
     std::string_view title;
     Span span;
     Function* function = nullptr;
+    std::vector<Function*> settings = {}; // each returns one argument of `@settings(…)`
 };
 
 /// One declaration of a module. Lowering keeps their source order where C++ allows it.

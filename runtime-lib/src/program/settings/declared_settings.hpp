@@ -1,0 +1,12 @@
+#pragma once
+// The structs of settings that the program has declared before `main`.
+
+#include <vector>
+
+#include <janus/detail/program/setting_field.hpp>
+
+namespace janus::detail {
+
+std::vector<SettingsStruct> const& declared_settings();
+
+} // namespace janus::detail
