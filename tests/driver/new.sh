@@ -46,7 +46,7 @@ expect_code 0
 # The count survives kill -9.
 mkfifo ../printed
 for count in 1 2; do
-    "$janusc" run -- 0 >../printed &
+    "$janusc" run -- --port 0 >../printed &
     read -r -t $limit line <../printed
     [ "$(curl -fsS -X POST "${line##* }")" = $count ] || fail "visit $count is not counted"
     kill -9 $!
