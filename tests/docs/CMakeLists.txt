@@ -13,7 +13,8 @@ foreach(page IN LISTS pages)
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" "${page}")
 endforeach()
 
-foreach(page guides/state.md guides/queries.md guides/operating.md tutorial/tour/14-cluster.md)
+foreach(page guides/state.md guides/queries.md guides/operating.md guides/settings.md
+    tutorial/tour/14-cluster.md)
   add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of ${page}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
             "${PROJECT_SOURCE_DIR}/docs/${page}")
