@@ -55,6 +55,7 @@ struct Field {
     MemoryTag tag = MemoryTag::none; // only for state fields
     std::string_view stored_as = {}; // from `@was`, or "#7" for `@tag(7)`; if empty, `name`
     std::string_view json_name = {}; // from `@json`; if empty, `name`
+    bool is_secret = false;          // @secret
 };
 
 struct TypeParameter {
@@ -70,6 +71,7 @@ struct Struct : Entity {
     bool is_value = false; // a built-in whose copies are independent, unlike a handle's
     bool implied = false;  // created from a literal; its type parameters are implicit
     bool is_row = false;   // declared by the compiler for the results of a grain's queries
+    Function const* current = nullptr; // the method that `@settings` declares; null without it
 };
 
 struct Case {
@@ -95,6 +97,7 @@ struct Variants : Entity {
     bool recursive = false;            // a payload contains the type itself, and is boxed
     std::string_view stored_name = {}; // from `@name` on a message
     std::vector<std::string_view> former_names = {}; // from `@was` on a message, the latest first
+    bool reaches_secret_key = false; // a grain with a secret key receives this message
 };
 
 struct Trait : Entity {
@@ -368,6 +371,7 @@ struct Test {
     std::string_view title;
     Span span;
     Function* function = nullptr;
+    std::vector<Function*> settings = {}; // each returns one argument of `@settings(…)`
 };
 
 /// One declaration of a module. Lowering keeps their source order where C++ allows it.
