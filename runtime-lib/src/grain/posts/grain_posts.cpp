@@ -48,6 +48,8 @@ void GrainPosts::accept(Envelope& request)
         receiver_.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
     } else if (request.operations == &payload_operations<KeyedCall>) {
         calls_.accept(std::move(*static_cast<KeyedCall*>(request.payload())));
+    } else if (request.operations == &payload_operations<DeadLetterCommand>) {
+        repairs_.push_back(std::move(*static_cast<DeadLetterCommand*>(request.payload())));
     } else {
         queries_.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
     }
@@ -79,12 +81,29 @@ void GrainPosts::before_commit(bool is_between_handlers)
             query.reply.send(sender_.report_for(query));
         }
     }
+    for (DeadLetterCommand& command : std::exchange(repairs_, {})) {
+        repair_dead_letter(command);
+    }
     for (PostNumber const number : sender_.take_returned()) {
         returned_.add(number);
     }
     returned_.prepare_turn();
     receiver_.prepare_turn();
     calls_.prepare_turn();
+}
+
+// The post gets a new number, because the receiver takes the old one for a duplicate. The reply and
+// the delivery leave after the commit.
+void GrainPosts::repair_dead_letter(DeadLetterCommand& command)
+{
+    Option<StoredPost> const post = posts_.take_dead_letter(command.number);
+    if (post.is_some() && command.retries) {
+        posts_.add({post->receiver, post->message}, grain_.type().name, wall_time(grain_));
+        if (!grain_.host().is_stopping()) {
+            sender_.poll();
+        }
+    }
+    command.reply.send(post.is_some());
 }
 
 // Looking for a message passes the requests at the front of the mailbox to `accept`.
@@ -175,7 +194,7 @@ Option<String> GrainPosts::id_of_turn() const
 
 bool GrainPosts::has_requests() const
 {
-    return !queries_.empty() || !receiver_.is_idle() || !calls_.is_idle();
+    return !queries_.empty() || !repairs_.empty() || !receiver_.is_idle() || !calls_.is_idle();
 }
 
 // `recover_at` is 0 only once the outbox is empty and has been cleaned.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "grain/committer.hpp"
+#include "grain/posts/dead_letter_command.hpp"
 #include "grain/posts/injected_ask.hpp"
 #include "grain/posts/keyed_calls.hpp"
 #include "grain/posts/post_receiver.hpp"
@@ -25,7 +26,7 @@ public:
 
     /// Implements `GrainRef::post`.
     void add(GrainId const& receiver, Envelope& message);
-    /// Moves the content out of a PostDelivery, an OutboxQuery or a KeyedCall.
+    /// Moves the content out of a PostDelivery, an OutboxQuery, a KeyedCall or a DeadLetterCommand.
     void accept(Envelope& request);
 
     /// Ends the atomic turn if its handler has returned, and continues the protocol. Call it
@@ -68,6 +69,7 @@ private:
     void finish_post(Option<AskError> refusal);
     bool is_in_post() const;
     void take_requests_from_mailbox();
+    void repair_dead_letter(DeadLetterCommand& command);
 
     GrainContext const& grain_;
     GrainState& state_;
@@ -79,6 +81,7 @@ private:
     KeyedCalls calls_{grain_, posts_};
     bool has_served_call_last_ = false; // calls and posts alternate, so that neither starves
     std::vector<OutboxQuery> queries_;
+    std::vector<DeadLetterCommand> repairs_;
     PolledTask<> pruning_;
     std::variant<std::monostate, InjectedAsk, ReturnHook> turn_;
     std::optional<Countdown> mailbox_poll_;

@@ -1,5 +1,7 @@
 #include "grain/posts/post_messages.hpp"
 
+#include "grain/posts/dead_letter_command.hpp"
+
 janus::WireMessage const janus::type_info<janus::detail::PostDelivery>::wire =
     janus::wire_message<janus::detail::PostDelivery>();
 
@@ -8,6 +10,9 @@ janus::WireMessage const janus::type_info<janus::detail::OutboxQuery>::wire =
 
 janus::WireMessage const janus::type_info<janus::detail::KeyedCall>::wire =
     janus::wire_message<janus::detail::KeyedCall>();
+
+janus::WireMessage const janus::type_info<janus::detail::DeadLetterCommand>::wire =
+    janus::wire_message<janus::detail::DeadLetterCommand>();
 
 namespace janus::detail {
 

@@ -84,6 +84,13 @@ void PostState::move_to_dead_letters(PostNumber number)
     remove(number);
 }
 
+Option<StoredPost> PostState::take_dead_letter(PostNumber number)
+{
+    Option<StoredPost> taken = stored_.dead_letters.remove(number);
+    is_changed_ |= taken.is_some();
+    return taken;
+}
+
 void PostState::discard_unwritten()
 {
     for (auto const& [number, post] : stored_.outbox.range(written_clock_ + 1, INT64_MAX)) {

@@ -35,6 +35,8 @@ public:
     void update(PostNumber number, StoredPost post);
     void remove(PostNumber number);
     void move_to_dead_letters(PostNumber number);
+    /// Removes a dead letter and returns it, or null if there is none with this number.
+    Option<StoredPost> take_dead_letter(PostNumber number);
     /// Removes the posts that were added after the last write.
     void discard_unwritten();
     void raise_clock(PostNumber minimum);
