@@ -119,11 +119,17 @@ void GroupHome::on_frame(NodeId from, GroupQuery const& frame)
         paused_->queries.emplace_back(from, frame);
         return;
     }
-    GroupList list{frame.number, 0, frame.wants_keys ? keys_.sorted() : List<String>()};
+    sender_.send(from, GroupList{frame.number, summary().members,
+                                 frame.wants_keys ? keys_.sorted() : List<String>()});
+}
+
+GroupHome::Summary GroupHome::summary() const
+{
+    Summary made{group_, 0, relays_.size(), published_};
     for (auto const& [node, relay] : relays_) {
-        list.count += relay.count;
+        made.members += relay.count;
     }
-    sender_.send(from, std::move(list));
+    return made;
 }
 
 // -- messages
@@ -131,6 +137,7 @@ void GroupHome::on_frame(NodeId from, GroupQuery const& frame)
 void GroupHome::on_frame(NodeId from, GroupPublish frame)
 {
     publishers_.insert(from);
+    ++published_;
     if (!paused_) {
         return forward(frame.publication);
     }

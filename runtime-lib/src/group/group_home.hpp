@@ -17,6 +17,13 @@ namespace janus::detail {
 
 class GroupHome {
 public:
+    struct Summary {
+        String group;
+        std::int64_t members = 0;
+        std::size_t nodes = 0;       ///< The number of nodes that have members.
+        std::uint64_t published = 0; ///< Counts the messages since this home was created.
+    };
+
     /// Creates a paused home.
     GroupHome(GroupSender& sender, String group) : sender_(sender), group_(std::move(group)) {}
 
@@ -37,6 +44,7 @@ public:
     void resume_relays();
     /// Returns whether the home holds nothing that must be kept.
     bool is_unused() const;
+    Summary summary() const;
 
 private:
     struct Subscriber {
@@ -64,6 +72,7 @@ private:
     std::map<NodeId, Subscriber> relays_;
     KeyCounts keys_; // the holders are relays
     std::set<NodeId> publishers_;
+    std::uint64_t published_ = 0;
     std::optional<Paused> paused_{Paused()};
 };
 

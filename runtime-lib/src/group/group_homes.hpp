@@ -28,6 +28,7 @@ public:
         after_change(home);
     }
 
+    std::map<String, GroupHome> const& all() const noexcept { return homes_; }
     bool has_relay_behind() const noexcept { return !with_relay_behind_.empty(); }
     /// See `GroupHome::resume_relays`.
     void resume_relays();

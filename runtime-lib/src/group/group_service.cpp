@@ -116,6 +116,12 @@ void GroupService::post_query(String group, bool wants_keys, Reply<GroupList> re
     });
 }
 
+GroupOverview GroupService::survey()
+{
+    post([this] { survey_.update(homes_.all()); });
+    return survey_.overview();
+}
+
 // -- the protocol
 
 void GroupService::set_view(GroupView view)

@@ -9,6 +9,7 @@
 #include "group/group_homes.hpp"
 #include "group/group_queries.hpp"
 #include "group/group_relays.hpp"
+#include "group/group_survey.hpp"
 #include "group/queued_markers.hpp"
 #include "peer/peer_timer.hpp"
 
@@ -28,6 +29,8 @@ public:
     void post_join(JoinRequest request);
     void post_leave(String group, Address actor);
     void post_query(String group, bool wants_keys, Reply<GroupList> reply);
+    /// Has the survey updated soon, and returns the result of the previous update.
+    GroupOverview survey();
 
     // -- SignalBody
     std::string_view name() const noexcept override { return "groups"; }
@@ -51,6 +54,7 @@ private:
     GroupHomes homes_{sender_};
     GroupRelays relays_{sender_, address_};
     GroupQueries queries_{sender_};
+    GroupSurvey survey_;
     std::deque<std::unique_ptr<Signal>> queue_;
     std::size_t turn_cost_ = 0; // in deliveries
     PeerTimer timer_;

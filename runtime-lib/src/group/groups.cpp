@@ -41,6 +41,12 @@ void Groups::on_view_changed(ViewChange const& change)
     }
 }
 
+GroupOverview Groups::survey()
+{
+    GroupService* const started = service_.load();
+    return started != nullptr ? started->survey() : GroupOverview();
+}
+
 GroupService& Groups::service()
 {
     if (service_.load() == nullptr) {

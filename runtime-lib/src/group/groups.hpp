@@ -11,6 +11,7 @@
 
 namespace janus::detail {
 
+struct GroupOverview;
 class GroupService;
 class Peers;
 class Runtime;
@@ -25,6 +26,8 @@ public:
     void on_view_changed(ViewChange const& change) override;
 
     GroupService& service();
+    /// See `GroupService::survey`. It does not start the service.
+    GroupOverview survey();
 
 private:
     Runtime& runtime_;
