@@ -14,6 +14,7 @@
 #include "actor/turn_timer.hpp"
 #include "message/actor_trace.hpp"
 #include "message/runtime.hpp"
+#include "observe/recent_events.hpp"
 
 namespace janus::detail {
 
@@ -56,6 +57,17 @@ std::size_t count_crash(Cell& cell)
     return times.size();
 }
 
+void remember_crash(Cell const& cell, FailureText const& failure, std::string const& message)
+{
+    constexpr std::size_t max_text_bytes = 500;
+    if (RecentEvents* const events = cell.runtime->recent_events.load(std::memory_order_acquire)) {
+        Address const actor = address_of(cell);
+        events->crashes.add({std::string(cell.body != nullptr ? shown_name(cell.body->name()) : ""),
+                             actor.is_grain() ? actor.generation : 0, message, failure.place,
+                             failure.text.substr(0, max_text_bytes)});
+    }
+}
+
 } // namespace
 
 void report_crash(Cell& cell, FailureText const& failure)
@@ -76,6 +88,7 @@ void report_crash(Cell& cell, FailureText const& failure)
         return;
     }
     std::string const message = handled_message(cell);
+    remember_crash(cell, failure, message);
     std::string line = fmt::format("crash: {}: {}", name_of(cell), failure.text);
     if (!message.empty()) {
         line += ", handling " + message;

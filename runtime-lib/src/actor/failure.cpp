@@ -15,6 +15,11 @@ namespace janus::detail {
 
 namespace {
 
+std::string place_in_program(std::source_location where)
+{
+    return is_in_program(where) ? place_text(where) : "";
+}
+
 FailureText describe_panic(Panic const& panic)
 {
     std::string text = "panic";
@@ -28,7 +33,9 @@ FailureText describe_panic(Panic const& panic)
         std::move(text),
         false,
         false,
-        std::vector<void*>(panic.addresses(), panic.addresses() + panic.address_count())};
+        std::vector<void*>(panic.addresses(), panic.addresses() + panic.address_count()),
+        LogLevel::error,
+        place_in_program(panic.where())};
 }
 
 std::string refusal_text(Error const& refusal)
@@ -73,8 +80,10 @@ FailureText describe_failure(std::exception_ptr const& failure)
     } catch (EscapedError const& escaped) {
         String const& name = escaped.error().name();
         std::string const text = "error " + error_with_details(escaped.error());
-        return FailureText{ExitReason{ExitReason::error{name}}, escaped.error(),
-                           text + at_place(escaped.where())};
+        FailureText described{ExitReason{ExitReason::error{name}}, escaped.error(),
+                              text + at_place(escaped.where())};
+        described.place = place_in_program(escaped.where());
+        return described;
     } catch (std::bad_alloc const&) {
         return FailureText{ExitReason{ExitReason::panic{String("P006")}},
                            Error(String("panic"), String("out of memory")),

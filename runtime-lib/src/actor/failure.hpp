@@ -20,6 +20,7 @@ struct FailureText {
     bool reported = false;             // another actor has already logged the cause
     std::vector<void*> addresses = {}; // the backtrace of a panic, innermost call first
     LogLevel level = LogLevel::error;  // the level of the crash report
+    std::string place = {};            // such as `till.jan:12`, if the cause is in the program
 };
 
 // Thrown if a grain cannot be activated on this node. That is not an error in the program.

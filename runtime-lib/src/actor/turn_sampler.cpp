@@ -23,6 +23,15 @@ constexpr Duration min_preempted_time = microseconds(20);
 // One long turn among many short ones must not count as seconds of load.
 constexpr Duration max_weighted_time = milliseconds(250);
 
+// Returns null unless a dashboard is open.
+TurnSamples* samples_for_dashboard(Runtime& runtime) noexcept
+{
+    TurnSamples* const samples = runtime.dashboard_samples.load(std::memory_order_acquire);
+    return samples != nullptr && samples->is_wanted_at(milliseconds(runtime.coarse_milliseconds()))
+               ? samples
+               : nullptr;
+}
+
 } // namespace
 
 TurnSample run_sampled_turn(Cell& cell, TurnLimits limits) noexcept
@@ -42,8 +51,9 @@ TurnSampler::TurnSampler(Runtime& runtime, bool sees_every_turn)
 std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
 {
     TurnTimer::Timing const timing(timer_, cell, step_);
-    TurnSamples* const samples = runtime_.turn_samples.load(std::memory_order_acquire);
-    if (samples == nullptr) {
+    TurnSamples* const for_rebalancing = runtime_.turn_samples.load(std::memory_order_acquire);
+    TurnSamples* const for_dashboard = samples_for_dashboard(runtime_);
+    if (for_rebalancing == nullptr && for_dashboard == nullptr) {
         detail::run_turn(cell);
         turns_ = 0;
         return step_ = std::min(max_step_, timer_.gap());
@@ -55,7 +65,14 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
     } else {
         TurnSample sample = measure(cell);
         choose_gap(sample);
-        samples->add(std::move(sample));
+        std::vector<MessageParty> receivers = std::exchange(sample.receivers, {});
+        if (for_dashboard != nullptr) { // which has no use for the receivers
+            for_dashboard->add(sample);
+        }
+        if (for_rebalancing != nullptr) {
+            sample.receivers = std::move(receivers);
+            for_rebalancing->add(std::move(sample));
+        }
     }
     return step_ = std::min({gap_ - turns_, max_step_, timer_.gap()});
 }

@@ -1,7 +1,7 @@
 #pragma once
-// TurnSampler measures some of one worker's turns for rebalancing. It takes samples at a roughly
-// constant rate, so that their cost does not depend on how short the turns are. Only the worker's
-// thread uses it.
+// TurnSampler measures some of one worker's turns for rebalancing and the dashboard. It takes
+// samples at a roughly constant rate, so that their cost does not depend on how short the turns
+// are. Only the worker's thread uses it.
 
 #include <cstdint>
 

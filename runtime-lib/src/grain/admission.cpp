@@ -210,9 +210,9 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64
 
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)
 {
-    grain.runtime().metrics.dead_letters.increment("failed");
-    grain.runtime().warn(fmt::format("dead letter: {} to {}, which failed with {}", message,
-                                     grain.text(), error.name().view()));
+    report_dead_letter(
+        grain.runtime(), "failed",
+        fmt::format("{} to {}, which failed with {}", message, grain.text(), error.name().view()));
 }
 
 void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error)

@@ -13,6 +13,7 @@
 
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
+#include "observe/recent_events.hpp"
 
 namespace janus::detail {
 
@@ -24,6 +25,15 @@ std::string message_text(std::string_view type_name, std::string_view case_name)
         text += case_name;
     }
     return text;
+}
+
+void report_dead_letter(Runtime& runtime, std::string_view reason, std::string text)
+{
+    runtime.metrics.dead_letters.increment(reason);
+    runtime.warn("dead letter: " + text);
+    if (RecentEvents* const events = runtime.recent_events.load(std::memory_order_acquire)) {
+        events->dropped_messages.add({std::move(text)});
+    }
 }
 
 void drop_silently(Envelope* envelope, AskError const& reason) noexcept
@@ -52,10 +62,10 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
     bool const is_missed =
         slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
     if (is_missed && to.cell != nullptr) {
-        to.cell->runtime->metrics.dead_letters.increment(full ? "full" : "gone");
         PayloadOperations const& payload = *envelope->operations;
-        to.cell->runtime->warn(
-            fmt::format("dead letter: {} to an actor {}",
+        report_dead_letter(
+            *to.cell->runtime, full ? "full" : "gone",
+            fmt::format("{} to an actor {}",
                         message_text(payload.type_name, payload.case_name(envelope->payload())),
                         full ? "whose mailbox is full" : "that is gone"));
     }
@@ -66,8 +76,8 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 void dead_letter_unmatched(std::string_view type_name, std::string_view case_name)
 {
     Cell& cell = current_cell();
-    cell.runtime->metrics.dead_letters.increment("unhandled");
-    cell.runtime->warn(fmt::format("dead letter: {} got {}", shown_name(cell.body->name()),
+    report_dead_letter(*cell.runtime, "unhandled",
+                       fmt::format("{} got {}", shown_name(cell.body->name()),
                                    message_text(type_name, case_name)));
     if (is_acknowledged(cell.request)) {
         ReplySlot& slot = *request_slot(cell.request);

@@ -7,8 +7,14 @@
 
 namespace janus::detail {
 
+class Runtime;
+
 // Returns a name such as `ChatMsg.Send`.
 std::string message_text(std::string_view type_name, std::string_view case_name);
+
+// Counts a dead letter with a `reason` of `janus_dead_letters_total`, logs a warning that has
+// `text`, and lists it in the dashboard.
+void report_dead_letter(Runtime& runtime, std::string_view reason, std::string text);
 
 // Destroys the message and logs a warning. Its replies fail with ActorDead or MailboxFull.
 void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept;

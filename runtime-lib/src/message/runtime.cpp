@@ -1,6 +1,7 @@
 #include "message/runtime.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -282,6 +283,15 @@ void Runtime::for_each_cell(std::function<void(Cell&)> const& visit)
     for (Cell* const cell : all) {
         visit(*cell);
     }
+}
+
+std::vector<Cell*> Runtime::next_cells(std::size_t& cursor, std::size_t limit)
+{
+    LockGuard const guard(cells_lock_);
+    std::span<Cell* const> const rest = std::span(cells_).subspan(cursor);
+    std::span<Cell* const> const part = rest.first(std::min(rest.size(), limit));
+    cursor = part.size() < rest.size() ? cursor + part.size() : 0;
+    return {part.begin(), part.end()};
 }
 
 void Runtime::went_idle() noexcept

@@ -40,6 +40,7 @@ class Network;
 class NodeDirectory;
 class NodeNetwork;
 class Observer;
+struct RecentEvents;
 class RemoteActors;
 class RootSupervisors;
 class TurnSamples;
@@ -67,6 +68,9 @@ public:
     void release_cell_later(Cell& cell) noexcept;
     // Calls `visit` for each cell of this runtime, dead ones included.
     void for_each_cell(std::function<void(Cell&)> const& visit);
+    // Returns up to `limit` cells from `cursor` on, and advances the cursor. A cursor starts at 0,
+    // and returns to 0 after the last cell.
+    std::vector<Cell*> next_cells(std::size_t& cursor, std::size_t limit);
 
     // Returns a Pid number for an actor that has no cell yet.
     std::uint32_t new_number() noexcept
@@ -138,6 +142,9 @@ public:
     Metrics metrics{&warn_about_metric};
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
     std::atomic<TurnSamples*> turn_samples{nullptr};
+    // These two serve the dashboard, and are null on a node that no dashboard can reach.
+    std::atomic<TurnSamples*> dashboard_samples{nullptr};
+    std::atomic<RecentEvents*> recent_events{nullptr};
 
     // -- overload
     MailboxAdmission mailbox_admission;

@@ -1,7 +1,9 @@
 #pragma once
-// A TurnSample records what one turn has cost and to whom it has sent, for rebalancing. The layers
-// that take part in the turn fill it in through `sampled_turn`, on the turn's own thread.
+// A TurnSample records what one turn has cost and to whom it has sent, for rebalancing and the
+// dashboard. The layers that take part in the turn fill it in through `sampled_turn`, on the turn's
+// own thread.
 
+#include <atomic>
 #include <compare>
 #include <cstdint>
 #include <vector>
@@ -50,7 +52,19 @@ public:
     void add(TurnSample sample);
     std::vector<TurnSample> take();
 
+    /// The dashboard's samples are taken only until a time of the runtime's clock, so that sampling
+    /// ends by itself when the page is closed.
+    void want_until(Duration time) noexcept
+    {
+        wanted_until_.store(time, std::memory_order_relaxed);
+    }
+    bool is_wanted_at(Duration time) const noexcept
+    {
+        return time < wanted_until_.load(std::memory_order_relaxed);
+    }
+
 private:
+    std::atomic<Duration> wanted_until_{Duration()};
     Lock lock_;
     std::vector<TurnSample> samples_;
 };

@@ -4,6 +4,7 @@
 
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
+#include "observe/recent_events.hpp"
 
 namespace janus::detail {
 
@@ -170,7 +171,12 @@ void MigrationSource::finish(std::string_view outcome, NodeId host)
 {
     Runtime& runtime = context_.runtime();
     runtime.metrics.migrations.increment(metric_label(migration_->reason), outcome);
-    runtime.metrics.migration_frozen.observe(nanoseconds(runtime.elapsed_nanoseconds()) - started_);
+    Duration const frozen = nanoseconds(runtime.elapsed_nanoseconds()) - started_;
+    runtime.metrics.migration_frozen.observe(frozen);
+    if (RecentEvents* const events = runtime.recent_events.load(std::memory_order_acquire)) {
+        events->migrations.add({address_of(context_.cell()).generation, offer_.node,
+                                metric_label(migration_->reason), outcome, frozen});
+    }
     context_.reply(migration_->requester, host);
 }
 

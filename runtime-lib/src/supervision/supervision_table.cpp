@@ -95,11 +95,20 @@ List<ChildStatus> SupervisionTable::status() const
     return all;
 }
 
-std::vector<SupervisionTable::ChildView> SupervisionTable::views() const
+std::size_t SupervisionTable::size() const
+{
+    LockGuard guard(lock_);
+    return entries_.size();
+}
+
+std::vector<SupervisionTable::ChildView> SupervisionTable::views(std::size_t limit) const
 {
     LockGuard guard(lock_);
     std::vector<ChildView> all;
     for (auto const& [order, entry] : entries_) {
+        if (all.size() == limit) {
+            break;
+        }
         Descriptor const& descriptor = entry.descriptor;
         all.push_back(
             {entry.status, descriptor.name, entry.address, descriptor.grain, descriptor.inner});

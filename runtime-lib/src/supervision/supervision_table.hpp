@@ -50,7 +50,9 @@ public:
         Address grain;
         std::shared_ptr<SupervisionTable> inner;
     };
-    std::vector<ChildView> views() const;
+    // Returns the first children, up to `limit`.
+    std::vector<ChildView> views(std::size_t limit = SIZE_MAX) const;
+    std::size_t size() const;
 
 private:
     struct Entry {

@@ -4,8 +4,20 @@
 
 #include "grain/posts/grain_ids.hpp"
 #include "grain/posts/stored_message.hpp"
+#include "observe/recent_events.hpp"
 
 namespace janus::detail {
+
+DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, PostNumber number,
+                                 StoredPost const& post)
+{
+    return {sender.type,
+            sender.key,
+            number,
+            text_of_id(host, post.receiver),
+            text_of_message(post.message),
+            post.error.is_some() ? post.error->name().to_std() : ""};
+}
 
 void ReturnedPosts::prepare_turn()
 {
@@ -45,6 +57,10 @@ void ReturnedPosts::try_to_choose(PostNumber number)
             "it, because {}. The post stays stored; see `janusc state dead ls`",
             text_of_id(grain_.host(), post.receiver), text_of_message(post.message), grain_.text(),
             post.error->name().view(), loaded.reason));
+        if (RecentEvents* const events = grain_.runtime().recent_events.load()) {
+            StoreKey const sender{std::string(type.name), grain_.key()};
+            events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
+        }
         state_.move_to_dead_letters(number);
         return;
     }

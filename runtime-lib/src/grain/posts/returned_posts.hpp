@@ -6,11 +6,19 @@
 #include <optional>
 #include <set>
 
+#include <janus/store.hpp>
+
 #include "grain/posts/post_state.hpp"
 #include "grain/posts/post_timing.hpp"
 #include "message/owned_envelope.hpp"
 
 namespace janus::detail {
+
+struct DeadPostEvent;
+
+/// Describes a dead letter for the dashboard. Any thread may call it.
+DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, PostNumber number,
+                                 StoredPost const& post);
 
 class ReturnedPosts {
 public:
