@@ -36,6 +36,21 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
   janus_compile_as_one(groups src/group)
   janus_compile_as_one(queries src/query)
 endif()
+# The dashboard is not on the path of any message. One unit compiles fastest.
+janus_compile_as_one(admin src/admin)
+# The dashboard's files are embedded, so that a program serves them without any download.
+set(dashboard "${CMAKE_CURRENT_SOURCE_DIR}/dashboard")
+set(embedded_dashboard "${CMAKE_CURRENT_BINARY_DIR}/dashboard_files.cpp")
+set(embed_dashboard "${PROJECT_SOURCE_DIR}/cmake/EmbedDashboard.cmake")
+file(GLOB_RECURSE dashboard_files CONFIGURE_DEPENDS "${dashboard}/*")
+add_custom_command(
+  OUTPUT "${embedded_dashboard}"
+  COMMAND ${CMAKE_COMMAND} "-DFOLDER=${dashboard}" "-DOUTPUT=${embedded_dashboard}"
+          -P "${embed_dashboard}"
+  DEPENDS ${dashboard_files} "${embed_dashboard}"
+  COMMENT "Embedding the dashboard"
+  VERBATIM)
+target_sources(janus_runtime PRIVATE "${embedded_dashboard}")
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.
 set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/message/debugger.cpp")

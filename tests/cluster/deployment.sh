@@ -29,7 +29,7 @@ POD_IP=127.0.0.9 join_node b shop --listen '[::]:0' \
     $(sed -n "s|/etc/shop/tls|secret|; $here; /args:/,/ports:/s|^ *- ||p" "$manifest")
 has_said b '^{"time":[0-9]*,"level":"info","message":".* is up at 127.0.0.9:[0-9]*"}$' ||
     give_up "no JSON, or not the pod's address"
-admin=127.0.0.1:$(sed -n 's|.*http://0.0.0.0:\([0-9]*\).*|\1|p' b.log)
+admin=127.0.0.1:$(sed -n 's|.*metrics are at http://0.0.0.0:\([0-9]*\).*|\1|p' b.log)
 export no_proxy='*'
 for path in $(grep -o 'path: /[a-z]*' "$manifest" | cut -c7-); do
     await prints ok curl -fs "$admin$path"
@@ -67,7 +67,7 @@ end_node b 0
 kill -STOP "${process[a]}"
 start_node d shop --tls tls --serve --admin 127.0.0.1:0
 await has_said d "health and metrics are at"
-admin=$(grep -o 'http://[0-9.:]*' d.log)
+admin=$(grep -o -m 1 'http://[0-9.:]*' d.log)
 expect ok curl -fs "$admin/livez"
 expect "503 Service Unavailable" curl -sI "$admin/readyz"
 end_node d KILL

@@ -177,7 +177,7 @@ grain: values codec json calendar seams observe memory scheduler message actor t
 query: values seams scheduler message actor task store grain
 transport: platform seams
 membership: values codec seams message task store peer
-placement: values seams message actor task grain peer membership
+placement: values seams observe message actor task grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
 session: values seams message actor task store grain peer membership placement
@@ -189,6 +189,8 @@ sim: values seams scheduler message actor store grain supervision peer membershi
 sim: codec wire session
 node: values seams observe scheduler message actor grain supervision peer transport
 node: platform membership placement rebalancing group session http wire query
+admin: values platform codec seams observe message actor encoding json store schema grain
+admin: supervision transport http peer membership rebalancing group node
 remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 

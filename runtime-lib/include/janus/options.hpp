@@ -64,8 +64,11 @@ struct Options {
     Duration shutdown = seconds(5);
     /// Whether to collect the per-actor counters that `ActorSystem::tree` shows.
     bool observe = false;
-    /// The `host:port` that serves /livez, /readyz and /metrics. If it is empty, there is none.
+    /// The `host:port` that serves the dashboard, /livez, /readyz and /metrics, or empty for none.
     std::string admin;
+    /// The secret that unlocks the details and the actions of the dashboard. If it is empty, a node
+    /// whose `admin` is a loopback address logs a random one, and any other node stays locked.
+    std::string admin_token;
     /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
     /// If one is invalid, `http_listen` fails. See docs/guides/proxies.md.
     List<String> trusted_proxies;

@@ -14,7 +14,7 @@
 #include "grain/shutdown.hpp"
 #include "group/groups.hpp"
 #include "message/node_network.hpp"
-#include "node/admin_server.hpp"
+#include "node/admin.hpp"
 #include "node/cluster_member.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
@@ -102,6 +102,7 @@ Node::~Node()
         // The abandoned threads may still use these objects, so they are leaked on purpose.
         static_cast<void>(grains_.release());
         static_cast<void>(runtime_.release());
+        static_cast<void>(admin_.release());
         static_cast<void>(cluster_.release());
         static_cast<void>(groups_.release());
         static_cast<void>(names_.release());
@@ -132,15 +133,13 @@ ClusterMember& Node::join(Clock& clock)
 
 void Node::open_admin_port()
 {
-    if (options_.admin.empty() || runtime_->executor() != nullptr) {
+    if ((options_.admin.empty() && !cluster_) || runtime_->executor() != nullptr) {
         return;
     }
-    admin_ = std::make_unique<AdminServer>(options_.admin, *runtime_, [this]() -> std::string {
-        if (cluster_) {
-            return cluster_->readiness_problem();
-        }
-        return runtime_->is_ending() || runtime_->is_stopping() ? "stopping" : "";
-    });
+    admin_ = make_admin(options_, *grains_, cluster_.get());
+    if (!options_.admin.empty()) {
+        admin_->open_port();
+    }
 }
 
 void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseconds)
@@ -287,7 +286,9 @@ void Node::stop()
     if (cluster_) {
         cluster_->disconnect();
     }
-    admin_.reset();
+    if (admin_) {
+        admin_->close_port();
+    }
     runtime_->stop_threads();
     finish_backtraces();
     grains_->close();

@@ -14,7 +14,7 @@
 
 namespace janus::detail {
 
-class AdminServer;
+class Admin;
 class ClusterMember;
 class Groups;
 class Interrupts;
@@ -34,7 +34,8 @@ public:
     ClusterMember& join(Clock& clock);
     void end_on_signals();
     /// Opens the port of `--admin`, if the options name one and this is not a simulation. `join`
-    /// calls it for a member of a cluster. Throws ClusterError.
+    /// calls it, after which a member also reports to the dashboards of others. Throws
+    /// ClusterError.
     void open_admin_port();
     void stop();
     // Returns whether `stop` had to discard changes or messages, or could not leave the cluster.
@@ -65,10 +66,10 @@ private:
     std::unique_ptr<NameRegistry> names_;
     std::unique_ptr<Groups> groups_;
     std::unique_ptr<ClusterMember> cluster_; // null without --cluster
+    std::unique_ptr<Admin> admin_; // null without --admin and --cluster, and in a simulation
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;
-    std::unique_ptr<AdminServer> admin_; // null without --admin
     bool stopped_ = false;
     bool has_lost_work_ = false;
 };

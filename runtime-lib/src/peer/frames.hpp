@@ -47,7 +47,8 @@ enum class FrameKind : std::uint8_t {
     start_actor, // this kind and the next two are in actor_frames.hpp
     child_command,
     actor_report,
-    session, // see session/session_frame.hpp
+    session,    // see session/session_frame.hpp
+    inspection, // see admin/inspection_frame.hpp
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

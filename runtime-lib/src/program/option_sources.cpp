@@ -261,7 +261,9 @@ std::string OptionSources::printed_line(CLI::Option const& option) const
     std::string const fallback = default_of(option);
     bool omits_password = false;
     std::string setting = fmt::format("# {} is not set", key);
-    if (option.count() != 0) {
+    if (option.count() != 0 && option.get_type_name() == "SECRET") {
+        setting = fmt::format("# {} is set, but not shown", key);
+    } else if (option.count() != 0) {
         setting = fmt::format("{} = {}", key, toml_value(option, omits_password));
     } else if (!fallback.empty()) {
         ConfigType const type = config_type_of(option);

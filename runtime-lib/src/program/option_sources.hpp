@@ -25,7 +25,7 @@ std::string config_line(std::string_view setting, std::string_view comment);
 
 /// The declaration of an option decides its type in janus.toml: a flag is a boolean, an option that
 /// takes a vector is a list, the type name COUNT is an integer, TIME is a duration, and any other
-/// option is a string.
+/// option is a string. --print-config leaves out a value with the type name SECRET.
 class OptionSources {
 public:
     /// Manages the options that `app` has now, and adds --config and --print-config.

@@ -1,6 +1,7 @@
 #include <janus/options.hpp>
 
 #include <algorithm>
+#include <cctype>
 #include <cstdlib>
 #include <iostream>
 #include <map>
@@ -62,6 +63,22 @@ void add_address(CLI::App& app, char const* name, std::string& target, char cons
     });
 }
 
+// The token must fit into a header and the fragment of a URL as it is (`token68` of RFC 9110).
+std::string admin_token_problem(std::string const& token)
+{
+    constexpr std::size_t min_length = 16; // too many possibilities to try them over a network
+    bool const is_token68 = std::ranges::all_of(token, [](unsigned char letter) {
+        return std::isalnum(letter) != 0 ||
+               std::string_view("-._~+/=").find(static_cast<char>(letter)) !=
+                   std::string_view::npos;
+    });
+    return is_token68 && token.size() >= min_length
+               ? std::string()
+               : fmt::format("needs at least {} letters, digits or characters of -._~+/=; "
+                             "`uuidgen` makes a good token",
+                             min_length);
+}
+
 void describe(CLI::App& app, Options& options)
 {
     app.set_version_flag("--version", fmt::format("{} (Janus {})", options.program, version));
@@ -95,7 +112,11 @@ void describe(CLI::App& app, Options& options)
                  "replace a worker after this time without progress");
     add_duration(app, "--shutdown", options.shutdown, "how long an actor may take to stop");
     add_address(app, "--admin", options.admin,
-                "serve /livez, /readyz and /metrics on this address");
+                "serve the dashboard, /livez, /readyz and /metrics here");
+    app.add_option("--admin-token", options.admin_token,
+                   "unlocks state and actions in the dashboard")
+        ->type_name("SECRET")
+        ->check(admin_token_problem);
     app.footer("Options end at the first other argument or at '--'; what follows belongs to the\n"
                "program. Each option has an environment form, such as JANUS_LOG_LEVEL, and\n"
                "a key in janus.toml, such as log_level.");

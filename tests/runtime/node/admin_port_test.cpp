@@ -67,7 +67,7 @@ TEST_CASE("the admin port responds while the only worker is blocked", "[node][ad
         });
     });
     is_blocked.wait(false);
-    for (char const* const path : {"/livez", "/readyz", "/metrics"}) {
+    for (char const* const path : {"/livez", "/readyz", "/metrics", "/", "/api/cluster"}) {
         CHECK(node.request("GET", path).status == 200);
     }
     is_blocked = false;

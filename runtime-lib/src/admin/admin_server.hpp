@@ -1,26 +1,22 @@
 #pragma once
-// The port of `--admin`: `/livez`, `/readyz` and `/metrics`.
+// The port of `--admin`: `/livez`, `/readyz`, `/metrics` and the dashboard.
 
-#include <functional>
 #include <memory>
-#include <string>
+
+#include <janus/options.hpp>
 
 namespace janus::detail {
 
-class Runtime;
+class Inspector;
 
 /// An ordinary HTTP server on a private node with one worker (decision 99). It therefore responds
 /// while the observed node's workers are stuck or its actors are stopping, and it does not keep
 /// that node from becoming idle. Construct and destroy it on a thread that belongs to neither node.
 class AdminServer {
 public:
-    /// Returns why the node should get no requests, or an empty string if the node is ready. It is
-    /// called on the admin server's worker.
-    using Readiness = std::function<std::string()>;
-
-    /// Enables the metrics of `observed`, listens on `host:port` and logs the URL.
+    /// Enables the metrics of the inspector's node, listens on `options.admin` and logs the URLs.
     /// Throws ClusterError if the address cannot be used.
-    AdminServer(std::string const& address, Runtime& observed, Readiness readiness);
+    AdminServer(Options const& options, Inspector& inspector);
     /// Closes the port and its connections without waiting for the clients.
     ~AdminServer();
 

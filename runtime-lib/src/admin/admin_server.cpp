@@ -1,13 +1,16 @@
-#include "node/admin_server.hpp"
+#include "admin/admin_server.hpp"
 
 #include <optional>
 
 #include <fmt/format.h>
 
 #include <janus/detail/node/run_on.hpp>
+#include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
+#include "admin/dashboard.hpp"
 #include "message/debugger.hpp"
+#include "node/cluster_member.hpp"
 #include "node/metrics_scrape.hpp"
 #include "node/node.hpp"
 #include "transport/tcp_net.hpp"
@@ -18,7 +21,8 @@ namespace {
 
 constexpr char const* admin_methods = "GET, HEAD, OPTIONS";
 
-// The clients are a few probes and scrapers. They must not use up the program's memory or files.
+// The clients are a few probes, scrapers and browsers. They must not use up the program's memory or
+// files.
 constexpr std::int64_t max_admin_connections = 64;
 constexpr HttpLimits admin_limits{.max_body = 8 * 1024};
 
@@ -64,6 +68,15 @@ private:
     Duration waiting_since_;
 };
 
+// Returns why the node should get no requests, or an empty string if the node is ready.
+std::string readiness_problem_of(ObservedNode const& node)
+{
+    if (node.member != nullptr) {
+        return node.member->readiness_problem();
+    }
+    return node.runtime.is_ending() || node.runtime.is_stopping() ? "stopping" : "";
+}
+
 Options admin_node_options()
 {
     Options options;
@@ -77,16 +90,25 @@ Options admin_node_options()
 
 class AdminServer::Endpoint {
 public:
-    Endpoint(Runtime& observed, Readiness readiness)
-        : observed_(observed), readiness_(std::move(readiness)), liveness_(observed),
-          node_(admin_node_options(), Seams{.log = &observed.log()})
+    explicit Endpoint(Inspector& inspector)
+        : inspector_(inspector), observed_(inspector.node().runtime), liveness_(observed_),
+          node_(admin_node_options(), Seams{.log = &observed_.log()})
     {
         hide_from_debugger(node_.runtime());
     }
 
-    // Returns the port.
-    Result<std::int64_t, NetError> listen(std::string const& host, std::int64_t port)
+    std::string random_token()
     {
+        constexpr std::int64_t token_bytes = 16;
+        return run_on(node_.runtime(), [&] { return hex_encode(crypto_random(token_bytes)); })
+            .to_std();
+    }
+
+    // Returns the port.
+    Result<std::int64_t, NetError> listen(std::string const& host, std::int64_t port,
+                                          std::string const& program, std::string const& token)
+    {
+        dashboard_.emplace(inspector_, program, token);
         Result<HttpServer, NetError> const server = run_on(node_.runtime(), [&] {
             return http_listen(port, host,
                                {.limits = admin_limits, .max_connections = max_admin_connections});
@@ -107,13 +129,22 @@ private:
         static_cast<void>(co_await serving);
     }
 
-    Task<Result<HttpResponse, Error>> handle(HttpRequest request) { co_return respond(request); }
+    Task<Result<HttpResponse, Error>> handle(HttpRequest request)
+    {
+        if (!request.path.starts_with("/api/")) {
+            co_return respond(request);
+        }
+        auto calling = dashboard_->call_api(std::move(request));
+        HttpResponse response = co_await calling;
+        co_return response;
+    }
 
     HttpResponse respond(HttpRequest const& request)
     {
         std::optional<HttpResponse> response = resource_for(request);
         if (!response) {
-            return plain_response(404, "this port serves only /livez, /readyz and /metrics");
+            return plain_response(
+                404, "this port serves the dashboard at /, /livez, /readyz and /metrics");
         }
         if (request.method == "GET" || request.method == "HEAD") {
             return *response;
@@ -121,7 +152,7 @@ private:
         // OPTIONS keeps the status of GET, because it is the default method of HAProxy's checks.
         HttpResponse const other = request.method == "OPTIONS"
                                        ? HttpResponse{response->status, {}, {}}
-                                       : plain_response(405, "this port is read-only");
+                                       : plain_response(405, "this path is read-only");
         return other.with_header("allow", admin_methods);
     }
 
@@ -134,7 +165,7 @@ private:
             return http_response(200, page.body, page.content_type).with_header("vary", "accept");
         }
         if (path == "/readyz") {
-            return health_response(readiness_());
+            return health_response(readiness_problem_of(inspector_.node()));
         }
         if (path == "/livez") {
             return health_response(liveness_.run());
@@ -142,18 +173,21 @@ private:
         if (path == "*") { // the server as a whole, which only OPTIONS can ask about
             return HttpResponse();
         }
-        return std::nullopt;
+        return Dashboard::file_at(path.view());
     }
 
+    Inspector& inspector_;
     Runtime& observed_;
-    Readiness const readiness_;
     LivenessCheck liveness_;
+    std::optional<Dashboard> dashboard_; // from `listen` on
     Node node_; // last, so that its worker has stopped before the other members are destroyed
 };
 
-AdminServer::AdminServer(std::string const& address, Runtime& observed, Readiness readiness)
-    : endpoint_(std::make_unique<Endpoint>(observed, std::move(readiness)))
+AdminServer::AdminServer(Options const& options, Inspector& inspector)
+    : endpoint_(std::make_unique<Endpoint>(inspector))
 {
+    std::string const& address = options.admin;
+    Runtime& observed = inspector.node().runtime;
     std::vector<std::string_view> grain_types;
     for (GrainType const* const type : program_grain_types()) {
         grain_types.push_back(type->name);
@@ -167,7 +201,10 @@ AdminServer::AdminServer(std::string const& address, Runtime& observed, Readines
                                        address));
     }
     std::string const host = given_host.empty() ? "0.0.0.0" : given_host;
-    Result<std::int64_t, NetError> const port = endpoint_->listen(host, std::stoi(given_port));
+    bool const makes_token = options.admin_token.empty() && is_loopback_host(host);
+    std::string const token = makes_token ? endpoint_->random_token() : options.admin_token;
+    Result<std::int64_t, NetError> const port =
+        endpoint_->listen(host, std::stoi(given_port), options.program, token);
     if (port.is_error()) {
         throw ClusterError(
             which(port.error()) == NetError::Case::AddressInUse
@@ -176,8 +213,14 @@ AdminServer::AdminServer(std::string const& address, Runtime& observed, Readines
                               address)
                 : fmt::format("--admin: {}", port.error().message().view()));
     }
-    observed.log().write(LogLevel::info, fmt::format("admin: health and metrics are at http://{}",
-                                                     joined_address(host, std::to_string(*port))));
+    std::string const url = "http://" + joined_address(host, std::to_string(*port));
+    observed.log().write(LogLevel::info, fmt::format("admin: health and metrics are at {}", url));
+    observed.log().write(LogLevel::info,
+                         fmt::format("dashboard: open {}/{}", url,
+                                     makes_token ? "#token=" + token
+                                     : token.empty()
+                                         ? " (only counts, because --admin-token is not set)"
+                                         : ""));
 }
 
 AdminServer::~AdminServer() = default;

@@ -1,0 +1,96 @@
+// The first page: the totals of the cluster, its nodes, and its grain types.
+import { h } from "../dom.js";
+import * as format from "../format.js";
+import { chart } from "../chart.js";
+import { sum } from "../cluster.js";
+import { act } from "../dialogs.js";
+import { ago, badge, card, meter, nodeColour, nodeName, table } from "../parts.js";
+import { busiestGrains, longMailboxes } from "./grains.js";
+
+function figure(cluster, title, value, unit, lines, formatValue) {
+  return h("section", { class: "card figure" },
+    h("h2", null, title),
+    h("p", { class: "value" }, value, h("small", null, unit)),
+    chart(title, cluster.history, lines, formatValue));
+}
+
+function figures(cluster) {
+  const now = cluster.history.at(-1);
+  const byNode = (field) => cluster.nodes.map(({ name }) =>
+    ({ label: name, colour: nodeColour(name), value: (point) => point.nodes.get(name)?.[field] }));
+  const total = (label, colour, field) => ({ label, colour, value: (point) => point[field] });
+  const cores = now.calls === undefined ? null : sum(cluster.nodes, (node) => node.now?.cores);
+  return h("div", { class: "figures", key: "figures" },
+    figure(cluster, "Calls", format.rate(now.calls), "per second", byNode("calls"), (value) => format.short(value >= 10 ? Math.round(value) : value)),
+    figure(cluster, "Errors", format.rate(now.errors), "per second",
+      [total("crashed calls", "bad", "errors")], (value) => format.short(value && Number(value.toPrecision(2)))),
+    figure(cluster, "Latency", format.latency(now.p99), "99th percentile",
+      [total("p99", "accent", "p99"), total("median", "muted", "median")], format.latency),
+    figure(cluster, "CPU", format.percent(cores), "of one core", byNode("cores"), format.percent));
+}
+
+export function statusOf(node) {
+  if (!node.isLive) return node.status === "dead" ? ["bad", "dead"] : ["plain", node.status];
+  if (node.status === "joining") return ["warning", "joining"];
+  if (!node.report) return ["bad", "not responding"];
+  return [node.status === "active" ? "good" : "warning", node.status];
+}
+
+const drain = ({ name }) => act("drain", { node: name }, {
+  title: `Drain node ${name}?`,
+  text: "The node migrates its grains to the other nodes, leaves the cluster, and ends its process.",
+  verb: "Drain",
+  isDangerous: true,
+}, `Node ${name} is draining.`);
+
+function nodes(cluster) {
+  const { response } = cluster;
+  const mayDrain = (node) => response.has_token && response.cluster !== null && node.status === "active";
+  const load = ({ now, report }) => now ? meter(now.cores / report.workers, format.percent(now.cores)) : "–";
+  const uptime = (node) => node.isLive ? format.span(node.report?.uptime_ms) : ["ended ", ago(cluster, node.ended_at_ms)];
+  return card("Nodes", `This page is served by ${response.served_by || "a node that is joining"}.`,
+    table(cluster.nodes, (node) => node.id, [
+      { title: "Node", cell: (node) => [nodeName(node.name), h("small", { class: "minor" }, node.zone, " ", node.address)] },
+      { title: "Status", cell: (node) => badge(...statusOf(node)) },
+      { title: "CPU", class: "number minor", cell: load },
+      { title: "Memory", class: "number minor", cell: (node) => format.bytes(node.report?.memory_bytes || null) },
+      { title: "Grains", class: "number", cell: (node) => format.count(node.grains) },
+      { title: "Calls/s", class: "number", cell: (node) => format.rate(node.now?.calls) },
+      { title: "Uptime", class: "number minor", cell: uptime },
+      { title: h("span", { class: "unseen" }, "Actions"), class: "number", cell: (node) => mayDrain(node) &&
+        h("button", { "aria-label": `Drain ${node.name}`, onclick: () => drain(node) }, "Drain") },
+    ], "This node has not joined its cluster yet."));
+}
+
+function grainTypes(cluster) {
+  const types = cluster.types.toSorted((one, other) => one.name.localeCompare(other.name));
+  const mostCalls = Math.max(...types.map((type) => type.calls ?? 0));
+  const errors = (type) => type.errors > 0
+    ? h("span", { class: "bad" }, format.rate(type.errors), h("small", { class: "minor" }, format.percent(type.errors / type.calls)))
+    : format.rate(type.errors);
+  return card("Grain types", "The last 10 seconds. Latency is the time in the handler.",
+    table(types, (type) => type.name, [
+      { title: "Type", cell: (type) => h("span", { class: "name", title: type.name }, format.withoutModule(type.name)) },
+      { title: "Active", class: "number", cell: (type) => format.count(type.active) },
+      { title: "Calls/s", class: "number", cell: (type) => meter(type.calls / mostCalls, format.rate(type.calls)) },
+      { title: "Errors/s", class: "number", cell: errors },
+      { title: "Median", class: "number minor", cell: (type) => format.latency(type.median) },
+      { title: "p99", class: "number", cell: (type) => format.latency(type.p99) },
+    ], "This program has no grains."));
+}
+
+function outages(cluster) {
+  const problem = (node) => node.isLive
+    ? `Node ${node.name} is not responding. Its numbers are missing from this page.`
+    : [`Node ${node.name} was declared dead `, ago(cluster, node.ended_at_ms), ". Its grains continue on the other nodes."];
+  return cluster.nodes.filter((node) => statusOf(node)[0] === "bad").slice(0, 3)
+    .map((node) => h("p", { class: "banner", key: node.id }, problem(node)));
+}
+
+export const overview = (cluster) => [
+  outages(cluster),
+  figures(cluster),
+  nodes(cluster),
+  grainTypes(cluster),
+  cluster.response.has_token && h("div", { class: "pair" }, busiestGrains(cluster, 5), longMailboxes(cluster, 5)),
+];

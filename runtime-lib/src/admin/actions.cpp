@@ -1,0 +1,137 @@
+#include "admin/actions.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/actor_ref.hpp>
+#include <janus/cluster.hpp>
+#include <janus/detail/node/run_on.hpp>
+
+#include "admin/api_error.hpp"
+#include "admin/grain_json.hpp"
+#include "grain/posts/dead_letter_command.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration action_timeout = seconds(10);
+
+// The name of the error with which an action has failed, or an empty string.
+using ActionOutcome = Pending<std::string>;
+
+NodeId member_named(ObservedNode const& node, std::string const& name)
+{
+    if (node.member == nullptr) {
+        throw ApiError(ApiError::conflict, "this program runs without --cluster");
+    }
+    auto const view = node.membership();
+    Member const* const found = view->named(name);
+    if (found == nullptr) {
+        throw ApiError(ApiError::not_found, fmt::format("there is no node '{}'", name));
+    }
+    return found->id;
+}
+
+Address address_for_action(ObservedNode const& node, StoreKey const& grain)
+{
+    if (node.runtime.is_stopping()) {
+        throw ApiError(ApiError::unavailable, "this node is stopping; use another one");
+    }
+    return node.grains.find(*find_grain_type(node.grains, grain.type), grain.key);
+}
+
+// These two run as actors of the observed node, because only those can call its grains.
+Behaviour run_migration(Address grain, String node, ActionOutcome outcome)
+{
+    auto migrating = migrate(grain, node);
+    Result<void, Error> const result = co_await migrating;
+    outcome.add(result.is_ok() ? "" : result.error().name().to_std());
+}
+
+Behaviour run_repair(Address sender, DeadLetterCommand command, ActionOutcome outcome)
+{
+    ActorRef<DeadLetterCommand> const grain(sender);
+    auto asking = grain.ask(std::move(command), action_timeout);
+    Result<bool> const found = co_await asking;
+    outcome.add(found.is_error() ? found.error().name().to_std() : *found ? "" : "not_found");
+}
+
+Task<std::string> await_outcome(ActionOutcome outcome)
+{
+    auto waiting = outcome.wait(action_timeout);
+    std::vector<std::string> const errors = co_await waiting;
+    if (errors.empty()) {
+        throw ApiError(ApiError::unavailable,
+                       "the grain has not replied in time; the action may still take effect");
+    }
+    co_return errors.front();
+}
+
+} // namespace
+
+Task<> drain_member(Inspector& inspector, std::string node)
+{
+    std::vector<NodeId> const target(1, member_named(inspector.node(), node));
+    Pending<NodeReply> const asked = inspector.ask(target, {.step = InspectionFrame::drain});
+    auto waiting = asked.wait(action_timeout);
+    std::vector<NodeReply> const replies = co_await waiting;
+    if (replies.empty()) {
+        throw ApiError(ApiError::unavailable,
+                       fmt::format("node '{}' has not replied, but may still drain; if it is dead, "
+                                   "see `janusc cluster evict`",
+                                   node));
+    }
+}
+
+Task<> migrate_to_member(Inspector& inspector, StoreKey grain, std::string node)
+{
+    ObservedNode const& here = inspector.node();
+    member_named(here, node);
+    ActionOutcome const outcome;
+    start_function(here.runtime,
+                   run_migration(address_for_action(here, grain), String(node), outcome), true);
+    auto waiting = await_outcome(outcome);
+    std::string const error = co_await waiting;
+    if (error == "not_capable") {
+        throw ApiError(ApiError::conflict,
+                       fmt::format("node '{}' cannot host this type of grain", node));
+    }
+    if (!error.empty()) {
+        throw ApiError(ApiError::conflict,
+                       fmt::format("the grain was not migrated, because it is busy, or because "
+                                   "node '{}' is joining or draining",
+                                   node));
+    }
+}
+
+Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t number, Repair repair)
+{
+    ObservedNode const& here = inspector.node();
+    ActionOutcome const outcome;
+    if (find_grain_type(here.grains, sender.type)->persist != Persist::turn) {
+        throw ApiError(ApiError::not_found, "grains of this type cannot have dead letters");
+    }
+    start_function(here.runtime,
+                   run_repair(address_for_action(here, sender),
+                              {.number = number, .retries = repair == Repair::retry}, outcome),
+                   true);
+    auto waiting = await_outcome(outcome);
+    std::string const error = co_await waiting;
+    if (!error.empty() && error != "not_found") {
+        throw ApiError(ApiError::unavailable,
+                       fmt::format("the sender has failed with {}; try again", error));
+    }
+    // The sender may have been on any node when the post became a dead letter.
+    inspector.ask(here.live_members(), {.step = InspectionFrame::forget_dead_letter,
+                                        .grain_type = String(sender.type),
+                                        .grain_key = Bytes(std::string_view(sender.key)),
+                                        .post = number});
+    if (!error.empty()) {
+        throw ApiError(ApiError::not_found,
+                       fmt::format("the grain has no dead letter {}; it may have been retried or "
+                                   "dropped already",
+                                   number));
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,16 @@
+#pragma once
+// The files of runtime-lib/dashboard, which cmake/EmbedDashboard.cmake compiles into the library.
+
+#include <span>
+#include <string_view>
+
+namespace janus::detail {
+
+struct DashboardFile {
+    std::string_view path; ///< Relative to the folder, such as `uplot/uPlot.min.css`.
+    std::string_view content;
+};
+
+std::span<DashboardFile const> dashboard_files();
+
+} // namespace janus::detail

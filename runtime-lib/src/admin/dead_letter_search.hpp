@@ -1,0 +1,36 @@
+#pragma once
+// DeadLetterSearch looks for dead letters in the rows of the grains that post. The store has no
+// index of them, so an operator starts the search, and each request continues it for a short time.
+// Only the handlers of the admin port use it.
+
+#include <map>
+
+#include <janus/http.hpp>
+#include <janus/store.hpp>
+
+#include "schema/schema.hpp"
+
+namespace janus::detail {
+
+class GrainHost;
+
+class DeadLetterSearch {
+public:
+    explicit DeadLetterSearch(GrainHost& host) : host_(host) {}
+
+    /// Yields the response to `GET /api/dead-letters`. `cursor` is 0 for a new search. Throws
+    /// ApiError and StoreError.
+    Task<schema::json::value> search(std::int64_t cursor);
+
+private:
+    // Returns the first key from `from` on whose type posts, or nothing if there is none.
+    std::optional<StoreKey> skip_to_sender(StoreKey const& from) const;
+    std::int64_t remember(StoreKey next);
+
+    GrainHost& host_;
+    // The positions stay on this node, because a key may be secret.
+    std::map<std::int64_t, StoreKey> cursors_;
+    std::int64_t last_cursor_ = 0;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,27 @@
+#pragma once
+// Describes grains and their dead letters in the JSON of the dashboard's API. Secret fields and
+// secret keys are masked. Any thread may call these functions.
+
+#include "grain/grain_host.hpp"
+#include "grain/posts/stored_posts.hpp"
+#include "observe/recent_events.hpp"
+#include "schema/schema.hpp"
+
+namespace janus::detail {
+
+/// Returns the type with this stored name, or null.
+GrainType const* find_grain_type(GrainHost const& host, std::string_view name);
+/// Returns the schema that the program has for the type. A grain that stores nothing has none.
+schema::Schema schema_in_program(GrainType const& type);
+
+/// Returns the grain's `name` and `type`, and the `id` by which the API finds it. A key that is
+/// secret or very long has no id.
+schema::json::object grain_json(GrainHost const& host, StoreKey const& grain);
+schema::json::object grain_json(GrainHost& host, std::uint32_t generation);
+
+schema::json::object dead_letter_json(GrainHost const& host, DeadPostEvent const& post);
+/// Returns the first of the dead letters in `posts`.
+schema::json::array dead_letters_json(GrainHost const& host, StoreKey const& sender,
+                                      StoredPosts const& posts);
+
+} // namespace janus::detail

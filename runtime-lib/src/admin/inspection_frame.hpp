@@ -1,0 +1,37 @@
+#pragma once
+// The frame with which the dashboard of one node asks another node. Every request gets one reply.
+
+#include "peer/frames.hpp"
+
+namespace janus::detail {
+
+struct InspectionFrame {
+    static constexpr FrameKind kind = FrameKind::inspection;
+    enum Step : std::uint8_t {
+        reply = 1,
+        report_counts,     // see NodeReporter
+        report_everything, // also has the turns sampled for a few seconds
+        show_grain,        // the reply is `null` unless the grain is active on the node
+        drain,
+        forget_dead_letter // removes a repaired post from the node's recent events
+    };
+
+    std::uint8_t step = 0;
+    std::uint64_t request = 0; // the number that the asking node has assigned
+    String grain_type = {};
+    Bytes grain_key = {};
+    std::int64_t post = 0;
+    String json = {}; // in a reply
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("step", step);
+        archive& boost::serialization::make_nvp("request", request);
+        archive& boost::serialization::make_nvp("grain_type", grain_type);
+        archive& boost::serialization::make_nvp("grain_key", grain_key);
+        archive& boost::serialization::make_nvp("post", post);
+        archive& boost::serialization::make_nvp("json", json);
+    }
+};
+
+} // namespace janus::detail

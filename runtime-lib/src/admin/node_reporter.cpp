@@ -1,0 +1,188 @@
+#include "admin/node_reporter.hpp"
+
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_traits.hpp>
+
+#include "admin/grain_json.hpp"
+#include "admin/tree_json.hpp"
+#include "group/group_survey.hpp"
+#include "group/groups.hpp"
+#include "node/cluster_member.hpp"
+#include "observe/metric_values.hpp"
+#include "platform/platform.hpp"
+#include "seams/cpu_time.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+namespace json = schema::json;
+
+double with_four_decimals(double value)
+{
+    return std::round(value * 1e4) / 1e4;
+}
+
+// Returns the numbers of each grain type, by the type's name.
+json::object counts_by_type(ObservedNode const& node)
+{
+    Metrics& metrics = node.runtime.metrics;
+    std::map<std::string, json::object> types;
+    for (SeriesValues const& series : metrics.grain_turns.values().series) {
+        char const* const field = series.labels.at(1) == "ok" ? "handled" : "crashed";
+        types[series.labels.at(0)][field] = std::llround(series.value);
+    }
+    for (SeriesValues const& series : metrics.grain_turn_duration.values().series) {
+        json::array& buckets = types[series.labels.at(0)]["latency_counts"].emplace_array();
+        for (double const count : series.buckets) {
+            buckets.push_back(std::llround(count));
+        }
+    }
+    if (metrics.grains.is_enabled()) {
+        for (SeriesValues const& series : metrics.grains.values().series) {
+            types[series.labels.at(0)]["active"] = std::llround(series.value);
+        }
+    } else {
+        for (auto const& [type, count] : node.member->placement().hosted.counts()) {
+            types[std::string(type)]["active"] = count;
+        }
+    }
+    return {types.begin(), types.end()};
+}
+
+json::object groups_json(Groups& groups)
+{
+    constexpr std::size_t max_name_bytes = 200;
+    GroupOverview const overview = groups.survey();
+    json::array largest;
+    for (GroupHome::Summary const& group : overview.largest) {
+        std::string_view const full_name = group.group.view(); // the type, a line break, the name
+        std::size_t const line_break = full_name.find('\n');
+        largest.push_back({{"type", shown_name(full_name.substr(0, line_break))},
+                           {"name", full_name.substr(line_break + 1, max_name_bytes)},
+                           {"members", group.members},
+                           {"nodes", group.nodes},
+                           {"published", group.published}});
+    }
+    return {{"count", overview.count}, {"largest", std::move(largest)}};
+}
+
+// `describe` returns the fields of one event.
+template <class Event, class Describe>
+json::array events_json(RecentList<Event>& events, Describe describe)
+{
+    json::array all;
+    for (auto const& entry : events.entries()) {
+        json::object described = describe(entry.event);
+        described["at_ms"] = entry.wall_time.millis();
+        described["count"] = entry.count;
+        all.push_back(std::move(described));
+    }
+    return all;
+}
+
+} // namespace
+
+// A member without `--admin` records no metrics until a dashboard first asks for them.
+void NodeReporter::enable_turn_metrics()
+{
+    std::vector<std::string_view> names;
+    for (GrainType const* const type : node_.grains.types()) {
+        names.push_back(type->name);
+    }
+    LockGuard const guard(lock_);
+    node_.runtime.metrics.grain_turns.enable(names);
+    node_.runtime.metrics.grain_turn_duration.enable(names);
+}
+
+json::object NodeReporter::counts()
+{
+    Runtime& runtime = node_.runtime;
+    enable_turn_metrics();
+    return {{"uptime_ms", runtime.elapsed_milliseconds()},
+            {"cpu_ms", process_cpu_time().millis()},
+            {"workers", runtime.workers().size()},
+            {"memory_bytes", platform::resident_bytes().value_or(0)},
+            {"latency_bounds_seconds",
+             json::value_from(runtime.metrics.grain_turn_duration.values().bounds)},
+            {"types", counts_by_type(node_)}};
+}
+
+json::object NodeReporter::everything()
+{
+    json::object details;
+    add_actors(details);
+    add_events(details);
+    details["supervisors"] = supervisors_json(node_.runtime);
+    details["groups"] = groups_json(*node_.runtime.groups);
+    json::object report = counts();
+    report["details"] = std::move(details);
+    return report;
+}
+
+void NodeReporter::add_actors(json::object& details)
+{
+    LockGuard const guard(lock_);
+    survey_.update();
+    Duration const known_until = last_migration_at_;
+    for (auto const& [migration, wall_time, count] : events_.migrations.entries()) {
+        if (wall_time > known_until && migration.outcome == "migrated") {
+            survey_.note_migration(migration.grain, migration.target);
+            last_migration_at_ = std::max(last_migration_at_, wall_time);
+        }
+    }
+    json::array busiest;
+    for (ActorSurvey::BusyGrain const& grain : survey_.busiest_grains()) {
+        busiest.push_back({{"grain", grain_json(node_.grains, grain.generation)},
+                           {"messages_per_second", with_four_decimals(grain.messages_per_second)},
+                           {"cores", with_four_decimals(grain.cores)}});
+    }
+    json::array mailboxes;
+    for (ActorSurvey::LongMailbox const& mailbox : survey_.long_mailboxes()) {
+        Address const actor = mailbox.address;
+        json::object described{{"messages", messages_of(mailbox.level)},
+                               {"bytes", std::uint64_t{weight_of(mailbox.level)} * weight_unit}};
+        if (actor.is_grain()) {
+            described["grain"] = grain_json(node_.grains, actor.generation);
+        } else {
+            described["actor"] =
+                fmt::format("{} <{}>", shown_name(mailbox.kind->name), actor.number);
+        }
+        mailboxes.push_back(std::move(described));
+    }
+    details["busiest_grains"] = std::move(busiest);
+    details["long_mailboxes"] = std::move(mailboxes);
+}
+
+void NodeReporter::add_events(json::object& details)
+{
+    details["crashes"] = events_json(events_.crashes, [this](CrashEvent const& crash) {
+        json::object described{{"actor", crash.actor},
+                               {"handling", crash.handling},
+                               {"place", crash.place},
+                               {"text", crash.text}};
+        if (crash.grain != 0) {
+            described["grain"] = grain_json(node_.grains, crash.grain);
+        }
+        return described;
+    });
+    details["migrations"] = events_json(events_.migrations, [this](MigrationEvent const& move) {
+        return json::object{{"grain", grain_json(node_.grains, move.grain)},
+                            {"to", node_.name_of(move.target)},
+                            {"reason", move.reason},
+                            {"outcome", move.outcome},
+                            {"held_back_us", move.frozen.nanoseconds() / 1'000}};
+    });
+    details["dead_letters"] = events_json(events_.dead_posts, [this](DeadPostEvent const& post) {
+        return dead_letter_json(node_.grains, post);
+    });
+    details["dropped_messages"] =
+        events_json(events_.dropped_messages, [](DroppedMessageEvent const& dropped) {
+            return json::object{{"text", dropped.text}};
+        });
+}
+
+} // namespace janus::detail
