@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# demo.sh SHOP: starts three nodes of the shop and types commands into them. `./dev demo cluster`
-# runs this script.
+# demo.sh SHOP [--stay]: starts three nodes of the shop and types commands into them. With --stay,
+# the last node keeps running and takes your commands. `./dev demo cluster` runs this script.
 set -euo pipefail
 shop=$(realpath "$1")
 work=$(mktemp -d)
@@ -23,9 +23,10 @@ show_screen() { # NODE
 }
 
 start() { # NODE
-    echo "    \$ shop --cluster shop --store shop.db --node $1"
+    echo "    \$ shop --cluster shop --store shop.db --node $1 --admin 127.0.0.1:0"
     mkfifo "$1.in" "$1.out"
-    "$shop" --cluster shop --store shop.db --node "$1" <"$1.in" >"$1.out" 2>"$1.log" &
+    "$shop" --cluster shop --store shop.db --node "$1" --admin 127.0.0.1:0 \
+        <"$1.in" >"$1.out" 2>"$1.log" &
     exec {into}>"$1.in" {from}<"$1.out"
     process[$1]=$! keyboard[$1]=$into screen[$1]=$from
     show_screen "$1"
@@ -39,6 +40,8 @@ on() { # NODE WORD...
 
 echo "One program, started three times. The nodes find each other through one SQLite file."
 start a && start b && start c
+dashboard=$(sed -n 's/.*dashboard: open //p' a.log)
+tell "The dashboard of the cluster is at $dashboard"
 tell "A cart is a grain. It lives on exactly one node, and every node can call it."
 on a add ann apples && on b add ann pears && on c add bob bread && on a add eve eggs
 tell "Grains can migrate while in use. Here are the (nodes) with their [carts]:"
@@ -54,3 +57,12 @@ echo "    \$ kill ${process[c]}"
 kill "${process[c]}" && wait "${process[c]}"
 on a show
 tell "The program is examples/shop/main.jan. For many machines, see docs/guides/cluster.md."
+if [[ ${2:-} != --stay ]]; then
+    echo "For the dashboard, run \`./dev demo cluster --stay\` or \`./dev demo dashboard\`."
+    exit
+fi
+tell "Node a keeps running, with its dashboard at $dashboard"
+echo "Type commands such as \`add ann plums\`. Ctrl-D ends the demo."
+while read -r command; do
+    on a "$command"
+done

@@ -4,5 +4,6 @@
 set -euo pipefail
 shown=$(bash "$(dirname "$0")/../../examples/shop/demo.sh" "$1")
 echo "$shown"
-[[ $shown != *failed* && $shown == *"(b) [ann: apples, pears]"* &&
+[[ $shown != *failed* && $shown == *"is at http://127.0.0.1:"*"/#token="* &&
+    $shown == *"(b) [ann: apples, pears]"* &&
     $shown == *"(a) [ann: apples, pears] [bob: bread] [eve: eggs]"* ]]
