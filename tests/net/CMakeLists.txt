@@ -26,7 +26,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"
   COMMAND janusc test --sim --seeds 20 --faults hangup "${here}/hangup_test.jan")
 set_tests_properties("${JANUS_TEST_PREFIX}net/hangup" PROPERTIES
   PASS_REGULAR_EXPRESSION "it has ended with 1006")
-foreach(name websocket second_client http_clients tls browser proxies admin marked_fields)
+foreach(name websocket second_client http_clients tls browser proxies admin dashboard
+    marked_fields)
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name}"
     COMMAND bash "${here}/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()

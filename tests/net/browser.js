@@ -1,43 +1,8 @@
-// The two examples in windows of Chromium, which is driven over its DevTools pipe.
+// The two examples in windows of Chromium.
 const fs = require("node:fs");
 const net = require("node:net");
-const { spawn } = require("node:child_process");
-const { assert, needs, once, start, started, tests } = require("./programs");
-
-needs("chromium");
-const browser = spawn("chromium", ["--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--remote-debugging-pipe", "--user-data-dir=profile"],
-  { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"], detached: true });
-// Chromium's helper processes would otherwise write to the profile while it is being removed.
-process.on("exit", () => { try { process.kill(-browser.pid, "SIGKILL"); } catch { /* All of them have ended. */ } });
-started.push(Object.assign(browser, { said: "" }));
-const waiting = [null];
-let unread = "";
-browser.stdio[4].setEncoding("utf8").on("data", (text) => {
-  const messages = (unread + text).split("\0");
-  unread = messages.pop();
-  messages.map(JSON.parse).forEach(({ id, result }) => waiting[id]?.(result));
-});
-const call = (method, params, sessionId) => new Promise((done) =>
-  browser.stdio[3].write(JSON.stringify({ id: waiting.push(done) - 1, method, params, sessionId }) + "\0"));
-
-async function open(port, query = "") {
-  const { targetId } = await call("Target.createTarget", { url: `http://127.0.0.1:${port}/${query}`, newWindow: true });
-  const { sessionId } = await call("Target.attachToTarget", { targetId, flatten: true });
-  const window = {
-    async until(expression) { while ((await call("Runtime.evaluate", { expression }, sessionId))?.result.value !== true); },
-    value: async (expression) => (await call("Runtime.evaluate", { expression }, sessionId)).result.value,
-    shows: (id, text) => window.until(`${id}.innerText.includes(${JSON.stringify(text)})`),
-    press: (key, text) => call("Input.dispatchKeyEvent", { type: "keyDown", key, text }, sessionId),
-    async enter(text) {
-      await window.until("document.activeElement.tagName === 'INPUT'");
-      await call("Input.insertText", { text }, sessionId);
-      await window.press("Enter", "\r");
-    },
-    close: () => call("Target.closeTarget", { targetId }),
-  };
-  await window.until("document.title !== '' && document.readyState === 'complete'");
-  return window;
-}
+const { assert, once, start, tests } = require("./programs");
+const { open, quit } = require("./chromium");
 
 const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: `${__dirname}/../../examples/${name}` });
 
@@ -197,7 +162,6 @@ tests({
     await play(nodes[0], nodes[1]);
     for (const node of nodes) await node.end();
     assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash/);
-    call("Browser.close");
-    await once(browser, "exit");
+    await quit();
   },
 });
