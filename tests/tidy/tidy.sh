@@ -201,7 +201,7 @@ json: json json_decode
 encoding: encoding
 calendar: calendar
 seams: seams
-observe: log
+observe: log metrics
 message: actor_ref mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
