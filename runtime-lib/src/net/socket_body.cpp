@@ -82,7 +82,7 @@ public:
         cell.kind.store(&socket_kind, std::memory_order_relaxed);
         connection_->set_reader(&cell);
         network_.add_socket(address_of(cell));
-        cell.runtime->metrics.sockets.add(1);
+        network_.runtime.metrics.sockets.add(1);
     }
     ~SocketBody() override
     {
@@ -92,7 +92,7 @@ public:
         connection_->set_reader(nullptr);
         outbox_->detach();
         network_.remove_socket(address_of(cell()));
-        cell().runtime->metrics.sockets.add(-1);
+        network_.runtime.metrics.sockets.add(-1);
     }
 
     // `owner` is the null address if the accept function has failed.

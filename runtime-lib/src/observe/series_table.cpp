@@ -34,9 +34,6 @@ MetricSeries& SeriesTable::series(LabelValues labels)
     if (MetricSeries* const found = find(labels)) [[likely]] {
         return *found;
     }
-    if (was_full) {
-        return overflow_series("too many different label values");
-    }
     for (std::string_view const value : labels) {
         if (value.size() > max_label_bytes) {
             return overflow_series("a label value that is too long");
@@ -45,22 +42,22 @@ MetricSeries& SeriesTable::series(LabelValues labels)
             return overflow_series("a label value that is not UTF-8");
         }
     }
-    return add_series(labels);
+    MetricSeries* const added = was_full ? nullptr : add_series(labels, max_series);
+    return added != nullptr ? *added : overflow_series("too many different label values");
 }
 
-// Threads that add at the same moment can exceed `max_series` by one series each.
-MetricSeries& SeriesTable::add_series(LabelValues labels)
+MetricSeries* SeriesTable::add_series(LabelValues labels, std::size_t limit)
 {
     LockGuard const guard(lock_);
-    if (MetricSeries* const found = find(labels)) {
-        return *found;
+    if (MetricSeries* const found = find(labels); found != nullptr || entries_.size() >= limit) {
+        return found;
     }
     std::atomic<Entry const*>& chain = chains_[chain_of(labels)];
     entries_.push_back({std::make_shared<MetricSeries>(shape_.type, labels, shape_.bounds),
                         chain.load(std::memory_order_relaxed)});
     chain.store(&entries_.back(), std::memory_order_release);
     is_full_.store(entries_.size() >= max_series, std::memory_order_release);
-    return *entries_.back().series;
+    return entries_.back().series.get();
 }
 
 MetricSeries& SeriesTable::overflow_series(std::string_view reason)
@@ -69,7 +66,7 @@ MetricSeries& SeriesTable::overflow_series(std::string_view reason)
         return *known;
     }
     std::vector<std::string_view> const labels(shape_.label_names.size(), overflow_value);
-    MetricSeries& added = add_series(labels);
+    MetricSeries& added = *add_series(labels, max_series + 1);
     if (overflow_.exchange(&added, std::memory_order_acq_rel) == nullptr && warn_ != nullptr) {
         warn_(fmt::format("metrics: {} has got {}, so such updates are recorded with the value "
                           "\"{}\" in every label; a metric holds {} series, with values of up to "

@@ -51,7 +51,8 @@ private:
     static constexpr std::size_t chain_count = 256; // a full table has four entries in each chain
 
     static std::size_t chain_of(LabelValues labels) noexcept;
-    MetricSeries& add_series(LabelValues labels);
+    // Returns null if the series is new and the table already has `limit` of them.
+    MetricSeries* add_series(LabelValues labels, std::size_t limit);
     MetricSeries& overflow_series(std::string_view reason);
 
     MetricShape const shape_;
