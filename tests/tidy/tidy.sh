@@ -161,9 +161,10 @@ platform: values
 codec: values
 seams: values platform
 observe: values seams
+spans: values seams observe
 memory: values platform seams
 scheduler: values platform seams memory
-message: values platform seams observe memory scheduler
+message: values platform seams observe spans memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 encoding: values scheduler message
@@ -173,6 +174,7 @@ wire: values seams codec memory scheduler message actor
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
+grain: spans
 query: values seams scheduler message actor task store grain
 transport: platform seams
 membership: values codec seams message task store peer
@@ -184,10 +186,13 @@ supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
 http: values json encoding seams actor task transport net
+http: spans message
+otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire session
 node: values seams observe scheduler message actor grain supervision peer transport
 node: platform membership placement rebalancing group session http wire query
+node: otlp
 remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 

@@ -59,7 +59,11 @@ Metrics::Metrics()
                            "Sessions of which only this node has a copy."),
       sessions_lost(registry_, "janus_sessions_lost_total",
                     "Sessions that had to start from their defaults before they had expired.",
-                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}})
+                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}}),
+      spans_exported(registry_, "janus_spans_exported_total",
+                     "Spans that the receiver of traces has accepted."),
+      spans_dropped(registry_, "janus_spans_dropped_total", "Sampled spans that were lost.",
+                    {MetricLabel{"reason", {"queue_full", "unavailable", "rejected"}}})
 {}
 
 void Metrics::enable(std::span<std::string_view const> grain_types)

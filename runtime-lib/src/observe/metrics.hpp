@@ -45,6 +45,9 @@ public:
     GaugeMetric<1> sessions; ///< by role
     GaugeMetric<0> sessions_single_copy;
     CounterMetric<1> sessions_lost; ///< by reason
+
+    CounterMetric<0> spans_exported;
+    CounterMetric<1> spans_dropped; ///< by reason
 };
 
 } // namespace janus::detail
