@@ -189,6 +189,9 @@ private:
             detail::warn_of_second_reply(&target);
             return false;
         }
+        if constexpr (std::is_same_v<std::remove_cvref_t<U>, AskError>) {
+            detail::note_failure(target, value);
+        }
         target.result.emplace(std::forward<U>(value));
         detail::publish_reply(target);
         return true;

@@ -25,6 +25,7 @@
 #include "message/overflow.hpp"
 #include "message/receiving.hpp"
 #include "message/remote_actors.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -80,6 +81,7 @@ void release_request(std::uintptr_t request) noexcept
     if (request == 0) {
         return;
     }
+    abort_turn_span(request, "Cancelled");
     if (is_acknowledged(request)) {
         drop_sender(*request_slot(request));
     } else {
@@ -381,6 +383,7 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
 {
     FailureText const described = describe_failure(failure);
     report_crash(cell, described);
+    abort_turn_span(cell.request, described.error.name());
     if (cell.body != nullptr && !described.refused) {
         try {
             cell.body->on_crash(described.error);

@@ -14,6 +14,7 @@
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -147,7 +148,8 @@ bool has_activating_message(Cell& cell)
 void drop_all_sends(GrainContext const& grain, AskError const& error)
 {
     drop_messages_if(grain.cell(), &grain.cell().queue, error, [&](Envelope& message) {
-        bool const is_send = message.slot == 0 || is_admitted_mark(*request_slot(message.slot));
+        bool const is_send =
+            is_plain_send(message) || is_admitted_mark(*request_slot(message.slot));
         if (is_send) {
             log_dead_letter(grain, name_of_message(message), error);
         }

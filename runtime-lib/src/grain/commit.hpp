@@ -12,6 +12,8 @@
 #include <janus/store.hpp>
 #include <janus/values/ask_error.hpp>
 
+#include "spans/span.hpp"
+
 namespace janus::detail {
 
 struct ReplicaWrite;
@@ -43,6 +45,8 @@ struct Commit {
     bool continues_turn = false;
     /// The number (see `Cell::handled`) of the one-way message that caused the commit, or 0.
     std::uint8_t send = 0;
+    /// One span for each sampled turn whose changes the commit holds.
+    std::vector<Span> spans = {};
 };
 
 } // namespace janus::detail

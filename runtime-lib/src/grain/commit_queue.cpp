@@ -42,6 +42,16 @@ void merge_commit(Commit& earlier, Commit later)
     }
     earlier.continues_turn = earlier.continues_turn || later.continues_turn;
     earlier.send = earlier.send != 0 ? earlier.send : later.send;
+    for (Span& span : later.spans) {
+        earlier.spans.push_back(std::move(span));
+    }
+}
+
+void fail_spans(Commit& commit, AskError const& error)
+{
+    for (Span& span : std::exchange(commit.spans, {})) {
+        span.fail(error.name());
+    }
 }
 
 } // namespace
@@ -51,7 +61,7 @@ void CommitQueue::add(Commit commit, EffectBuffer& effects)
     {
         LockGuard const guard(lock_);
         if (state() == State::failed) {
-            return;
+            return fail_spans(commit, failure_->error);
         }
         if (state() == State::open) {
             if (next_ == nullptr) {
@@ -225,6 +235,7 @@ void CommitQueue::finish()
 {
     Cell& cell = grain_.cell();
     Runtime& runtime = grain_.runtime();
+    in_flight_.spans.clear();
     std::unique_ptr<Waiting> next;
     for (EffectBuffer stored;; stored.release()) {
         LockGuard const guard(lock_);
@@ -254,6 +265,7 @@ void CommitQueue::fail(Failure failure)
     if (auto const name_of = grain_.type().kind->message_name; in_flight_.send != 0) {
         log_dead_letter(grain_, name_of(in_flight_.send), failure.error);
     }
+    fail_spans(in_flight_, failure.error);
     failure_ = std::make_unique<Failure>(std::move(failure));
     {
         LockGuard const guard(lock_);
@@ -261,6 +273,7 @@ void CommitQueue::fail(Failure failure)
     }
     effects_.drop(failure_->error);
     if (next_ != nullptr) {
+        fail_spans(next_->commit, failure_->error);
         // The later turns have reached no destination.
         next_->effects.drop(next_->commit.continues_turn
                                 ? failure_->error

@@ -9,8 +9,10 @@
 #include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_reminders.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
+#include "spans/span_recorder.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
@@ -41,6 +43,7 @@ void Committer::end_message(Moment moment)
     if (grain_.type().persist != Persist::never || state_.session != nullptr) {
         commit(moment, take_due_save());
     }
+    effects_.ended_turn.reset();
     state_.is_untouched = false;
     is_save_requested_ = false;
     handling_ = Handling::nothing;
@@ -144,6 +147,9 @@ bool Committer::commit(Moment moment, bool includes_changes)
     if (commit.row) {
         complete_row_write(*commit.row);
     }
+    if (grain_.runtime().spans != nullptr) {
+        begin_span(commit);
+    }
     commit.continues_turn = has_committed_mid_turn_;
     if (handling_ == Handling::send) {
         commit.send = grain_.cell().handled.load(std::memory_order_relaxed);
@@ -162,6 +168,23 @@ bool Committer::commit(Moment moment, bool includes_changes)
     }
     queue_->add(std::move(commit), effects_);
     return true;
+}
+
+// The span lasts until the commit has reached all its destinations, so it includes the wait for an
+// earlier commit and all retries.
+void Committer::begin_span(Commit& commit) const
+{
+    std::optional<SpanContext> context = latest_span();
+    if (!context || !context->is_sampled()) {
+        return;
+    }
+    Span span = grain_.runtime().spans->begin(*context, SpanKind::internal);
+    span.set_name("commit " + std::string(shown_name(grain_.type().name)));
+    span.set("janus.grain", grain_.text());
+    if (commit.row) {
+        span.set("janus.commit.size", std::ssize(commit.row->bytes));
+    }
+    commit.spans.push_back(std::move(span));
 }
 
 void Committer::complete_row_write(StoreWrite& write)

@@ -55,6 +55,7 @@ private:
 
     bool take_due_save();
     bool commit(Moment moment, bool includes_changes);
+    void begin_span(Commit& commit) const;
     void complete_row_write(StoreWrite& write);
 
     GrainContext const& grain_;

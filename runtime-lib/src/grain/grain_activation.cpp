@@ -16,6 +16,7 @@
 #include "grain/posts/grain_posts.hpp"
 #include "grain/posts/post_alarm.hpp"
 #include "message/call_chain.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 
@@ -170,6 +171,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get());
     RequestShare(first_request(cell())).give_to(cell());
     cell().body = type().make_body(cell(), *this, key());
+    begin_activation_span(cell());
     cell().phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = effects();
     runtime().metrics.grains.add(1, type().name);

@@ -53,6 +53,7 @@ public:
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
     bool try_intercept(Cell& cell, Envelope& request) override;
+    std::string name_of_request(Envelope& keyed_call) override;
     // Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
     /// Wakes every grain's cell, ends the hibernating grains without a hook, and empties the

@@ -16,6 +16,7 @@
 #include "grain/state_restoring.hpp"
 #include "message/admitted_mark.hpp"
 #include "message/node_directory.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/turn_sample.hpp"
 
@@ -149,6 +150,7 @@ void Incarnation::bind_own_messages()
     Cell& cell = grain_.cell();
     committer_.effects().for_each_message_to(address_of(cell), [&](Envelope& message) {
         remove_admitted_mark(message); // the message does not leave this node
+        remove_trace_mark(message);
         if (message.slot == 0) {
             bind_message_to_incarnation(cell, message);
         }

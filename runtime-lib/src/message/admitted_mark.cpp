@@ -2,6 +2,8 @@
 
 #include "message/runtime.hpp"
 
+#include "message/request_trace.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -14,6 +16,7 @@ constexpr ReplyOperations admitted_operations{[](ReplySlot&, AskError) {},
 void add_admitted_mark(Envelope& envelope)
 {
     auto* const mark = new ReplySlot(admitted_operations);
+    mark->trace = remove_trace_mark(envelope);
     mark->deadline = TimerWheel::never;
     mark->state.store(ReplySlot::answered, std::memory_order_relaxed);
     envelope.slot = reinterpret_cast<std::uintptr_t>(mark);

@@ -10,6 +10,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
+#include "message/request_trace.hpp"
 #include "message/signal.hpp"
 
 namespace janus::detail {
@@ -50,7 +51,7 @@ String cycle_text(ReplySlot const& request, Address to)
     for (ReplySlot const* link = &request; link != nullptr; link = link->parent) {
         if (link->waiter != nullptr) {
             text.insert(0, actor_text(*link->waiter) + " -> ");
-        } else if (!link->operations->is_request) {
+        } else if (!link->operations->is_request && !is_trace_mark(*link)) {
             text.insert(0, "an actor on another node -> ");
         }
         if (was_made_by(*link, to)) {

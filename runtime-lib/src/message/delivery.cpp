@@ -17,6 +17,7 @@
 #include "message/node_directory.hpp"
 #include "message/overflow.hpp"
 #include "message/remote_actors.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "platform/prefetch.hpp"
@@ -136,7 +137,7 @@ Delivery deliver_there(Address to, Envelope* envelope, Limit limit) noexcept
 Delivery predict_strict_remote(Address to, Envelope const& envelope) noexcept
 {
     RemoteActors& remote = *to.cell->runtime->remote_actors;
-    if (envelope.slot == 0) {
+    if (is_plain_send(envelope)) {
         return remote.predict_try_send(to);
     }
     return remote.is_queue_full(to) ? Delivery::full : Delivery::delivered;
@@ -195,14 +196,14 @@ bool are_few(Level level) noexcept
 
 enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, delivered_to_parked };
 
-// The fast path of every send, for a living receiver with capacity and a sender whose effects are
-// not held back. The caller must schedule a parked receiver. It does so last, as a tail call, so
-// that this path needs no stack frame. `request` is null for a one-way message.
+// The fast path of every send, for a living receiver with capacity and a sender that neither traces
+// nor holds its effects back. The caller must schedule a parked receiver. It does so last, as a
+// tail call, so that this path needs no stack frame. `request` is null for a one-way message.
 [[gnu::always_inline]] inline FastPath deliver_fast(Address to, Envelope* envelope,
                                                     ReplySlot const* request = nullptr) noexcept
 {
-    if (this_thread().effects != nullptr || to.cell == nullptr ||
-        (envelope->slot & interleaves) != 0) [[unlikely]] {
+    if (holds_or_traces(this_thread()) || to.cell == nullptr || (envelope->slot & interleaves) != 0)
+        [[unlikely]] {
         return FastPath::not_taken;
     }
     Cell& cell = *to.cell;
@@ -331,6 +332,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 
 [[gnu::noinline]] bool post_in_loop_slow(Address to, Envelope* envelope, Address& full) noexcept
 {
+    trace_send(*envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
     bool const ends = ends_loop(sender, full);
@@ -349,6 +351,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 
 [[gnu::noinline]] void post_from_turn_slow(Address to, Envelope* envelope) noexcept
 {
+    trace_send(*envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     if (awaited.cell != nullptr) {
         pause_before_next_message(awaited);
@@ -411,6 +414,7 @@ void post_from_turn(Address to, Envelope* envelope) noexcept
 
 Delivery post_if_capacity(Address to, Envelope* envelope) noexcept
 {
+    trace_send(*envelope);
     if (to.is_grain() && to.cell->runtime->remote_actors != nullptr) {
         return post_to_grain_if_capacity(to, envelope);
     }
@@ -442,6 +446,10 @@ void forward_message(Cell& cell, Address to) noexcept
 
 void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
 {
+    // A request that has come from another node has no waiter here.
+    if (this_thread().spans != nullptr && slot.waiter != nullptr) [[unlikely]] {
+        begin_ask_span(*slot.waiter->runtime, *envelope, slot);
+    }
     Cell const* const cell = to.cell;
     if (cell != nullptr && cell->phase.load(std::memory_order_relaxed) == Phase::down)
         [[unlikely]] {

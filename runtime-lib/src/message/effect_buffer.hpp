@@ -11,6 +11,8 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 
+#include "observe/span_context.hpp"
+
 namespace janus::detail {
 
 class RecentReceivers;
@@ -52,6 +54,8 @@ public:
 
     // Records the receivers of one-way messages. It is null unless the sender may migrate.
     RecentReceivers* receivers = nullptr;
+    /// The span of a sampled turn, from the end of its handler until the grain starts its commit.
+    std::unique_ptr<SpanContext> ended_turn;
 
 private:
     struct Effect {

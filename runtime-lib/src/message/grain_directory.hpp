@@ -84,6 +84,8 @@ public:
     // Moves the content out of a request that `is_for_runtime`, if the cell has an active grain.
     // Returns false if the request must stay in the mailbox. Call it in the cell's turn.
     virtual bool try_intercept(Cell& cell, Envelope& request) = 0;
+    /// Returns the name of the message that a call with a key carries, such as `Bank.Deposit`.
+    virtual std::string name_of_request(Envelope& keyed_call) = 0;
 
 protected:
     ~GrainDirectory() = default;

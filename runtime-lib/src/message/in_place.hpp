@@ -33,7 +33,7 @@ inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope)
     std::uintptr_t const slot = envelope->slot;
     if (envelope->next != before ||
         (slot != 0 && ((slot & interleaves) != 0 || request_slot(slot)->is_abandoned() ||
-                       request_slot(slot)->is_probe)) ||
+                       request_slot(slot)->is_probe || request_slot(slot)->trace != nullptr)) ||
         (before != nullptr && before->slot != is_spent) ||
         cell.messages_left.load(std::memory_order_relaxed) == 0 ||
         envelope->generation != cell.generation.load(std::memory_order_relaxed) ||

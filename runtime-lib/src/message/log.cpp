@@ -57,7 +57,7 @@ void write(LogLevel level, std::string_view message, Fields fields)
         line += '=';
         append_value(line, field.text.view());
     }
-    output().error(line + '\n');
+    output().error(line + detail::span_fields() + '\n');
 }
 
 void set_level(LogLevel lowest)

@@ -18,6 +18,7 @@
 #include "message/marker.hpp"
 #include "message/observer.hpp"
 #include "message/overflow.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "platform/prefetch.hpp"
 #include "scheduler/this_thread.hpp"
@@ -263,6 +264,9 @@ Envelope* take_envelope(Cell& cell) noexcept
     }
     if (envelope->slot != 0) [[unlikely]] {
         end_probe_if_any(cell, *envelope);
+        if (request_slot(envelope->slot)->trace != nullptr) [[unlikely]] {
+            begin_turn_span(cell, *envelope);
+        }
         // The cell takes over the envelope's reference to the reply slot.
         cell.request = std::exchange(envelope->slot, 0);
     }
@@ -352,6 +356,9 @@ void complete_message(Cell& cell) noexcept
 {
     std::uintptr_t const request = std::exchange(cell.request, 0);
     ReplySlot* const slot = request_slot(request);
+    if (slot->trace != nullptr) [[unlikely]] {
+        end_turn_span(*slot);
+    }
     if (!is_acknowledged(request)) {
         drop_owner(*slot);
         return;

@@ -15,6 +15,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
 #include "message/remote_actors.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -40,6 +41,9 @@ void publish_reply(ReplySlot& slot) noexcept
 
 void publish_reply_now(ReplySlot& slot) noexcept
 {
+    if (slot.trace != nullptr) [[unlikely]] {
+        end_ask_span(slot);
+    }
     // Read these fields first, because the waiting end may free the slot once the state is stored.
     Cell* const waiter = slot.waiter;
     ReplyListener* const listener = slot.listener;
@@ -105,6 +109,9 @@ void drop_owner(ReplySlot& slot) noexcept
 
 void abandon(ReplySlot& slot) noexcept
 {
+    if (slot.trace != nullptr) {
+        end_abandoned_ask_span(slot);
+    }
     slot.abandoned.store(true, std::memory_order_seq_cst);
     if (Cell* const handler = slot.handler.load(std::memory_order_seq_cst)) {
         is_elsewhere({handler}) ? handler->runtime->remote_actors->request_abandoned(*handler)
@@ -153,6 +160,9 @@ void post_external_request(ReplySlot& slot, Address to, Envelope* envelope, Dura
         return;
     }
     slot.deadline = to.cell->runtime->elapsed_milliseconds() + timeout.millis();
+    if (to.cell->runtime->spans != nullptr) {
+        begin_ask_span(*to.cell->runtime, *envelope, slot);
+    }
     post_request(to, envelope, slot);
 }
 

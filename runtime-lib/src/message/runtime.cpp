@@ -14,6 +14,7 @@
 #include "message/observer.hpp"
 #include "observe/process_output.hpp"
 #include "scheduler/this_thread.hpp"
+#include "spans/span_recorder.hpp"
 
 namespace janus::detail {
 
@@ -33,6 +34,9 @@ Runtime::Runtime(Settings const& settings, ActorLife& life)
       observer_(settings.observe || tracer_ != nullptr ? std::make_unique<Observer>(sim_observer_)
                                                        : nullptr)
 {
+    if (settings.spans != nullptr) {
+        spans = std::make_shared<SpanRecorder>(*settings.spans, clock(), random(), metrics);
+    }
     show_to_debugger(*this);
     if (executor() == nullptr) {
         start_threads(settings);
@@ -42,6 +46,9 @@ Runtime::Runtime(Settings const& settings, ActorLife& life)
 Runtime::~Runtime()
 {
     stop_threads();
+    if (spans != nullptr) {
+        spans->close(); // a `Reply` that outlives the node may still end a span
+    }
     // A destructor may send to another actor, so destroy all actors before returning any cell.
     for (Cell* const cell : cells_) {
         life_.abandon(*cell);
@@ -56,6 +63,7 @@ Runtime::~Runtime()
 
 void Runtime::run_turns(Worker& worker)
 {
+    this_thread().spans = spans.get();
     life_.run_turns(*this, worker);
     if (worker.is_replaced()) {
         share_free_cells(worker, 0);

@@ -40,12 +40,15 @@ class NodeNetwork;
 class Observer;
 class RemoteActors;
 class RootSupervisors;
+class SpanRecorder;
 class TurnSamples;
+struct SpanSettings;
 
 class Runtime final : public Scheduler, public ReplyListener {
 public:
     struct Settings : Scheduler::Settings {
-        bool observe = false; // count what actors do
+        bool observe = false;                // count what actors do
+        SpanSettings const* spans = nullptr; // null turns tracing off
     };
 
     Runtime(Settings const& settings, ActorLife& life);
@@ -133,6 +136,7 @@ public:
     List<String> trusted_proxies; // this field and the next are copied from `Options`
     bool uses_forwarded_header = false;
     Metrics metrics;
+    std::shared_ptr<SpanRecorder> spans; // null unless the node is tracing
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
     std::atomic<TurnSamples*> turn_samples{nullptr};
 

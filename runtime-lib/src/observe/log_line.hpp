@@ -1,5 +1,5 @@
 #pragma once
-// Formats log lines for `--log-format json`. Any thread may call these functions.
+// Formats the parts of log lines. Any thread may call these functions.
 
 #include <string>
 
@@ -8,7 +8,11 @@
 namespace janus::detail {
 
 std::string json_quoted(std::string_view text);
-// Returns a line with its newline. `fields` holds further JSON members, each preceded by a comma.
+/// Returns the fields that name the current span, for the end of a line of plain text. Returns an
+/// empty string if there is no current span.
+std::string span_fields();
+// Returns a line for `--log-format json` with its newline. `fields` holds further JSON members,
+// each preceded by a comma.
 std::string json_log_line(LogLevel level, std::string_view message, std::string_view fields = {});
 
 } // namespace janus::detail

@@ -22,7 +22,8 @@ public:
     {
         try {
             if (level >= lowest_) {
-                output_.error(as_json_ ? json_log_line(level, line) : std::string(line) + '\n');
+                output_.error(as_json_ ? json_log_line(level, line)
+                                       : std::string(line) + span_fields() + '\n');
             }
         } catch (...) { // there is nowhere left to report it
         }

@@ -7,6 +7,7 @@
 
 #include "message/delivery.hpp"
 #include "message/grain_directory.hpp"
+#include "message/request_trace.hpp"
 #include "message/simulation_observer.hpp"
 #include "message/turn_sample.hpp"
 #include "peer/exported_actors.hpp"
@@ -92,7 +93,7 @@ void MessageReceiver::deliver(Envelope* envelope)
 {
     Address const to = last_.to;
     MessageHead const& head = last_.head;
-    ReplySlot* const request = request_slot(envelope->slot);
+    ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
         import_callers(*request, head.callers, context_.references);
     }

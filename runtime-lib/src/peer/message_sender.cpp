@@ -6,6 +6,7 @@
 
 #include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
+#include "message/request_trace.hpp"
 #include "message/simulation_observer.hpp"
 #include "message/turn_sample.hpp"
 #include "peer/remote_chain.hpp"
@@ -85,7 +86,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
     }
     calls_.add(std::move(message.calls));
     List<ActorName> callers;
-    ReplySlot* const request = request_slot(envelope->slot);
+    ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
         watch_for_abandonment(*request);
         callers = export_callers(*request, context_.references);

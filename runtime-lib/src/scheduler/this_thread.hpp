@@ -13,4 +13,11 @@ inline Current& this_thread() noexcept
     return thread_current;
 }
 
+/// Returns whether the turn holds its effects back or its node is tracing, with a single branch.
+inline bool holds_or_traces(Current const& now) noexcept
+{
+    return (reinterpret_cast<std::uintptr_t>(now.effects) |
+            reinterpret_cast<std::uintptr_t>(now.spans)) != 0;
+}
+
 } // namespace janus::detail

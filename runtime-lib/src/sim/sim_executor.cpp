@@ -160,7 +160,9 @@ bool SimExecutor::run_one()
     Address const running = address_of(cell);
     Observer* const own = cell.runtime->observer();
     Observing const observing(own != nullptr ? own : observer_);
+    current().spans = cell.runtime->spans.get();
     run_and_sample(cell, has_whole_turns_ ? TurnLimits() : next_limits());
+    current().spans = nullptr;
     if (after_turn_) {
         after_turn_();
     }

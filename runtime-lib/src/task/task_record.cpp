@@ -12,6 +12,7 @@
 #include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
 #include "message/call_chain.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "task/task_group.hpp"
 #include "values/place_text.hpp"
@@ -47,6 +48,11 @@ public:
         wait_with(*this, spawner);
         deadline = parent != nullptr ? parent->deadline : TimerWheel::never;
         state.store(is_awaited ? open : answered, std::memory_order_relaxed);
+        // A loose task of a starting actor serves all future callers, and not only the first.
+        if (parent != nullptr && parent->trace != nullptr &&
+            (is_awaited || spawner.phase.load(std::memory_order_relaxed) != Phase::starting)) {
+            trace = continue_trace(*parent);
+        }
     }
 
 private:

@@ -6,7 +6,10 @@
 #include <janus/detail/message/mailbox_level.hpp>
 
 #include "message/dead_letter.hpp"
+#include "message/request_trace.hpp"
+#include "scheduler/this_thread.hpp"
 #include "wire/fields.hpp"
+#include "wire/limits.hpp"
 #include "wire/references.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
@@ -63,6 +66,15 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
     }
 }
 
+void read_sender_span(ValueReader& reader, Envelope& envelope)
+{
+    Bytes bytes;
+    reader.read(wire_field::span, bytes);
+    if (std::optional<SpanContext> context = SpanContext::from_bytes(bytes.view())) {
+        set_sender_span(envelope, *std::move(context));
+    }
+}
+
 // Returns an envelope with a default message, or null if computing a default value panics.
 Envelope* make_default(WireMessage const& type)
 {
@@ -93,7 +105,23 @@ EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table)
     if (writer.failed()) {
         return {nullptr, {}, {}, writer.reason()};
     }
-    return {type, writer.take_bytes(), writer.take_calls(), {}};
+    EncodedMessage message{type, writer.take_bytes(), writer.take_calls(), {}};
+    if (envelope.slot != 0) {
+        if (SpanContext const* const sender = sender_span(envelope)) {
+            append_sender_span(message.bytes, *sender);
+        }
+    }
+    return message;
+}
+
+void append_sender_span(std::string& message, SpanContext const& sender)
+{
+    std::string field;
+    append_varint(field, field_tag(wire_field::span) << 3 | static_cast<unsigned>(WireKind::bytes));
+    append_counted(field, sender.to_bytes());
+    if (message.size() + field.size() <= max_message_bytes) {
+        message += field;
+    }
 }
 
 DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
@@ -112,6 +140,9 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
         read_request(reader, *envelope, table);
         if (type.payload.is_for_runtime && envelope->slot == 0) {
             reader.fail("is not a request");
+        }
+        if (this_thread().spans != nullptr) {
+            read_sender_span(reader, *envelope);
         }
         envelope->weight =
             weight_of_bytes(type.payload.offset + type.payload.size + reader.memory());

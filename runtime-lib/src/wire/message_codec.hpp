@@ -18,6 +18,7 @@
 namespace janus::detail {
 
 class ReferenceTable;
+struct SpanContext;
 
 struct EncodedMessage {
     // Null if the message cannot be sent. In that case `reason` explains why, and the caller drops
@@ -33,6 +34,10 @@ struct EncodedMessage {
 // Leaves the envelope unchanged. Drop it once the message has been sent, so that only the other
 // node can reply to its request.
 EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table);
+
+/// Adds the span that sends a message to the message's bytes, unless they would become too many.
+/// `encode_message` does so for a message that is part of a trace.
+void append_sender_span(std::string& message, SpanContext const& sender);
 
 struct DecodedMessage {
     Envelope* envelope = nullptr; // ready to be posted; null if the message was refused

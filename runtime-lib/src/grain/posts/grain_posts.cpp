@@ -12,6 +12,8 @@
 #include "grain/posts/mark_pruning.hpp"
 #include "grain/posts/stored_message.hpp"
 #include "message/receiving.hpp"
+#include "message/request_trace.hpp"
+#include "wire/message_codec.hpp"
 
 namespace janus::detail {
 
@@ -38,8 +40,13 @@ void GrainPosts::add(GrainId const& receiver, Envelope& message)
     if (receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
-    posts_.add({receiver, store_message(message, max_stored_message_bytes)}, type.name,
-               wall_time(grain_));
+    StoredMessage stored = store_message(message, max_stored_message_bytes);
+    if (std::optional<SpanContext> const span = trace_post(message, receiver.type)) {
+        std::string bytes(stored.bytes.view());
+        append_sender_span(bytes, *span);
+        stored.bytes = Bytes(std::string_view(bytes));
+    }
+    posts_.add({receiver, std::move(stored)}, type.name, wall_time(grain_));
 }
 
 void GrainPosts::accept(Envelope& request)

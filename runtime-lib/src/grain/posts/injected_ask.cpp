@@ -6,6 +6,7 @@
 #include "grain/posts/stored_message.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 
@@ -34,7 +35,9 @@ struct ReplyFieldFinder final : PartVisitor {
 InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller)
 {
     Envelope* const envelope = message.release();
+    OwnedTrace trace = caller != nullptr ? continue_trace(*caller) : remove_trace_mark(*envelope);
     open_slot_for(*envelope, caller != nullptr);
+    slot_->trace = std::move(trace);
     wait_with(*slot_, cell);
     if (caller != nullptr) {
         caller->owners.fetch_add(1, std::memory_order_relaxed);

@@ -7,9 +7,11 @@
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/spawn.hpp>
 
+#include "grain/grain_host.hpp"
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/stored_message.hpp"
 #include "message/runtime.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -68,6 +70,12 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
 }
 
 } // namespace
+
+std::string GrainHost::name_of_request(Envelope& keyed_call)
+{
+    JANUS_ASSERT(keyed_call.operations == &payload_operations<KeyedCall>);
+    return text_of_message(static_cast<KeyedCall*>(keyed_call.payload())->message);
+}
 
 Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout)
 {

@@ -4,6 +4,7 @@
 
 #include "grain/posts/grain_ids.hpp"
 #include "grain/posts/stored_message.hpp"
+#include "message/request_trace.hpp"
 
 namespace janus::detail {
 
@@ -52,6 +53,7 @@ void ReturnedPosts::try_to_choose(PostNumber number)
     state_.update(number, std::move(post));
     chosen_ = number;
     message_ = std::move(loaded.envelope);
+    remove_trace_mark(*message_); // a hook has no request that could hold the trace
 }
 
 Behaviour ReturnedPosts::begin_turn(Grain& object)

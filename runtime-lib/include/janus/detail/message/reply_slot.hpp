@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <utility>
 
 #include <janus/detail/memory/memory_pool.hpp>
@@ -26,6 +27,13 @@ public:
 protected:
     ~ReplyListener() = default;
 };
+
+// See message/request_trace.hpp.
+struct RequestTrace;
+struct DeleteTrace {
+    void operator()(RequestTrace* trace) const noexcept;
+};
+using OwnedTrace = std::unique_ptr<RequestTrace, DeleteTrace>;
 
 struct ReplyOperations {
     void (*fail)(ReplySlot& slot, AskError error);
@@ -51,6 +59,7 @@ struct ReplySlot : Pooled {
     std::int64_t deadline = 0;
     ReplySlot* parent = nullptr;         // the request during which this one was made
     std::atomic<Cell*> handler{nullptr}; // the actor that makes nested requests for this one
+    OwnedTrace trace;                    // is set before the slot is shared, if at all
     std::atomic<bool> abandoned{false};
     // True for the slot of an `ask`. Only a sending copy can then create another, so the last copy
     // needs no atomic decrement. That does not hold for `Reply::create`.
@@ -68,6 +77,8 @@ struct ReplySlot : Pooled {
 
 // Returns true for the first caller, which must then store the reply and publish it.
 bool begin_reply(ReplySlot& slot) noexcept;
+// Records in the request's trace that the reply is an error. Call it before publishing the reply.
+void note_failure(ReplySlot& slot, AskError const& error);
 void publish_reply(ReplySlot& slot) noexcept;
 // Publishes at once, even when the turn's effects are held back.
 void publish_reply_now(ReplySlot& slot) noexcept;
@@ -116,6 +127,7 @@ template <class T> struct TypedReplySlot final : ReplySlot {
     static void fail(ReplySlot& slot, AskError error)
     {
         if (begin_reply(slot)) {
+            note_failure(slot, error);
             static_cast<TypedReplySlot&>(slot).result.emplace(std::move(error));
             publish_reply(slot);
         }

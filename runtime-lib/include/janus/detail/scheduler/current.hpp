@@ -13,6 +13,7 @@ namespace janus::detail {
 
 class EffectBuffer;
 class Observer;
+class SpanRecorder;
 class Strand;
 struct Cell;
 struct Worker;
@@ -30,6 +31,8 @@ struct Current {
     Worker* worker = nullptr;
     // Holds the effects of a durable turn until its commit. It is null in all other turns.
     EffectBuffer* effects = nullptr;
+    // Records the spans of the turn's node. It is null unless the node is tracing.
+    SpanRecorder* spans = nullptr;
     // The error for a Reply that is destroyed unused. Null means NoReply.
     AskError const* drop_reason = nullptr;
     // The strand that the turn has entered, if any.
