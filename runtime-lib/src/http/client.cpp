@@ -83,7 +83,8 @@ Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_
                 co_return response;
             }
             ++followed;
-        } catch (NetFailure const&) {
+        } catch (NetFailure const& failure) {
+            exchange.span.fail(failure.error);
             if (!exchange.may_repeat()) {
                 throw;
             }

@@ -28,6 +28,7 @@ ClientExchange::ClientExchange(String method, String const& url, HashMap<String,
     for (auto const& [name, value] : headers) {
         all.set(name.to_ascii_lowercase(), value);
     }
+    span.begin_sending(method_, place, all);
     head_ = (method_ + (place.path.is_empty() ? " /" : " ") + place.path +
              (place.query.is_empty() ? "" : "?") + place.query + " HTTP/1.1\r\n")
                 .to_std();
@@ -106,6 +107,7 @@ Task<HttpResponse> ClientExchange::read_head()
     for (;;) {
         bool const has_head = reader_ && reader_->is_header_done();
         if (has_head && (reader_->message.status >= 200 || reader_->message.status == 101)) {
+            span.set_status(reader_->message.status);
             co_return reader_->message;
         }
         if (has_head || !reader_) { // Skip an interim (1xx) response.

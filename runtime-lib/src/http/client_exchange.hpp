@@ -6,6 +6,7 @@
 
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "http/request_spans.hpp"
 #include "net/network.hpp"
 
 namespace janus::detail {
@@ -27,6 +28,7 @@ public:
     bool may_repeat() const;
     std::shared_ptr<Connection> take_connection() { return std::move(connection_); }
 
+    HttpSpan span;
     Deadline deadline = 0;
     std::int64_t timeout = 0;         // milliseconds for each step of an HttpCall
     std::atomic<bool> is_used{false}; // whether a step of an HttpCall is running

@@ -9,6 +9,7 @@
 #include "actor/failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "http/request_spans.hpp"
 #include "net/socket_body.hpp"
 
 namespace janus::detail {
@@ -96,6 +97,7 @@ public:
 private:
     Task<> exchange()
     {
+        HttpSpan span;
         HttpResponse response;
         bool const had_no_length = std::exchange(has_no_length_, false);
         keeps_alive_ = is_head_ = false;
@@ -106,6 +108,7 @@ private:
             path_ = request.path;
             client_ = request.client;
             owes_response_ = true;
+            span.begin_serving(request, server_.acceptor->is_secure());
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_ok()) {
@@ -134,6 +137,7 @@ private:
             report_handler();
             response = http_response(500, "", "text/plain; charset=utf-8");
         }
+        span.set_status(response.status);
         owes_response_ = false;
         reserve_body_bytes(0);
         if (!write_head(response)) {

@@ -18,6 +18,7 @@ public:
     ~Acceptor() { net_->stop_listening(bound_); }
 
     std::int64_t port() const { return port_; }
+    bool is_secure() const { return certificates_ != nullptr; }
     // Yields the next connection, or null once the acceptor has stopped. Waiting tasks are served
     // in FIFO order.
     Task<std::shared_ptr<Connection>> next();
