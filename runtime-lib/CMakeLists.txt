@@ -26,11 +26,11 @@ set_source_files_properties(${message_path} PROPERTIES UNITY_GROUP message_path)
 # Small object files let the linker omit code that a program does not use. A debug build uses large
 # ones instead, because they compile faster.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
-  janus_compile_as_one(actors src/values src/codec src/seams src/observe src/memory src/scheduler
-    src/message src/actor src/task)
+  janus_compile_as_one(actors src/values src/codec src/seams src/observe src/spans src/memory
+    src/scheduler src/message src/actor src/task)
   janus_compile_as_one(grains src/encoding src/json src/calendar src/store src/grain
     src/supervision src/files)
-  janus_compile_as_one(sockets src/net src/http src/transport)
+  janus_compile_as_one(sockets src/net src/http src/transport src/otlp)
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
     src/session src/node src/remote src/sim)
   janus_compile_as_one(groups src/group)

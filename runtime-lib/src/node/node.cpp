@@ -16,6 +16,7 @@
 #include "message/node_network.hpp"
 #include "node/admin_server.hpp"
 #include "node/cluster_member.hpp"
+#include "node/span_export.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
@@ -43,7 +44,15 @@ std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
     return std::make_unique<OutputLog>(options.log_level, output, options.logs_json);
 }
 
-Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_log)
+std::unique_ptr<OtlpSettings> otlp_settings_for(Node::Tracing tracing, Log& log)
+{
+    std::optional<OtlpSettings> const settings =
+        tracing == Node::Tracing::by_environment ? read_otlp_environment(log) : std::nullopt;
+    return settings ? std::make_unique<OtlpSettings>(*settings) : nullptr;
+}
+
+Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_log,
+                                OtlpSettings const* otlp)
 {
     if (seams.log == nullptr) {
         seams.log = own_log;
@@ -54,6 +63,7 @@ Runtime::Settings settings_from(Options const& options, Seams seams, Log* own_lo
     settings.shutdown_milliseconds = options.shutdown.millis();
     settings.stuck_after_milliseconds = options.stuck_after.millis();
     settings.seams = seams;
+    settings.spans = otlp != nullptr ? &otlp->spans : nullptr;
     return settings;
 }
 
@@ -69,11 +79,12 @@ void notify_network(Runtime& runtime, void (NodeNetwork::*step)())
 
 } // namespace
 
-Node::Node(Options options, Seams seams)
+Node::Node(Options options, Seams seams, Tracing tracing)
     : options_(std::move(options)), net_(seams.net), log_(log_for(options_, seams)),
+      otlp_(otlp_settings_for(tracing, log_ != nullptr ? *log_ : *seams.log)),
       roots_(std::make_unique<RootSupervisors>()), names_(std::make_unique<NameRegistry>()),
-      runtime_(
-          std::make_unique<Runtime>(settings_from(options_, seams, log_.get()), life_of_actors())),
+      runtime_(std::make_unique<Runtime>(settings_from(options_, seams, log_.get(), otlp_.get()),
+                                         life_of_actors())),
       grains_(
           std::make_unique<GrainHost>(*runtime_, seams.stores, options_.store, options_.program))
 {
@@ -140,6 +151,13 @@ void Node::open_admin_port()
         }
         return runtime_->is_ending() || runtime_->is_stopping() ? "stopping" : "";
     });
+}
+
+void Node::export_spans()
+{
+    if (otlp_ != nullptr) {
+        span_export_ = std::make_unique<SpanExport>(*this, *otlp_);
+    }
 }
 
 void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseconds)
@@ -286,6 +304,7 @@ void Node::stop()
     if (cluster_) {
         cluster_->disconnect();
     }
+    span_export_.reset();
     admin_.reset();
     runtime_->stop_threads();
     finish_backtraces();

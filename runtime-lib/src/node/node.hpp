@@ -20,10 +20,15 @@ class Groups;
 class Interrupts;
 class NameRegistry;
 class RootSupervisors;
+class SpanExport;
+struct OtlpSettings;
 
 class Node {
 public:
-    Node(Options options, Seams seams);
+    /// Says whether a node reads the `OTEL_*` variables, which may turn tracing on.
+    enum class Tracing : std::uint8_t { off, by_environment };
+
+    Node(Options options, Seams seams, Tracing tracing = Tracing::off);
     // Calls `stop` first.
     ~Node();
     Node(Node const&) = delete;
@@ -36,6 +41,8 @@ public:
     /// Opens the port of `--admin`, if the options name one and this is not a simulation. `join`
     /// calls it for a member of a cluster. Throws ClusterError.
     void open_admin_port();
+    /// Starts to export spans if the node is tracing. Call it once the node has its name.
+    void export_spans();
     void stop();
     // Returns whether `stop` had to discard changes or messages, or could not leave the cluster.
     bool has_lost_work() const { return has_lost_work_; }
@@ -60,7 +67,8 @@ private:
 
     Options options_;
     Net* const net_;
-    std::unique_ptr<Log> log_; // null if the seams provide a log
+    std::unique_ptr<Log> log_;           // null if the seams provide a log
+    std::unique_ptr<OtlpSettings> otlp_; // null unless the node is tracing
     std::unique_ptr<RootSupervisors> roots_;
     std::unique_ptr<NameRegistry> names_;
     std::unique_ptr<Groups> groups_;
@@ -69,6 +77,7 @@ private:
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;
     std::unique_ptr<AdminServer> admin_; // null without --admin
+    std::unique_ptr<SpanExport> span_export_;
     bool stopped_ = false;
     bool has_lost_work_ = false;
 };

@@ -95,18 +95,24 @@ void throw_cancelled()
 
 } // namespace detail
 
+// A simulation ignores the `OTEL_*` variables, because only its seed may decide what it does.
 ActorSystem::ActorSystem(Options options, Seams seams)
-    : node_(std::make_unique<detail::Node>(std::move(options), seams))
+    : node_(std::make_unique<detail::Node>(std::move(options), seams,
+                                           seams.executor == nullptr
+                                               ? detail::Node::Tracing::by_environment
+                                               : detail::Node::Tracing::off))
 {
     // A simulation starts all its nodes before it waits for any.
     if (!node_->options().cluster.name.empty() && seams.executor == nullptr) {
         node_->join(runtime().clock()).wait_until_joined();
+        node_->export_spans();
         return;
     }
     if (node_->options().ends_on_signals) {
         end_on_signals();
     }
     node_->open_admin_port();
+    node_->export_spans();
     // A simulated node without a cluster starts with an empty store, so it needs the scan only
     // for expiry.
     if (seams.executor == nullptr || detail::has_expiring_types(node_->grains())) {

@@ -1,0 +1,189 @@
+#include "otlp/otlp_exporter.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <zlib.h>
+
+#include <janus/encoding.hpp>
+
+#include "net/waiting.hpp"
+#include "observe/log_line.hpp"
+#include "otlp/otlp_encoding.hpp"
+#include "transport/tcp_net.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The queue fills up during a pause, so even the longest pause is short.
+constexpr Duration min_export_backoff = milliseconds(250);
+constexpr Duration max_export_backoff = seconds(5);
+constexpr Duration export_warning_interval = minutes(1);
+constexpr std::size_t max_quoted_response_bytes = 200;
+
+Duration exporter_time()
+{
+    return milliseconds(current_cell().runtime->elapsed_milliseconds());
+}
+
+std::string gzipped(std::string plain)
+{
+    constexpr int gzip_window_bits = 15 + 16;
+    constexpr int default_memory_level = 8;
+    z_stream stream{};
+    if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window_bits, default_memory_level,
+                     Z_DEFAULT_STRATEGY) != Z_OK) {
+        throw std::bad_alloc();
+    }
+    std::string packed(deflateBound(&stream, plain.size()), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(plain.data());
+    stream.avail_in = static_cast<uInt>(plain.size());
+    stream.next_out = reinterpret_cast<Bytef*>(packed.data());
+    stream.avail_out = static_cast<uInt>(packed.size());
+    deflate(&stream, Z_FINISH);
+    packed.resize(stream.total_out);
+    deflateEnd(&stream);
+    return packed;
+}
+
+// OTLP names the statuses after which a request may be repeated. 500 is not among them.
+bool is_transient(Result<HttpResponse, NetError> const& attempt)
+{
+    return attempt.is_error() || attempt->status == 429 ||
+           (attempt->status >= 502 && attempt->status <= 504);
+}
+
+// The pause is random, so that the nodes of a cluster do not all retry at the same time.
+Duration pause_after(Result<HttpResponse, NetError> const& attempt, Duration backoff)
+{
+    auto const half = static_cast<std::uint64_t>(backoff.millis() / 2);
+    Duration const own = milliseconds(
+        static_cast<std::int64_t>(half + current_cell().runtime->random().next() % (half + 1)));
+    String const requested =
+        attempt.is_ok() ? attempt->header("retry-after").unwrap_or(String()) : String();
+    std::int64_t const requested_seconds = requested.parse_int().unwrap_or(0);
+    return std::max(own, seconds(std::clamp<std::int64_t>(requested_seconds, 0, INT32_MAX)));
+}
+
+std::string quoted_response(std::string_view text)
+{
+    return json_quoted(text.substr(0, max_quoted_response_bytes));
+}
+
+std::string describe_refusal(HttpResponse const& response)
+{
+    std::string_view const hint =
+        response.status == 401 || response.status == 403 ? "check OTEL_EXPORTER_OTLP_HEADERS"
+        : response.status == 415                         ? "check OTEL_EXPORTER_OTLP_PROTOCOL"
+        : response.status < 400 || response.status == 404 || response.status == 405
+            ? "check the URL, whose path is usually /v1/traces without a final slash"
+            : "see the receiver's log";
+    return fmt::format("status {} {}; {}", response.status, quoted_response(response.body), hint);
+}
+
+} // namespace
+
+// Receivers refuse a charset in the content type, and the content encoding `identity`.
+OtlpExporter::OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
+                           Log& log)
+    : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics), log_(log)
+{
+    bool const is_json = settings_.encoding == OtlpEncoding::json;
+    settings_.headers.set("content-type", is_json ? "application/json" : "application/x-protobuf");
+    if (settings_.compresses) {
+        settings_.headers.set("content-encoding", "gzip");
+    }
+    Url const url = url_parse(settings_.url).unwrap_or(Url());
+    shown_url_ =
+        fmt::format("{}://{}{}", url.scheme.view(),
+                    joined_address(url.host.to_std(), std::to_string(url.port)), url.path.view());
+}
+
+Task<> OtlpExporter::run()
+{
+    recorder_.set_listener([&cell = current_cell()] { wake(cell); });
+    while (!recorder_.is_closed() || recorder_.queued() != 0) {
+        WaitUntil filling(deadline_in(settings_.batch_delay.millis()),
+                          [this] { return recorder_.has_full_batch() || recorder_.is_closed(); });
+        co_await filling;
+        std::vector<SpanData> const batch = recorder_.take_batch();
+        if (batch.empty()) {
+            continue;
+        }
+        in_flight_ = batch.size();
+        auto sending = send_with_retries(encode_batch(batch));
+        Attempt const attempt = co_await sending;
+        account_for(attempt, std::ssize(batch));
+        in_flight_ = 0;
+    }
+}
+
+String OtlpExporter::encode_batch(std::vector<SpanData> const& batch) const
+{
+    std::string plain = settings_.encoding == OtlpEncoding::json
+                            ? spans_to_json(settings_.resource, batch)
+                            : spans_to_protobuf(settings_.resource, batch);
+    return settings_.compresses ? gzipped(std::move(plain)) : plain;
+}
+
+// A node that is ending cuts the pause short, and makes one last attempt.
+Task<OtlpExporter::Attempt> OtlpExporter::send_with_retries(String body)
+{
+    Duration const deadline = exporter_time() + settings_.batch_timeout;
+    for (Duration backoff = min_export_backoff;;
+         backoff = std::min(backoff * 2, max_export_backoff)) {
+        HttpClientOptions const options{
+            settings_.headers, std::min(settings_.request_timeout, deadline - exporter_time()),
+            settings_.tls, 0};
+        auto requesting = http_request("POST", settings_.url, body, options);
+        Attempt attempt = co_await requesting;
+        Duration const retry_at = exporter_time() + pause_after(attempt, backoff);
+        if (!is_transient(attempt) || retry_at >= deadline || recorder_.is_closed()) {
+            co_return attempt;
+        }
+        WaitUntil pausing(retry_at.millis(), [this] { return recorder_.is_closed(); });
+        co_await pausing;
+    }
+}
+
+void OtlpExporter::account_for(Attempt const& attempt, std::int64_t span_count)
+{
+    if (attempt.is_error()) {
+        return report_loss("unavailable", span_count,
+                           fmt::format("{}; check that a receiver for OTLP over HTTP listens there",
+                                       attempt.error().message().view()));
+    }
+    if (attempt->status / 100 != 2) {
+        return report_loss(is_transient(attempt) ? "unavailable" : "rejected", span_count,
+                           describe_refusal(*attempt));
+    }
+    // A receiver should respond in the encoding of the request, but some always use JSON.
+    bool const is_json = attempt->header("content-type").unwrap_or(String()).contains("json");
+    PartialSuccess const partial =
+        is_json ? response_from_json(attempt->body) : response_from_protobuf(attempt->body);
+    std::int64_t const rejected = std::clamp<std::int64_t>(partial.rejected_spans, 0, span_count);
+    for (std::int64_t span = rejected; span < span_count; ++span) {
+        metrics_.spans_exported.increment();
+    }
+    if (rejected != 0) {
+        report_loss("rejected", rejected, quoted_response(partial.message));
+    }
+}
+
+void OtlpExporter::report_loss(std::string_view reason, std::int64_t span_count,
+                               std::string_view cause)
+{
+    if (Duration const now = exporter_time();
+        !warned_at_ || now - *warned_at_ >= export_warning_interval) {
+        warned_at_ = now;
+        log_.write(LogLevel::warning,
+                   fmt::format("traces: spans for {} are dropped: {}", shown_url_, cause));
+    }
+    for (std::int64_t span = 0; span < span_count; ++span) {
+        metrics_.spans_dropped.increment(reason);
+    }
+}
+
+} // namespace janus::detail
