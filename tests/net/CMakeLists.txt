@@ -9,6 +9,9 @@ janus_add_sources(net_site SOURCES site.jan PROGRAM)
 add_executable(net_marked_fields)
 janus_own_target(net_marked_fields)
 janus_add_sources(net_marked_fields SOURCES marked_fields.jan PROGRAM)
+add_executable(net_traced)
+janus_own_target(net_traced)
+janus_add_sources(net_traced SOURCES traced.jan PROGRAM)
 
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 foreach(name sockets http)
@@ -26,7 +29,12 @@ add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"
   COMMAND janusc test --sim --seeds 20 --faults hangup "${here}/hangup_test.jan")
 set_tests_properties("${JANUS_TEST_PREFIX}net/hangup" PROPERTIES
   PASS_REGULAR_EXPRESSION "it has ended with 1006")
-foreach(name websocket second_client http_clients tls browser proxies admin marked_fields)
+set(scripts websocket second_client http_clients tls browser proxies admin marked_fields traces
+  trace_export)
+if(JANUS_TEST_ALL)
+  list(APPEND scripts trace_receiver) # downloads a large receiver from conda-forge
+endif()
+foreach(name IN LISTS scripts)
   add_test(NAME "${JANUS_TEST_PREFIX}net/${name}"
     COMMAND bash "${here}/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()
