@@ -10,6 +10,7 @@
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
 #include "http/request_metrics.hpp"
+#include "http/request_spans.hpp"
 #include "net/socket_body.hpp"
 
 namespace janus::detail {
@@ -97,6 +98,7 @@ public:
 private:
     Task<> exchange()
     {
+        HttpSpan span;
         HttpResponse response;
         bool const had_no_length = std::exchange(has_no_length_, false);
         keeps_alive_ = is_head_ = false;
@@ -108,6 +110,7 @@ private:
             client_ = request.client;
             owes_response_ = true;
             request_metrics_.on_request(method_.view());
+            span.begin_serving(request, server_.acceptor->is_secure());
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_ok()) {
@@ -136,6 +139,7 @@ private:
             report_handler();
             response = http_response(500, "", "text/plain; charset=utf-8");
         }
+        span.set_status(response.status);
         owes_response_ = false;
         reserve_body_bytes(0);
         if (!write_head(response)) {
