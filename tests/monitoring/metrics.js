@@ -2,7 +2,7 @@
 const fs = require("node:fs");
 const WebSocket = require("ws");
 const { assert, needs, once, run, tests } = require("../net/programs");
-const { dashboard, eventually, queries, rules, startService } = require("./service");
+const { dashboard, eventually, queries, rules, startService, traced, traceId } = require("./service");
 
 needs("curl", "promtool");
 let service;
@@ -101,6 +101,17 @@ tests({
     assert.equal((await page()).match(/^site_visits_total/gm).length, 1001);
     await service.says("metrics: site_visits_total has got too many different label values");
     assert.equal(service.said.match(/metrics: site_visits_total/g).length, 1);
+  },
+  async "only a sampled request leaves exemplars, and only in OpenMetrics"() {
+    const openMetrics = async () =>
+      (await fetch(`${service.admin}/metrics`, { headers: { accept: "application/openmetrics-text" } })).text();
+    assert.doesNotMatch(await openMetrics(), /trace_id/);
+    for (const where of ["ping/a", "measure"]) await service.get(where, traced);
+    for (const name of ["janus_http_request_duration_seconds", "janus_grain_turn_duration_seconds", "site_size_bytes"]) {
+      const exemplar = new RegExp(`^${name}_bucket.* # \\{trace_id="${traceId}",span_id="[0-9a-f]{16}"\\} \\S+$`, "m");
+      await eventually(async () => assert.match(await openMetrics(), exemplar));
+    }
+    assert.doesNotMatch(await page(), /trace_id/);
   },
   async "Accept chooses between two formats, and promtool finds nothing wrong"() {
     const response = await fetch(`${service.admin}/metrics`, { headers: { accept: "application/openmetrics-text" } });

@@ -2,7 +2,7 @@
 // queries. It takes some seconds, because Prometheus waits before it uses a new target.
 const fs = require("node:fs");
 const { assert, needs, start, tests } = require("../net/programs");
-const { eventually, queries, rules, startService } = require("./service");
+const { eventually, queries, rules, startService, traced, traceId } = require("./service");
 
 needs("prometheus");
 let service, api;
@@ -17,14 +17,14 @@ const query = async (text) => (await ask("query", { query: text })).result;
 tests({
   async "Prometheus scrapes the program in OpenMetrics"() {
     service = await startService();
-    for (const where of ["measure", "visit/a%22%5C%0A", "ping/a", "crash"]) await service.get(where);
+    for (const where of ["measure", "visit/a%22%5C%0A", "ping/a", "crash"]) await service.get(where, traced);
     fs.writeFileSync("prometheus.yml", JSON.stringify({
       global: { scrape_interval: "1s", evaluation_interval: "1s" },
       rule_files: [rules],
       scrape_configs: [{ job_name: "site", static_configs: [{ targets: [new URL(service.admin).host] }] }],
     }));
     const server = await start("echo 0; exec prometheus --config.file prometheus.yml " +
-      "--storage.tsdb.path data --web.listen-address 127.0.0.1:0");
+      "--enable-feature exemplar-storage --storage.tsdb.path data --web.listen-address 127.0.0.1:0");
     await server.says("TLS is disabled");
     api = `http://${server.said.match(/Listening on" address=(\S+)/)[1]}/api/v1`;
     await eventually(async () => assert.equal((await query("up"))[0].value[1], "1"));
@@ -37,6 +37,11 @@ tests({
     const bounds = (await query("site_size_bytes_bucket")).map((series) => series.metric.le);
     assert.deepEqual(bounds.sort(), ["+Inf", "1.0", "1e+06", "1e-05"]);
     assert.deepEqual(await query('{__name__=~".*_created"} or {exported_instance!=""}'), []);
+  },
+  async "an exemplar leads from a bucket to its trace"() {
+    const [series] = await ask("query_exemplars", { query: "site_size_bytes_bucket" });
+    assert.equal(series.seriesLabels.le, "1.0");
+    assert.equal(series.exemplars[0].labels.trace_id, traceId);
   },
   async "every query of the dashboard has a result"() {
     await eventually(async () => {

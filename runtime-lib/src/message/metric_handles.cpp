@@ -1,5 +1,6 @@
 #include "message/metric_handles.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -8,14 +9,41 @@
 #include <janus/log.hpp>
 #include <janus/metrics.hpp>
 
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 #include "values/utf8.hpp"
 
-void janus::detail::warn_about_metric(std::string_view line)
+namespace janus::detail {
+
+namespace {
+
+std::optional<ExemplarIds> sampled_span_ids() noexcept
+{
+    std::optional<SpanContext> const span = latest_span();
+    if (!span || !span->is_sampled()) {
+        return std::nullopt;
+    }
+    std::string const bytes = span->to_bytes(); // which begin with the two ids
+    ExemplarIds ids{};
+    std::copy_n(bytes.data(), ids.trace.size(), ids.trace.begin());
+    std::copy_n(bytes.data() + ids.trace.size(), ids.span.size(), ids.span.begin());
+    return ids;
+}
+
+} // namespace
+
+void warn_about_metric(std::string_view line)
 {
     janus::log::warn(line);
 }
+
+void record_exemplars() noexcept
+{
+    Metrics::set_exemplar_source(&sampled_span_ids);
+}
+
+} // namespace janus::detail
 
 namespace janus::metrics {
 

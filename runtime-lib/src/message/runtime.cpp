@@ -36,6 +36,7 @@ Runtime::Runtime(Settings const& settings, ActorLife& life)
 {
     if (settings.spans != nullptr) {
         spans = std::make_shared<SpanRecorder>(*settings.spans, clock(), random(), metrics);
+        record_exemplars();
     }
     show_to_debugger(*this);
     if (executor() == nullptr) {

@@ -164,9 +164,7 @@ void OtlpExporter::account_for(Attempt const& attempt, std::int64_t span_count)
     PartialSuccess const partial =
         is_json ? response_from_json(attempt->body) : response_from_protobuf(attempt->body);
     std::int64_t const rejected = std::clamp<std::int64_t>(partial.rejected_spans, 0, span_count);
-    for (std::int64_t span = rejected; span < span_count; ++span) {
-        metrics_.spans_exported.increment();
-    }
+    metrics_.spans_exported.add(static_cast<double>(span_count - rejected));
     if (rejected != 0) {
         report_loss("rejected", rejected, quoted_response(partial.message));
     }
@@ -181,9 +179,7 @@ void OtlpExporter::report_loss(std::string_view reason, std::int64_t span_count,
         log_.write(LogLevel::warning,
                    fmt::format("traces: spans for {} are dropped: {}", shown_url_, cause));
     }
-    for (std::int64_t span = 0; span < span_count; ++span) {
-        metrics_.spans_dropped.increment(reason);
-    }
+    metrics_.spans_dropped.add(static_cast<double>(span_count), reason);
 }
 
 } // namespace janus::detail
