@@ -1,6 +1,8 @@
 #pragma once
 // A simulated world for tests, and an actor to put on its nodes.
 
+#include <functional>
+
 #include <janus/registry.hpp>
 
 #include "../actor/virtual_world.hpp"
@@ -85,7 +87,14 @@ struct Cluster {
     {}
     Cluster(std::uint64_t seed, World::Settings const& made)
         : world(seed, made, log, output, events, clock)
-    {}
+    {
+        if (on_created) {
+            on_created(world);
+        }
+    }
+
+    // Lets a test change the worlds that a workload creates.
+    static inline std::function<void(World&)> on_created;
 
     static World::Settings settings(std::size_t nodes, std::string_view faults,
                                     std::optional<janus::detail::PlantedBug> planted = {})
