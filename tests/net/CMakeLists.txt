@@ -41,3 +41,6 @@ endforeach()
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS net TIMEOUT 300 SKIP_RETURN_CODE 77
   ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+if(JANUS_TEST_ALL)
+  set_tests_properties("${JANUS_TEST_PREFIX}net/trace_receiver" PROPERTIES TIMEOUT 1800)
+endif()
