@@ -470,7 +470,9 @@ std::pair<std::string, std::string> split_address(std::string const& address)
 
 bool is_loopback(std::string const& address)
 {
-    return asio::ip::make_address(split_address(address).first).is_loopback();
+    std::string const host = split_address(address).first;
+    boost::system::error_code not_numeric; // the result is then the unspecified address
+    return host == "localhost" || asio::ip::make_address(host, not_numeric).is_loopback();
 }
 
 std::string reachable_address(std::string const& address)

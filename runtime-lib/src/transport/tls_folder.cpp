@@ -28,6 +28,7 @@ constexpr std::array<IdentityFiles, 4> identity_files{{{"fullchain.pem", "privke
                                                        {"cert.pem", "key.pem"},
                                                        {"tls.crt", "tls.key"},
                                                        {"node.pem", "node.key"}}};
+constexpr IdentityFiles cluster_client_files{"client.pem", "client.key"};
 constexpr std::array authority_files{"ca.pem", "ca.crt"};
 constexpr char const* client_authority_file = "clients.pem";
 
@@ -59,9 +60,12 @@ bool load_trusted(SSL_CTX* context, std::string const& path)
 
 bool TlsFolder::load_identity(SSL_CTX* context, Use use) const
 {
-    auto candidates = identity_files;
-    if (use == Use::cluster) {
+    std::vector<IdentityFiles> candidates(identity_files.begin(), identity_files.end());
+    if (use != Use::socket) {
         std::ranges::rotate(candidates, candidates.end() - 1);
+        // A node loads a client's certificate only to explain why it cannot use it.
+        candidates.insert(use == Use::cluster ? candidates.end() : candidates.begin(),
+                          cluster_client_files);
     }
     for (IdentityFiles const& files : candidates) {
         std::string const chain = path_ + '/' + files.chain;
@@ -135,6 +139,8 @@ TlsFolder::Version TlsFolder::version() const
         add(files.chain);
         add(files.key);
     }
+    add(cluster_client_files.chain);
+    add(cluster_client_files.key);
     std::ranges::for_each(authority_files, add);
     add(client_authority_file);
     return version;

@@ -23,9 +23,9 @@ using Warn = std::function<void(std::string line)>;
 /// false if the folder has no such file, and throws ClusterError if the file cannot be used.
 class TlsFolder {
 public:
-    /// Decides between several certificates in one folder: a cluster prefers `node.pem`, and a
-    /// socket prefers any other.
-    enum class Use { socket, cluster };
+    /// Decides between several certificates in one folder: a node prefers `node.pem`, a client of a
+    /// cluster prefers `client.pem`, and a socket prefers any other.
+    enum class Use { socket, cluster, cluster_client };
     /// The device, inode, size and change time (seconds and nanoseconds) of each file.
     using Version = std::vector<std::array<std::int64_t, 5>>;
 

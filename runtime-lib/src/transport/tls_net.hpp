@@ -1,16 +1,18 @@
 #pragma once
 // Mutual TLS 1.3 over another Net. Both sides present a certificate that is signed by the folder's
-// authority and names `spiffe://DOMAIN/janus/CLUSTER`. The files are reloaded for a new connection
-// if they have changed.
+// authority and names `spiffe://DOMAIN/janus/CLUSTER`. The side that dials may instead name
+// `spiffe://DOMAIN/janus-client/CLUSTER`, which allows it to be only a client. The files are
+// reloaded for a new connection if they have changed.
 
 #include <janus/detail/seams/net.hpp>
 
 namespace janus::detail {
 
 struct TlsSettings {
-    std::string folder; // see TlsFolder
-    std::string cluster;
+    std::string folder;  // see TlsFolder
+    std::string cluster; // if it is empty, this side's own certificate decides
     std::function<void(std::string line)> warn; // called on the network thread
+    bool is_client = false;
 };
 
 // `plain` must outlive the result. Throws ClusterError if other nodes would reject this node's

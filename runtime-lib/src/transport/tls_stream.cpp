@@ -48,18 +48,24 @@ public:
             long const verdict = SSL_get_verify_result(ssl_.get());
             failure = "TLS: " +
                       (verdict == X509_V_OK ? tls_error() : X509_verify_cert_error_string(verdict));
-            has_failed = true;
-            if (refused) {
-                refused(failure, verdict);
+            if (callbacks.refused) {
+                failure = callbacks.refused(failure, verdict);
             }
+            has_failed = true;
         }
         is_established = is_established || SSL_is_init_finished(ssl_.get());
         flush();
         return outcome == SSL_ERROR_WANT_READ;
     }
 
+    bool has_client_certificate()
+    {
+        LockGuard const guard(lock_);
+        return callbacks.is_client && callbacks.is_client(SSL_get0_peer_certificate(ssl_.get()));
+    }
+
     std::unique_ptr<Stream> const plain;
-    std::function<void(std::string, long)> refused;
+    TlsCallbacks callbacks;
     std::function<void()> all_sent;
     std::string failure; // valid once `has_failed` is set
     std::atomic<bool> has_failed{false};
@@ -137,6 +143,7 @@ public:
         return session_->has_failed ? session_->failure : plain().failure();
     }
     std::string other_address() override { return plain().other_address(); }
+    bool has_client_certificate() override { return session_->has_client_certificate(); }
 
 private:
     Stream& plain() const { return *session_->plain; }
@@ -160,11 +167,10 @@ private:
 
 } // namespace
 
-std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
-                               std::function<void(std::string, long)> refused)
+std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session, TlsCallbacks callbacks)
 {
     auto made = std::make_shared<TlsSession>(std::move(plain), session);
-    made->refused = std::move(refused);
+    made->callbacks = std::move(callbacks);
     return std::make_unique<TlsStream>(std::move(made));
 }
 

@@ -7,10 +7,17 @@
 
 namespace janus::detail {
 
-// Takes ownership of `session`, which must already be in the connect or accept state. When the
-// handshake or a record fails, `refused` is called with the reason and with OpenSSL's verification
-// result for the peer's certificate.
+// The links of a cluster use these callbacks. Either may be empty.
+struct TlsCallbacks {
+    // Called when the handshake or a record fails, with the reason and with OpenSSL's verification
+    // result for the peer's certificate. It returns the text for `Stream::failure`.
+    std::function<std::string(std::string why, long verdict)> refused;
+    // Implements `Stream::has_client_certificate` for a certificate that has been verified.
+    std::function<bool(X509 const* certificate)> is_client;
+};
+
+// Takes ownership of `session`, which must already be in the connect or accept state.
 std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
-                               std::function<void(std::string why, long verdict)> refused = {});
+                               TlsCallbacks callbacks = {});
 
 } // namespace janus::detail

@@ -55,6 +55,9 @@ public:
     // only after the end was reported.
     virtual std::string failure() = 0;
     virtual std::string other_address() = 0;
+    // Returns whether the other side has a certificate that allows it to be only a client. Call it
+    // after the first bytes have arrived.
+    virtual bool has_client_certificate() { return false; }
 };
 
 class AddressInUse : public ClusterError {
