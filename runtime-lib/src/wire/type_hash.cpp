@@ -133,12 +133,17 @@ private:
 
 } // namespace
 
+void show_default_message(WireMessage const& type, PartVisitor& visitor)
+{
+    DefaultMessage const message(type);
+    visitor.element(message.place(), type.type);
+}
+
 std::uint64_t hash_of_fields(WireMessage const& type)
 {
     TypeWalk walk;
     try {
-        DefaultMessage const message(type);
-        walk.element(message.place(), type.type);
+        show_default_message(type, walk);
     } catch (...) {
         // A default value panicked. The hash is still stable, because that happens at the same
         // field on every node.

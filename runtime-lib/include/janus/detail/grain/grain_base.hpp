@@ -41,6 +41,7 @@ namespace detail {
 
 class GrainActivation;
 struct GrainId;
+class PartVisitor;
 class StateParts;
 
 // A grain's object outside any activation, into which a row is decoded to compute its columns. The
@@ -93,6 +94,7 @@ struct GrainType {
     Protocols (*returned_protocols)();
     Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never
     ExposedType const* exposed = nullptr; // null unless the type has `@index`, `@column` or `@view`
+    void (*show_key)(PartVisitor& visitor) = nullptr; // passes a default key to `element`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

@@ -17,6 +17,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/grain/grain_traits.hpp>
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/wire/wire_type.hpp>
 #include <janus/grain_ref.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/values/text.hpp>
@@ -272,6 +273,12 @@ template <class T> std::string key_text_of(std::string const& bytes)
     return fits ? shorten_key_text(to_text(*key).to_std()) : std::string();
 }
 
+template <class Key> void show_default_key(PartVisitor& visitor)
+{
+    Key key{};
+    visitor.element(&key, wire_type<Key>);
+}
+
 template <class T>
 inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          revision_of<T>(),
@@ -297,7 +304,8 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          key_retention_of<T>(),
                                          returned_protocols_of<T>(),
                                          expiry_of<T>(),
-                                         exposed_type_of<T>()};
+                                         exposed_type_of<T>(),
+                                         &show_default_key<typename actor_traits<T>::key>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

@@ -83,6 +83,7 @@ struct WireType {
     std::string_view (*case_name)(void const* value) = nullptr;
     EnumNames const* enumeration = nullptr;
     FieldDefaults const* defaults = nullptr; // null if every field may be missing
+    bool is_map = false;                     // a sequence of keys with their values
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -422,7 +423,7 @@ template <class T> constexpr WireType describe_wire_type()
 {
     using Form = WireForm;
     constexpr Form form = wire_form<T>();
-    WireType type{.form = form, .size = sizeof(T)};
+    WireType type{.form = form, .size = sizeof(T), .is_map = MapShape<T>};
     if constexpr (form == Form::actor) {
         type.protocols = &ProtocolsOf<typename T::message>::list;
     } else if constexpr (form == Form::reply) {
