@@ -32,7 +32,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
     src/supervision src/files)
   janus_compile_as_one(sockets src/net src/http src/transport)
   janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
-    src/session src/node src/remote src/sim)
+    src/session src/client src/node src/remote src/sim)
   janus_compile_as_one(groups src/group)
   janus_compile_as_one(queries src/query)
 endif()
@@ -74,7 +74,7 @@ if(JANUS_BACKTRACE_LIBRARY)
 endif()
 janus_write_toolchains(janus_runtime ${libraries})
 
-# janus-state implements `janusc state` and `janusc schema diff`.
+# janus-state implements `janusc state`, `janusc call` and `janusc schema diff`.
 janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
 add_executable(janus-state ${tool_sources})
 janus_own_target(janus-state)

@@ -181,6 +181,7 @@ placement: values seams message actor task grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
 session: values seams message actor task store grain peer membership placement
+client: values codec seams message actor task wire grain schema peer placement
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
@@ -188,7 +189,7 @@ http: values json encoding seams actor task transport net
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire session
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement rebalancing group session http wire query
+node: platform membership placement rebalancing group session client http wire query
 remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 
@@ -214,7 +215,7 @@ supervision: os_process supervisor
 files: files
 net: asio net
 http: http
-node: cluster options system
+node: client cluster options system
 remote: remote
 sim: sim
 program: program testing

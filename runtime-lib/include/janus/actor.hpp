@@ -8,6 +8,7 @@
 #include <janus/calendar.hpp>
 #include <janus/cancel_token.hpp>
 #include <janus/channel.hpp>
+#include <janus/client.hpp>
 #include <janus/cluster.hpp>
 #include <janus/context.hpp>
 #include <janus/detail/files/c_style.hpp>

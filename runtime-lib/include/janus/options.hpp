@@ -14,7 +14,8 @@ namespace janus {
 
 /// Configures a node as a member of a cluster. See docs/guides/cluster.md.
 struct ClusterOptions {
-    /// The cluster's name. If it is empty, the node runs alone and the other fields are ignored.
+    /// The cluster's name. If it is empty, the node runs alone, and accepts clients if `listen` is
+    /// set. A client needs no name.
     std::string name;
     /// This node's name. If it is empty, the node uses its host name and the first free number.
     std::string node;
@@ -25,11 +26,14 @@ struct ClusterOptions {
     std::string listen;
     /// The `host:port` at which other nodes reach this node. The default is derived from `listen`.
     std::string advertise;
-    /// A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key. If it is
-    /// empty, the nodes communicate without TLS.
+    /// A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key. A client
+    /// prefers client.pem and client.key. If it is empty, the nodes communicate without TLS.
     std::string tls;
-    /// Allows the node to listen without TLS on an address that other machines can reach.
+    /// Allows the node to listen, or the client to connect, without TLS beyond this machine.
     bool insecure = false;
+    /// The `host:port` of one or more nodes. If it is not empty, this process is a client of those
+    /// nodes, and only `name`, `tls` and `insecure` apply as well. See `Client`.
+    List<String> connect;
     /// Makes `run_program` only host grains, without running `main`.
     bool serve = false;
     /// The capabilities for `@requires`, in addition to those that the node detects by itself.

@@ -152,7 +152,7 @@ public:
     Behaviour on_stop(ExitReason const&) override
     {
         Runtime& runtime = *cell_.runtime;
-        if (runtime.nodes == nullptr || runtime.is_ending() || runtime.is_stopping()) {
+        if (runtime.cluster_member == nullptr || runtime.is_ending() || runtime.is_stopping()) {
             auto const progress = command(GuardCommand::Kind::deactivate);
             ConditionWait deactivating(cell_, plain_wait, [&] { return progress->is_done; });
             co_await deactivating;

@@ -15,6 +15,7 @@
 #include "grain/posts/grain_posts.hpp"
 #include "grain/schemas.hpp"
 #include "grain/unread_state.hpp"
+#include "message/node_directory.hpp"
 #include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -268,6 +269,9 @@ bool GrainHost::try_release(Cell& cell, std::function<NameRecord::State()> const
 
 Store& GrainHost::store()
 {
+    if (is_client(runtime_)) {
+        throw StoreError("a client has no access to the store");
+    }
     LockGuard const guard(store_lock_);
     if (!store_) {
         auto const& [where, program] = store_name_;
@@ -441,7 +445,8 @@ void activate_grain(Address grain)
 
 void deactivate_grain(Address grain)
 {
-    if (grain.is_grain() && grain.cell->runtime->nodes != nullptr) {
+    GrainHost const* const host = grain.is_grain() ? grain.cell->runtime->grain_host : nullptr;
+    if (host != nullptr && host->routes != nullptr) {
         return post_call(grain, make_control_call(GrainControl{GrainControl::deactivate}));
     }
     post_call(grain, make_call([](Cell& cell) {

@@ -5,8 +5,11 @@
 #include <optional>
 #include <set>
 
+#include <fmt/format.h>
+
 #include "grain/grain_host.hpp"
 #include "grain/store_call.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -126,6 +129,13 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                                       std::int64_t limit, bool (*fits)(std::string_view))
 {
     GrainHost& host = host_of(current_runtime());
+    if (is_client(host.runtime())) {
+        host.report_once(LogLevel::error,
+                         fmt::format("a client cannot list the grains of the type {}, because it "
+                                     "has no access to the store; ask a grain to do it",
+                                     shown_name(type.view())));
+        co_return AskError{AskError::Failed{String("NotOnClient")}};
+    }
     Query query{host.store(),     stored_names(type.view()),       prefix.to_std(),
                 std::move(after), static_cast<std::size_t>(limit), fits};
     for (std::size_t name = 0; name < query.names.size() && limit > 0; ++name) {

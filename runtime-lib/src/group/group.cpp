@@ -15,6 +15,7 @@
 #include "message/after_commit.hpp"
 #include "message/backpressure.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/node_directory.hpp"
 #include "message/recent_receivers.hpp"
 
 janus::WireMessage const janus::type_info<janus::GroupEvent>::wire = wire_message<GroupEvent>();
@@ -32,6 +33,9 @@ constexpr Waiter cancellable_wait{.ready = nullptr, .cancellable = true};
 
 GroupService& own_group_service()
 {
+    if (is_client(current_runtime())) {
+        panic("P004", "a client cannot use groups; ask a grain to do it");
+    }
     return current_runtime().groups->service();
 }
 

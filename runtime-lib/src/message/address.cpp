@@ -28,6 +28,11 @@ Address present_address(Address grain, bool for_message) noexcept
     return grains == nullptr ? Address{} : grains->find(grain.generation, for_message);
 }
 
+bool is_client(Runtime const& runtime) noexcept
+{
+    return runtime.nodes != nullptr && is_client_id(runtime.nodes->home_of({}));
+}
+
 Pid pid_of(Address address) noexcept
 {
     // Grains migrate, so each node assigns its own numbers to the grains that it knows.

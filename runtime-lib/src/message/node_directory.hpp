@@ -10,6 +10,14 @@ namespace janus::detail {
 
 using NodeId = std::uint64_t;
 
+// This bit is set in the id of a client, and in no member id.
+inline constexpr NodeId client_id_bit = NodeId{1} << 63;
+
+constexpr bool is_client_id(NodeId id) noexcept
+{
+    return (id & client_id_bit) != 0;
+}
+
 class NodeDirectory {
 public:
     virtual NodeId home_of(Address actor) noexcept = 0;
@@ -37,5 +45,14 @@ inline ExitReason node_lost()
 {
     return ExitReason{ExitReason::error{String("node_lost")}};
 }
+
+// The exit reason for a monitor or a link that a client cannot have.
+inline ExitReason not_on_client()
+{
+    return ExitReason{ExitReason::error{String("not_on_client")}};
+}
+
+// Returns whether the runtime is that of a client, which hosts no grain and has no store.
+bool is_client(Runtime const& runtime) noexcept;
 
 } // namespace janus::detail

@@ -121,12 +121,12 @@ public:
     GrainDirectory* grains = nullptr;
     Groups* groups = nullptr;
     RootSupervisors* root_supervisors = nullptr;
-    NodeDirectory* nodes = nullptr;        // null unless the node is in a cluster
-    RemoteActors* remote_actors = nullptr; // null unless the node is in a cluster
+    NodeDirectory* nodes = nullptr;        // null unless the process has links to others
+    RemoteActors* remote_actors = nullptr; // null if `nodes` is
     ProgramTypes const* types = nullptr;   // null if the node has all types of the process
     // These are the same objects as `grains` and `nodes`, for the layers that know their types.
     GrainHost* grain_host = nullptr;
-    ClusterMember* cluster_member = nullptr;
+    ClusterMember* cluster_member = nullptr; // null unless the node is a member of a cluster
     List<String> arguments;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
     bool logs_json = false;

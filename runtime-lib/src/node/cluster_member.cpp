@@ -69,6 +69,7 @@ void ClusterMember::begin_draining()
     is_ending_ = true;
     placement_.is_draining = true;
     peers_.begin_draining();
+    gateway_.begin_draining();
     network_.net().after(0, [this] {
         membership_->begin_draining();
         drain_.start();
@@ -136,6 +137,7 @@ void ClusterMember::on_view_changed(ViewChange const& change)
 {
     update_peers(change);
     placement_.set_membership(change.after);
+    gateway_.publish_status();
     operator_commands_.on_settings(change.after.settings);
     if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
         request_end();
@@ -171,6 +173,20 @@ void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
 {
     placement_.chooser.set_loads(loads);
     placement_.overdue.assign(overdue);
+}
+
+StatusFrame ClusterMember::status_for_clients()
+{
+    StatusFrame status{.is_serving = lease_.is_held()};
+    auto const membership = placement_.membership();
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active) {
+            status.nodes.push({member.id, member.name, member.address, member.is_draining});
+        } else if (member.status == Member::dead) {
+            status.dead.push(member.id);
+        }
+    }
+    return status;
 }
 
 NodeReport ClusterMember::report()

@@ -6,6 +6,7 @@
 #include <janus/cluster.hpp>
 #include <janus/options.hpp>
 
+#include "client/gateway.hpp"
 #include "membership/membership.hpp"
 #include "node/cluster_network.hpp"
 #include "node/cluster_watchers.hpp"
@@ -33,9 +34,10 @@ public:
     void request_end();
     // Starts migrating this node's grains to other nodes.
     void begin_draining();
-    bool has_drained() const noexcept
+    bool has_drained() const
     {
-        return drain_.is_complete() && !peers_.has_hosted_children() && sessions_.may_leave();
+        return gateway_.has_drained() && drain_.is_complete() && !peers_.has_hosted_children() &&
+               sessions_.may_leave();
     }
     void begin_leaving();
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
@@ -66,6 +68,7 @@ private:
     void on_grains_lost() override { placement_.host.wake_all(); }
     void update_peers(ViewChange const& change);
     NodeReport report();
+    StatusFrame status_for_clients();
 
     Options const& options_;
     Runtime& runtime_;
@@ -75,6 +78,7 @@ private:
     Peers peers_;
     Placement placement_;
     Sessions sessions_{placement_};
+    Gateway gateway_{peers_, placement_.host, [this] { return status_for_clients(); }};
     Drain drain_;
     LoadBalancer balancer_{placement_};
     Leveller leveller_{placement_, balancer_};

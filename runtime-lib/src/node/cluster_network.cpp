@@ -30,19 +30,40 @@ std::set<std::string> verified_offers(List<String> const& said)
     return offers;
 }
 
+void check_addresses_to_connect(ClusterOptions const& given)
+{
+    for (String const& address : given.connect) {
+        if (split_address(address.to_std()).second.empty()) {
+            throw ClusterError(fmt::format("'{}' is not a valid address of a node\n"
+                                           "Write, for example, 10.0.0.5:7470.",
+                                           address.view()));
+        }
+        if (given.tls.empty() && !given.insecure && !is_loopback(address.to_std())) {
+            throw ClusterError(fmt::format("the connection to {} would not be encrypted\n"
+                                           "Use --tls FOLDER (see `janusc cert`), or --insecure.",
+                                           address.view()));
+        }
+    }
+}
+
 } // namespace
 
 ClusterNetwork::ClusterNetwork(Options const& options, Net* simulated,
                                std::function<void(std::string const&)> on_rejected)
     : options_(options), tcp_(simulated == nullptr ? open_tcp_net(PeerKind::nodes) : nullptr),
-      tls_(simulated != nullptr || options.cluster.tls.empty()
-               ? nullptr
-               : open_tls_net(*tcp_,
-                              {options.cluster.tls, options.cluster.name, std::move(on_rejected)})),
+      tls_(
+          simulated != nullptr || options.cluster.tls.empty()
+              ? nullptr
+              : open_tls_net(*tcp_, {options.cluster.tls, options.cluster.name,
+                                     std::move(on_rejected), !options.cluster.connect.is_empty()})),
       net_(tls_   ? *tls_
            : tcp_ ? *tcp_
                   : *simulated)
-{}
+{
+    if (!is_simulated()) {
+        check_addresses_to_connect(options.cluster);
+    }
+}
 
 Member ClusterNetwork::listen(Peers& peers, GrainHost& host) const
 {

@@ -5,6 +5,8 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/incarnation_resources.hpp"
+#include "client/client_route.hpp"
+#include "node/cluster_client.hpp"
 #include "node/cluster_member.hpp"
 #include "placement/route.hpp"
 
@@ -24,7 +26,13 @@ ClusterMember* own_member()
 Task<NodeId> host_of_grain(Address grain)
 {
     Reply<NodeId> const reply = Reply<NodeId>::create();
-    post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
+    if (is_client(current_runtime())) {
+        post_call(grain, make_call([reply](Cell& cell) {
+                      static_cast<ClientRoute&>(*activation_of(cell).route()).find_host(reply);
+                  }));
+    } else {
+        post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
+    }
     auto waiting = reply.wait();
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : 0;
@@ -41,6 +49,16 @@ Task<NodeId> host_of_child(Address child, NodeId here)
     auto waiting = reply.wait();
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : here;
+}
+
+Task<Option<String>> node_of_on_client(ClusterClient& client, Address actor)
+{
+    NodeId node = client.home_of(actor);
+    if (actor.is_grain()) {
+        auto finding = host_of_grain(actor);
+        node = co_await finding;
+    }
+    co_return node == client.home_of({}) ? Option<String>(cluster::here()) : client.name_of(node);
 }
 
 // Returns the name of the error that prevents the migration, or null if it may proceed.
@@ -77,6 +95,11 @@ private:
 
 Task<Option<String>> node_of(Address actor)
 {
+    if (ClusterClient* const client = client_of(current_runtime())) {
+        auto finding = node_of_on_client(*client, actor);
+        Option<String> name = co_await finding;
+        co_return name;
+    }
     ClusterMember* const member = own_member();
     if (member == nullptr) {
         co_return cluster::here();
@@ -96,6 +119,9 @@ Task<Option<String>> node_of(Address actor)
 Task<Result<void, Error>> migrate(Address grain, String node)
 {
     using Outcome = Result<void, Error>;
+    if (is_client(current_runtime())) {
+        co_return Error("not_on_client");
+    }
     ClusterMember* const member = own_member();
     if (member == nullptr) {
         co_return node == cluster::here() ? Outcome(Unit{}) : Outcome(Error("unknown_node"));
@@ -127,11 +153,17 @@ Task<Result<void, Error>> migrate(Address grain, String node)
 
 String cluster::here()
 {
+    if (detail::is_client(detail::current_runtime())) {
+        return "client";
+    }
     return detail::own_member() != nullptr ? detail::own_member()->name() : "local";
 }
 
 void cluster::watch(ActorRef<ClusterEvent> const& actor)
 {
+    if (detail::is_client(detail::current_runtime())) {
+        panic("P004", "a client cannot watch the cluster; call `cluster.nodes()` instead");
+    }
     detail::ClusterMember* const member = detail::own_member();
     if (member == nullptr) {
         actor.tell(ClusterEvent::Up{here()});
@@ -146,10 +178,17 @@ void cluster::watch(ActorRef<ClusterEvent> const& actor)
 
 List<String> cluster::nodes()
 {
+    List<String> names;
+    if (detail::ClusterClient* const client = detail::client_of(detail::current_runtime())) {
+        detail::StatusFrame const status = client->gateways().status();
+        for (detail::ListedNode const& node : status.nodes) {
+            names.push(node.name);
+        }
+        return names;
+    }
     if (detail::own_member() == nullptr) {
         return {here()};
     }
-    List<String> names;
     auto const membership = detail::own_member()->placement().membership();
     for (detail::Member const& member : membership->members) {
         if (member.status == detail::Member::active) {

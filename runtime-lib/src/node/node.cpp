@@ -15,7 +15,9 @@
 #include "group/groups.hpp"
 #include "message/node_network.hpp"
 #include "node/admin_server.hpp"
+#include "node/cluster_client.hpp"
 #include "node/cluster_member.hpp"
+#include "node/single_gateway.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
@@ -102,6 +104,8 @@ Node::~Node()
         static_cast<void>(grains_.release());
         static_cast<void>(runtime_.release());
         static_cast<void>(cluster_.release());
+        static_cast<void>(client_.release());
+        static_cast<void>(gateway_.release());
         static_cast<void>(groups_.release());
         static_cast<void>(names_.release());
         static_cast<void>(roots_.release());
@@ -129,6 +133,18 @@ ClusterMember& Node::join(Clock& clock)
     return *cluster_;
 }
 
+ClusterClient& Node::connect()
+{
+    client_ = std::make_unique<ClusterClient>(options_, net_, *grains_);
+    return *client_;
+}
+
+void Node::listen()
+{
+    gateway_ = std::make_unique<SingleGateway>(options_, *grains_);
+    gateway_->listen();
+}
+
 void Node::open_admin_port()
 {
     if (options_.admin.empty() || runtime_->executor() != nullptr) {
@@ -137,6 +153,9 @@ void Node::open_admin_port()
     admin_ = std::make_unique<AdminServer>(options_.admin, *runtime_, [this]() -> std::string {
         if (cluster_) {
             return cluster_->readiness_problem();
+        }
+        if (client_ && !client_->gateways().has_usable_link()) {
+            return "cannot reach a node";
         }
         return runtime_->is_ending() || runtime_->is_stopping() ? "stopping" : "";
     });
@@ -269,6 +288,39 @@ bool Node::stop_as_member(Duration give_up_at)
     return has_left && !was_evicted;
 }
 
+void Node::stop_as_client()
+{
+    stop_all_actors();
+    // The runtime is idle once the nodes have acknowledged all messages.
+    bool is_idle = false;
+    wait_until([&] { return is_idle = runtime_->is_idle(); }, options_.shutdown.millis());
+    has_lost_work_ = !is_idle;
+    if (has_lost_work_) {
+        runtime_->log().write(LogLevel::error, "client: --shutdown is over, and some messages have "
+                                               "not reached a node; they are lost");
+    }
+    client_->connector().close();
+    wait_until([this] { return client_->connector().is_closed(); }, last_messages_time.millis());
+    client_->disconnect();
+}
+
+void Node::stop_without_cluster(Duration give_up_at)
+{
+    if (gateway_) {
+        gateway_->gateway().begin_draining();
+        wait_until([this] { return gateway_->gateway().has_drained(); },
+                   options_.shutdown.millis());
+    }
+    stop_all_actors();
+    std::array const hosts{grains_.get()};
+    deactivate_grains(hosts, give_up_at);
+    close_grains(*grains_);
+    if (gateway_) {
+        wait_until([this] { return runtime_->is_idle(); }, last_messages_time.millis());
+        gateway_->disconnect();
+    }
+}
+
 void Node::stop()
 {
     if (stopped_) {
@@ -277,11 +329,10 @@ void Node::stop()
     Duration const give_up_at = end_of_drain();
     if (cluster_ && cluster_->is_member()) {
         has_lost_work_ = !stop_as_member(give_up_at);
+    } else if (client_) {
+        stop_as_client();
     } else {
-        stop_all_actors();
-        std::array const hosts{grains_.get()};
-        deactivate_grains(hosts, give_up_at);
-        close_grains(*grains_);
+        stop_without_cluster(give_up_at);
     }
     if (cluster_) {
         cluster_->disconnect();

@@ -15,11 +15,13 @@
 namespace janus::detail {
 
 class AdminServer;
+class ClusterClient;
 class ClusterMember;
 class Groups;
 class Interrupts;
 class NameRegistry;
 class RootSupervisors;
+class SingleGateway;
 
 class Node {
 public:
@@ -32,6 +34,11 @@ public:
     // Starts joining the cluster that the options name, and measures leases on `clock`. Call it
     // once, before the node has any grains. Throws ClusterError and StoreError.
     ClusterMember& join(Clock& clock);
+    /// Makes this process a client of the nodes that the options name, instead of calling `join`.
+    /// Throws ClusterError.
+    ClusterClient& connect();
+    /// Lets clients reach this node although it is in no cluster. Throws ClusterError.
+    void listen();
     void end_on_signals();
     /// Opens the port of `--admin`, if the options name one and this is not a simulation. `join`
     /// calls it for a member of a cluster. Throws ClusterError.
@@ -54,6 +61,8 @@ private:
     Duration end_of_drain() const;
     Duration time_until(Duration instant) const;
     bool stop_as_member(Duration give_up_at);
+    void stop_as_client();
+    void stop_without_cluster(Duration give_up_at);
     void drain(Duration give_up_at);
     void stop_all_actors();
     void wait_until(std::function<bool()> const& holds, std::int64_t milliseconds);
@@ -65,6 +74,8 @@ private:
     std::unique_ptr<NameRegistry> names_;
     std::unique_ptr<Groups> groups_;
     std::unique_ptr<ClusterMember> cluster_; // null without --cluster
+    std::unique_ptr<ClusterClient> client_;  // null without --connect
+    std::unique_ptr<SingleGateway> gateway_; // null unless only --listen is given
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;

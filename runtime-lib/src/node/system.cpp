@@ -9,6 +9,7 @@
 #include "grain/reminder_scan.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
+#include "node/cluster_client.hpp"
 #include "node/cluster_member.hpp"
 #include "node/node.hpp"
 #include "query/backfill.hpp"
@@ -98,15 +99,25 @@ void throw_cancelled()
 ActorSystem::ActorSystem(Options options, Seams seams)
     : node_(std::make_unique<detail::Node>(std::move(options), seams))
 {
+    ClusterOptions const& cluster = node_->options().cluster;
     // A simulation starts all its nodes before it waits for any.
-    if (!node_->options().cluster.name.empty() && seams.executor == nullptr) {
+    if (!cluster.name.empty() && cluster.connect.is_empty() && seams.executor == nullptr) {
         node_->join(runtime().clock()).wait_until_joined();
         return;
     }
     if (node_->options().ends_on_signals) {
         end_on_signals();
     }
+    if (!cluster.connect.is_empty() && seams.executor == nullptr) {
+        detail::ClusterClient& client = node_->connect();
+        node_->open_admin_port();
+        client.wait_until_connected();
+        return;
+    }
     node_->open_admin_port();
+    if (!cluster.listen.empty() && seams.executor == nullptr) {
+        node_->listen();
+    }
     // A simulated node without a cluster starts with an empty store, so it needs the scan only
     // for expiry.
     if (seams.executor == nullptr || detail::has_expiring_types(node_->grains())) {

@@ -59,7 +59,8 @@ Metrics::Metrics()
                            "Sessions of which only this node has a copy."),
       sessions_lost(registry_, "janus_sessions_lost_total",
                     "Sessions that had to start from their defaults before they had expired.",
-                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}})
+                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}}),
+      clients(registry_, "janus_clients", "Clients that are connected to this node.")
 {}
 
 void Metrics::enable(std::span<std::string_view const> grain_types)

@@ -45,6 +45,8 @@ public:
     GaugeMetric<1> sessions; ///< by role
     GaugeMetric<0> sessions_single_copy;
     CounterMetric<1> sessions_lost; ///< by reason
+
+    GaugeMetric<0> clients;
 };
 
 } // namespace janus::detail

@@ -27,6 +27,7 @@ public:
     bool is_queue_full() const noexcept;
     /// Returns whether the other node has reported that the receiver's mailbox is full.
     bool is_mailbox_full(Address receiver) const noexcept;
+    std::size_t full_mailbox_count() const noexcept { return full_count_.load(); }
     std::size_t unacked_bytes() const noexcept { return unacked_bytes_.load(); }
     /// Returns the unacknowledged bytes together with those of `count_posted`.
     std::size_t queued_bytes() const noexcept { return queued_bytes_.load(); }

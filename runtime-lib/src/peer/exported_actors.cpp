@@ -82,7 +82,8 @@ Address ExportedActors::find(std::uint32_t number, std::uint32_t generation,
 {
     LockGuard const guard(lock_);
     auto const found = actors_.find(number);
-    if (found == actors_.end() || found->second.actor.generation != generation ||
+    if (found == actors_.end() ||
+        (generation != any_generation && found->second.actor.generation != generation) ||
         !takes_all(protocols_of(*found->second.kind), protocols)) {
         return {};
     }

@@ -36,6 +36,9 @@ bool has_ended_for_good(Address actor) noexcept;
 
 class ExportedActors {
 public:
+    /// Makes `find` compare only the number, which is unique in a process. No actor has it.
+    static constexpr std::uint32_t any_generation = 0;
+
     void add(Address actor);
     /// Works like `add`, and records that `holder` is to be notified when the actor ends. Returns
     /// false if the actor has already ended, in which case the caller must notify the holder.

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "message/node_directory.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -83,6 +85,11 @@ std::string version_conflict(Hello const& other)
     auto const range = [](Hello const& hello) {
         return fmt::format("{} to {}", hello.oldest_version, hello.version);
     };
+    if (is_client_id(other.node)) {
+        return fmt::format("the client supports the wire versions {}, and the node {}. Build the "
+                           "client with the same version of Janus as the nodes",
+                           range(other), range(own));
+    }
     return fmt::format("it supports the wire versions {}, this node {}. Upgrade all nodes by one "
                        "version of Janus at a time",
                        range(other), range(own));

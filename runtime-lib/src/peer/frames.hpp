@@ -47,7 +47,12 @@ enum class FrameKind : std::uint8_t {
     start_actor, // this kind and the next two are in actor_frames.hpp
     child_command,
     actor_report,
-    session, // see session/session_frame.hpp
+    session,       // see session/session_frame.hpp
+    client_status, // this kind and the next four are in client/client_frames.hpp
+    client_locate,
+    client_release,
+    client_describe,
+    client_description,
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -72,6 +77,14 @@ struct Hello {
     std::uint64_t received = 0; // bytes received from the other node, over all streams
     std::uint64_t types = 0;    // a digest of the messages that this node knows
 
+    // Only a client sets these two. It numbers its links to a node in rising order, and sends the
+    // number 0 if it merely wants to know which node has an address.
+    std::uint64_t link = 0;
+    bool resumes = false; // the link has had a connection before
+    // Only the reply to a client sets these two.
+    bool has_expired = false; // this node does not have the link
+    String refusal = {};      // why the node does not accept the client
+
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("version", version);
@@ -83,6 +96,10 @@ struct Hello {
         archive& boost::serialization::make_nvp("probes", probes);
         archive& boost::serialization::make_nvp("received", received);
         archive& boost::serialization::make_nvp("types", types);
+        archive& boost::serialization::make_nvp("link", link);
+        archive& boost::serialization::make_nvp("resumes", resumes);
+        archive& boost::serialization::make_nvp("has_expired", has_expired);
+        archive& boost::serialization::make_nvp("refusal", refusal);
     }
 };
 
@@ -300,6 +317,7 @@ public:
     std::optional<Frame> next();
     // Returns whether `next` needs no more bytes to return a frame or to fail.
     bool is_ready() const noexcept;
+    std::size_t unread_bytes() const noexcept { return bytes_.size() - read_; }
     // Returns whether a frame had an invalid length, which makes the rest of the stream unreadable.
     bool failed() const noexcept { return failed_; }
 

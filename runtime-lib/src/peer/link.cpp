@@ -16,6 +16,8 @@ namespace {
 // The backoff between attempts stays short, because calls wait while the link is down.
 constexpr Duration min_redial_delay = milliseconds(50);
 constexpr Duration max_redial_delay = milliseconds(500);
+// A client may never reach a node, for example behind a firewall, and then uses another one.
+constexpr Duration max_first_dial_delay = seconds(3);
 // An acknowledgement waits this long for other frames with which it can share a write.
 constexpr Duration ack_delay = milliseconds(5);
 
@@ -32,7 +34,8 @@ Link::Link(PeerContext const& context, ReliableLink& reliable)
 
 // -- the protocol
 
-// Only the node with the smaller id dials, so that two nodes never dial each other.
+// Only the node with the smaller id dials, so that two nodes never dial each other. A client dials
+// every node.
 PolledTask<> Link::keep_connected()
 {
     for (Duration first_delay{};; first_delay = min_redial_delay) {
@@ -60,7 +63,9 @@ PolledTask<> Link::keep_connected()
 PolledTask<> Link::dial_until_up(Duration delay)
 {
     co_await until([&] { return !address_.empty(); });
-    for (;; delay = std::clamp(delay * 2, min_redial_delay, max_redial_delay)) {
+    Duration const max_delay =
+        context_.is_on_client() && !has_been_up_ ? max_first_dial_delay : max_redial_delay;
+    for (;; delay = std::clamp(delay * 2, min_redial_delay, max_delay)) {
         if (delay != Duration()) {
             redial_.start(delay);
             co_await until([&] { return redial_.take_fired(); });
@@ -78,9 +83,9 @@ PolledTask<bool> Link::dial()
 {
     Dialling& dialling = state_.emplace<Dialling>();
     PeerHandle const handle = context_.handle;
-    context_.peers.net().connect(address_, [handle](std::unique_ptr<Stream> made, bool) {
-        handle.post([made = std::move(made)](Peer& peer) mutable {
-            peer.link().on_dialled(std::move(made));
+    context_.peers.net().connect(address_, [handle](std::unique_ptr<Stream> made, bool is_refused) {
+        handle.post([made = std::move(made), is_refused](Peer& peer) mutable {
+            peer.link().on_dialled(std::move(made), is_refused);
         });
     });
     co_await until([&] { return dialling.result.has_value(); });
@@ -102,6 +107,11 @@ PolledTask<bool> Link::dial()
 
     std::optional<Frame> const first = fresh.reader.next();
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
+    if (hello.is_some() && context_.is_on_client() &&
+        (hello->has_expired || !hello->refusal.is_empty())) {
+        has_failed_ = has_been_up_;
+        co_return false;
+    }
     co_return is_expected(hello) && resume(std::move(fresh), *hello);
 }
 
@@ -124,15 +134,18 @@ Hello Link::own_hello(std::uint64_t attempt) const
             .to = context_.node,
             .attempt = attempt,
             .received = reliable_.received(),
-            .types = message_type_digest(context_.runtime.types)};
+            .types = message_type_digest(context_.runtime.types),
+            .link = context_.is_on_client() ? context_.cell.number.load() : 0,
+            .resumes = context_.is_on_client() && has_been_up_};
 }
 
 // Checks the reply to this node's handshake, and logs why it is refused.
 bool Link::is_expected(Option<Hello> const& hello) const
 {
     std::string reason = hello ? version_conflict(*hello) : "";
-    if (reason.empty() && (hello.is_none() || hello->node != context_.node ||
-                           hello->cluster.view() != context_.peers.cluster())) {
+    if (reason.empty() &&
+        (hello.is_none() || hello->node != context_.node ||
+         (hello->cluster.view() != context_.peers.cluster() && !context_.is_on_client()))) {
         reason = fmt::format("its handshake does not come from {}", context_.describe());
     }
     if (!reason.empty()) {
@@ -156,7 +169,10 @@ bool Link::resume(LinkConnection&& connection, Hello const& hello)
     connection.stream->read_through(context_.runtime.poller());
     state_ = Up{std::move(connection)};
     has_unread_ = true;
-    if (hello.types != message_type_digest(context_.runtime.types) &&
+    has_been_up_ = true;
+    set_connected(true);
+    // A client lacks most of the node's types, which is not worth a line in the node's log.
+    if (!context_.is_on_client() && hello.types != message_type_digest(context_.runtime.types) &&
         !std::exchange(has_sent_types_, true)) {
         reliable_.send(TypesFrame{message_type_list(context_.runtime.types)});
     }
@@ -172,7 +188,7 @@ void Link::open(std::string address)
         task_ = keep_connected();
     }
     if (is_open()) {
-        if (address_.empty()) {
+        if (address_.empty() || (context_.is_on_client() && !address.empty())) {
             address_ = std::move(address);
         }
         task_->poll();
@@ -185,8 +201,32 @@ void Link::close()
     drop_connection();
     state_ = Closed{};
     is_reported_down_.store(false);
+    has_failed_ = false;
     redial_.stop();
     ack_timer_.stop();
+}
+
+void Link::reset()
+{
+    JANUS_ASSERT(!is_open());
+    state_ = Unopened{};
+    latest_attempt_ = 0;
+    has_sent_types_ = has_been_up_ = false;
+    without_contact_ = {};
+}
+
+void Link::give_up() noexcept
+{
+    JANUS_ASSERT(context_.is_client_link());
+    has_failed_ = true;
+    has_unread_ = false;
+}
+
+void Link::set_connected(bool is_now_connected)
+{
+    if (is_connected_.exchange(is_now_connected) != is_now_connected && context_.is_client_link()) {
+        context_.peers.on_client_link_event(*context_.handle.peer);
+    }
 }
 
 // The stream is aborted, because the operating system would otherwise keep trying to deliver the
@@ -199,11 +239,14 @@ void Link::drop_connection()
     }
     state_ = Down{};
     has_unread_ = false;
+    set_connected(false);
 }
 
-void Link::on_dialled(std::unique_ptr<Stream> stream)
+// If nothing listens where a client's node was, the node is gone, so its asks need not wait.
+void Link::on_dialled(std::unique_ptr<Stream> stream, bool is_refused)
 {
     if (auto* const dialling = std::get_if<Dialling>(&state_)) {
+        has_failed_ = has_failed_ || (is_refused && has_been_up_ && context_.is_on_client());
         dialling->result = std::move(stream);
         task_->poll();
     }
@@ -252,17 +295,27 @@ void Link::on_heartbeat_due()
     if (LinkConnection* const present = connection()) {
         present->silence += heartbeat_interval;
     }
-    if (!address_.empty()) {
+    if (!address_.empty() || context_.serves_client()) {
         without_contact_ += heartbeat_interval;
     }
-    if (without_contact_ > silence_limit && !is_reported_down_.exchange(true)) {
+    if (without_contact_ > silence_limit) {
+        on_silence();
+    }
+    task_->poll();
+}
+
+// A client keeps dialling a node that it has never reached, unless messages wait for that node.
+void Link::on_silence()
+{
+    if (context_.is_client_link()) {
+        has_failed_ = context_.serves_client() || has_been_up_ || reliable_.end() != 0;
+    } else if (!is_reported_down_.exchange(true)) {
         context_.runtime.log().write(
             LogLevel::warning,
             fmt::format("cluster: the link to {} at {} is down: nothing has arrived for {} s. "
                         "Messages to that node wait until the link works again",
                         context_.describe(), address_, silence_limit.seconds()));
     }
-    task_->poll();
 }
 
 void Link::redial_if_due()
@@ -287,6 +340,12 @@ Stream* Link::stream() const noexcept
 {
     auto const* const up = std::get_if<Up>(&state_);
     return up != nullptr ? up->connection.stream.get() : nullptr;
+}
+
+std::size_t Link::unread_bytes() const noexcept
+{
+    auto const* const up = std::get_if<Up>(&state_);
+    return up != nullptr ? up->connection.reader.unread_bytes() : 0;
 }
 
 std::optional<Frame> Link::next_frame()

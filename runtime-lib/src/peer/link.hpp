@@ -42,6 +42,15 @@ public:
     void open(std::string address);
     /// Closes the link for good, and discards the bytes in flight.
     void close();
+    /// Returns a closed link to its initial state, so that it can serve another client.
+    void reset();
+    /// Stops reading, and makes `has_failed` true. Only a link of a client may be given up.
+    void give_up() noexcept;
+    /// Returns whether the peer must now treat the other side as lost. No membership decides that
+    /// for the link of a client.
+    bool has_failed() const noexcept { return has_failed_; }
+    /// Returns whether the link has a working connection. Any thread may call it.
+    bool is_connected() const noexcept { return is_connected_.load(); }
     /// Returns whether the link has been opened and not closed. It may still lack a connection.
     bool is_open() const noexcept
     {
@@ -60,13 +69,15 @@ public:
     void on_heartbeat_due();
     bool has_work() const noexcept
     {
-        return has_unread_ || unwritten() != 0 || redial_.has_fired() || ack_timer_.has_fired();
+        return has_unread_ || has_failed_ || unwritten() != 0 || redial_.has_fired() ||
+               ack_timer_.has_fired();
     }
     /// Dials again if the backoff is over.
     void redial_if_due();
 
     // -- traffic
     bool has_unread() const noexcept { return has_unread_; }
+    std::size_t unread_bytes() const noexcept;
     /// Returns the next counted frame, which is valid until the next call of a non-const function.
     std::optional<Frame> next_frame();
     /// Returns the number of bytes that `flush` would write.
@@ -106,11 +117,16 @@ private:
     bool is_expected(Option<Hello> const& hello) const;
     bool resume(LinkConnection&& connection, Hello const& hello);
     Hello own_hello(std::uint64_t attempt) const;
-    void on_dialled(std::unique_ptr<Stream> stream);
+    void on_dialled(std::unique_ptr<Stream> stream, bool is_refused);
+    void on_silence();
+    void set_connected(bool is_now_connected);
     void drop_connection();
     void fail(std::string_view received);
 
-    bool is_dialler() const noexcept { return context_.self < context_.node; }
+    bool is_dialler() const noexcept
+    {
+        return context_.is_client_link() ? context_.is_on_client() : context_.self < context_.node;
+    }
     bool is_up() const noexcept { return std::holds_alternative<Up>(state_); }
     LinkConnection* connection() noexcept;
 
@@ -122,6 +138,9 @@ private:
     std::uint64_t latest_attempt_ = 0; // the highest `Hello::attempt` of the other node
     bool has_unread_ = false;          // the working connection may have a frame to read
     bool has_sent_types_ = false;
+    bool has_been_up_ = false;
+    bool has_failed_ = false;
+    std::atomic<bool> is_connected_{false};
     Duration without_contact_; // since the last byte on a working connection, like `silence`
     std::atomic<bool> is_reported_down_{false};
     PeerTimer redial_;

@@ -27,6 +27,13 @@ void LinkLoad::update()
     }
 }
 
+void LinkLoad::reset()
+{
+    predictor_ = {};
+    round_start_ = round_end_ = last_acked_ = 0;
+    is_stalled_ = false;
+}
+
 bool LinkLoad::admit(ReplySlot const& request, std::size_t held_bytes)
 {
     // Fewer bytes do not count as overload. If they wait long, the link is down and may recover.

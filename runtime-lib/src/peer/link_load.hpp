@@ -17,6 +17,8 @@ public:
 
     /// Call it after frames have been queued or acknowledged.
     void update();
+    /// Forgets all measurements, because the link begins again at position 0.
+    void reset();
     /// Returns whether, at the last update, no byte had been acknowledged for half a second.
     bool is_stalled() const noexcept { return is_stalled_; }
     /// Returns whether the ask may queue behind the unacknowledged bytes and `held_bytes`. A

@@ -30,6 +30,12 @@ void MailboxReports::report_if_full(Address receiver, ActorName const& name, boo
     scan_.start(scan_delay(reported_.size()));
 }
 
+std::size_t MailboxReports::add_excess(Address receiver, std::size_t bytes)
+{
+    auto const found = reported_.find(receiver_key(receiver));
+    return found != reported_.end() ? found->second.excess_bytes += bytes : 0;
+}
+
 // A mailbox that gains capacity wakes the peer without saying which mailbox it is. A few mailboxes
 // are therefore checked in every turn, but many only when the timer fires.
 bool MailboxReports::should_scan() const noexcept
@@ -44,7 +50,7 @@ bool MailboxReports::should_scan() const noexcept
 void MailboxReports::scan()
 {
     for (auto entry = reported_.begin(); entry != reported_.end();) {
-        auto const& [receiver, name, state] = entry->second;
+        auto const& [receiver, name, state, excess_bytes] = entry->second;
         if (has_capacity(receiver)) {
             queue_.send(MailboxFrame{name, MailboxFrame::has_capacity});
             entry = reported_.erase(entry);

@@ -21,6 +21,9 @@ public:
     /// Reports the receiver's mailbox if it is full. `was_overfilled` means that a message from the
     /// other node has just exceeded the mailbox's limits.
     void report_if_full(Address receiver, ActorName const& name, bool was_overfilled);
+    /// Counts bytes that the other node has sent beyond the limits of a reported mailbox, and
+    /// returns their total since the mailbox last had capacity.
+    std::size_t add_excess(Address receiver, std::size_t bytes);
     /// Returns whether `report_capacity` has anything to do.
     bool has_work() const noexcept { return !reported_.empty() && should_scan(); }
     /// Reports the mailboxes that have capacity again. If many are full, that may take a moment.
@@ -37,6 +40,7 @@ private:
         Address receiver;
         ActorName name;
         MailboxFrame::State state = MailboxFrame::has_capacity;
+        std::size_t excess_bytes = 0;
     };
 
     bool should_scan() const noexcept;

@@ -5,10 +5,12 @@
 
 #include <fmt/format.h>
 
+#include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/grain_directory.hpp"
 #include "message/simulation_observer.hpp"
 #include "message/turn_sample.hpp"
+#include "peer/client_rules.hpp"
 #include "peer/exported_actors.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_codec.hpp"
@@ -22,6 +24,9 @@ void MessageReceiver::on_message(std::string_view frame)
     if (std::string_view const bytes = cursor.counted();
         cursor.failed() || (!bytes.empty() && !on_head(bytes))) {
         return context_.reject(Rejected::frame, "a damaged frame");
+    }
+    if (context_.serves_client() && !may_client_send(last_.head, last_.type)) {
+        return drop_client(context_, "a message that only nodes may send");
     }
     std::string_view const content = cursor.rest();
     if (last_.type == nullptr) {
@@ -93,6 +98,10 @@ void MessageReceiver::deliver(Envelope* envelope)
     Address const to = last_.to;
     MessageHead const& head = last_.head;
     ReplySlot* const request = request_slot(envelope->slot);
+    if (request != nullptr && context_.references.open_requests() > max_client_requests) {
+        return drop_silently(envelope, AskError{AskError::Overloaded{}});
+    }
+    std::size_t const bytes = sizeof(Envelope) + envelope->weight * weight_unit;
     if (request != nullptr) {
         import_callers(*request, head.callers, context_.references);
     }
@@ -104,6 +113,7 @@ void MessageReceiver::deliver(Envelope* envelope)
     } else if ((head.is_admitted ? post_admitted(to, envelope) : post(to, envelope)) ==
                Delivery::overfull) {
         growth_ = Growth::overfilled;
+        excess_bytes_ += bytes;
     }
 }
 
@@ -113,6 +123,18 @@ void MessageReceiver::check_mailbox()
     if (growth != Growth::none && last_.to.cell != nullptr) {
         reports_.report_if_full(last_.to, last_.head.to, growth == Growth::overfilled);
     }
+    std::size_t const excess = std::exchange(excess_bytes_, 0);
+    if (excess != 0 && context_.serves_client() &&
+        reports_.add_excess(last_.to, excess) > max_client_bytes) {
+        drop_client(context_, "more than 128 MiB to a mailbox that is full");
+    }
+}
+
+void MessageReceiver::on_node_lost()
+{
+    last_ = {};
+    growth_ = Growth::none;
+    excess_bytes_ = 0;
 }
 
 void MessageReceiver::on_types(TypesFrame const& frame)

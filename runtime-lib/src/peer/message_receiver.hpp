@@ -24,6 +24,7 @@ public:
     void check_mailbox();
     /// Logs how the two programs' message types differ, before the first message fails.
     void on_types(TypesFrame const& frame);
+    void on_node_lost();
 
 private:
     // The head of the last message, which applies to all messages that come without a head.
@@ -44,6 +45,7 @@ private:
     LastHead last_;
     // What the messages since the last `check_mailbox` have done to the receiver's mailbox.
     enum class Growth : std::uint8_t { none, grown, overfilled } growth_ = Growth::none;
+    std::size_t excess_bytes_ = 0; // the memory of those messages that exceeded the limits
     bool has_compared_types_ = false;
 };
 

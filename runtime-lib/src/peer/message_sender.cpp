@@ -36,6 +36,13 @@ void MessageSender::update()
     }
 }
 
+void MessageSender::on_node_lost()
+{
+    held_ = {};
+    load_.reset();
+    forget_head();
+}
+
 bool MessageSender::try_drop_expired(HeldAsks::Ask& ask) const
 {
     ReplySlot const& request = *request_slot(ask.envelope->slot);

@@ -43,7 +43,7 @@ public:
     /// Drops the held asks whose callers have given up.
     void drop_expired_asks();
     /// Fails the held asks with `NodeLost`.
-    void on_node_lost() { held_ = {}; }
+    void on_node_lost();
     /// Returns the bytes that are held, queued or unacknowledged.
     std::size_t pending_bytes() const noexcept { return queue_.unacked_bytes() + held_.bytes(); }
     /// Makes the next message carry its head. Call it after the bulk lane has been fed, because a

@@ -2,12 +2,15 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "actor/turn.hpp"
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
+#include "peer/client_rules.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
@@ -51,8 +54,16 @@ void Peer::joined(std::string address)
     }
 }
 
+void Peer::begin_next_client()
+{
+    cell().phase.store(Phase::running, std::memory_order_relaxed);
+    link_.reset();
+    joined({});
+}
+
 void Peer::lost()
 {
+    bool const ends_client_link = is_member() && context_.is_client_link();
     cell().phase.store(Phase::draining, std::memory_order_relaxed); // see `is_node_lost`
     heartbeat_.stop();
     link_.close();
@@ -65,7 +76,12 @@ void Peer::lost()
     hosted_.on_node_lost();
     backpressure_.on_node_lost();
     reports_.on_node_lost();
+    receiver_.on_node_lost();
     liveness_.clear();
+    if (ends_client_link) {
+        context_.peers.on_client_link_event(*this);
+        context_.peers.clients().release(cell());
+    }
 }
 
 // After this node has taken a new member id, the peer must neither send nor deliver anything, even
@@ -87,7 +103,9 @@ Turn Peer::handle(std::unique_ptr<Signal> signal)
         signal->work->run(cell());
     } else if (signal->kind == Signal::Kind::started || signal->kind == Signal::Kind::exited) {
         hosted_.on_child_signal(*signal);
-    } else if (is_member()) {
+    } else if (context_.is_on_client() && try_refuse_on_client(context_, *signal)) {
+        return Turn::continues;
+    } else if (leads_to(signal->to)) {
         sender_.send_held_asks(signal->to);
         monitors_.send(*signal);
     } else {
@@ -110,7 +128,10 @@ bool Peer::has_work() noexcept
 Turn Peer::work()
 {
     read_frames();
-    if (has_rejoined()) {
+    if (context_.serves_client() && is_member()) [[unlikely]] {
+        enforce_client_limits(*this);
+    }
+    if (has_rejoined() || link_.has_failed()) {
         lost();
     }
     if (heartbeat_.take_fired()) {
@@ -119,6 +140,9 @@ Turn Peer::work()
         sender_.drop_expired_asks();
         calls_.check_deadlines();
         hosted_.update_drain();
+        if (context_.serves_client()) {
+            context_.peers.on_client_link_event(*this);
+        }
     }
     link_.redial_if_due();
     calls_.cancel_abandoned();
@@ -162,7 +186,7 @@ void Peer::send_message(Address to, Envelope* envelope, DeliveryOptions options)
 {
     if (envelope->operations == &stop_marker) {
         free_envelope(envelope); // the stop signal that follows has the same effect
-    } else if (is_member()) {
+    } else if (leads_to(to)) {
         sender_.send(to, envelope, options);
     } else {
         drop_silently(envelope, AskError{AskError::NodeLost{}});
@@ -216,6 +240,9 @@ void Peer::on_frame(Frame const& frame)
 {
     if (frame.kind == FrameKind::message) {
         receiver_.on_message(frame.content);
+    } else if (context_.serves_client() && !may_client_send(context_, frame)) {
+        drop_client(context_, fmt::format("a frame of kind {}, which only nodes may send",
+                                          static_cast<int>(frame.kind)));
     } else if (!context_.peers.frames().dispatch(*this, frame)) {
         context_.reject(Rejected::frame, "a damaged frame");
     }
@@ -264,6 +291,11 @@ void Peer::add_own_frames(FrameTable& table)
     table.add<EndedFrame>([](Peer& peer, EndedFrame const& frame) {
         if (frame.actor.node == peer.context_.node) {
             peer.liveness_.set_ended({&peer.cell(), frame.actor.generation, frame.actor.number});
+        } else if (peer.context_.serves_client()) {
+            Address const actor = peer.context_.references.import_actor(frame.actor, {});
+            if (actor.cell == &peer.cell()) {
+                peer.liveness_.set_ended(actor);
+            }
         }
     });
 }

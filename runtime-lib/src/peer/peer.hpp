@@ -41,6 +41,8 @@ public:
     void joined(std::string address);
     /// See `Peers::lost`.
     void lost();
+    /// Opens the link for a client, after the link of the last one has ended; see ClientSlots.
+    void begin_next_client();
     bool is_member() const noexcept { return link_.is_open(); }
     void send_message(Address to, Envelope* envelope, DeliveryOptions options = {});
     /// Sends a frame after all earlier frames for the same receiver.
@@ -79,6 +81,10 @@ private:
     void on_frame(Frame const& frame);
     void on_piece(std::string_view piece);
     void publish_progress();
+    bool leads_to(Address actor) const
+    {
+        return is_member() && !context_.is_of_former_client(actor);
+    }
 
     PeerContext const context_;
     std::uint32_t const former_generation_; // of the cell; restored when the peer is destroyed

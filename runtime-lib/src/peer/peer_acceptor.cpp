@@ -83,6 +83,9 @@ void PeerAcceptor::read_handshake(Incoming& incoming, bool has_ended)
     std::unique_ptr<Stream> stream = std::move(entry.mapped());
     std::optional<Frame> const first = incoming.reader.next();
     Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
+    if (hello.is_some() && is_client_id(hello->node)) {
+        return accept_client(incoming, std::move(stream), *hello);
+    }
     if (!admit(hello, *stream)) {
         return;
     }
@@ -111,6 +114,14 @@ bool PeerAcceptor::admit(Option<Hello> const& hello, Stream& stream)
         return refuse(Rejected::unauthenticated,
                       "it does not come from a Janus node, or only the other side uses --tls");
     }
+    if (stream.has_client_certificate()) {
+        return refuse(Rejected::unauthenticated,
+                      "it claims to come from a member, but has the certificate of a client");
+    }
+    if (peers_.cluster().empty()) {
+        return refuse(Rejected::unauthenticated,
+                      "it comes from a member, but this node runs without --cluster");
+    }
     if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
         stream.write(to_frame(Hello{})); // only the versions, so that the other node can log them
         return refuse(Rejected::unauthenticated, conflict);
@@ -130,6 +141,46 @@ bool PeerAcceptor::admit(Option<Hello> const& hello, Stream& stream)
     // Probes are accepted from unknown nodes, because that is how a joining node becomes known.
     return hello->probes || peers_.directory().find(hello->node) != nullptr ||
            refuse(Rejected::unauthenticated, "it does not come from a member");
+}
+
+// A client that does not get a link still gets a handshake, which tells it why.
+void PeerAcceptor::accept_client(Incoming& incoming, std::unique_ptr<Stream> stream,
+                                 Hello const& hello)
+{
+    LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
+    Hello reply{.cluster = String(peers_.cluster()), .node = peers_.self()};
+    reply.refusal = String(reason_to_refuse_client(hello));
+    if (!reply.refusal.is_empty()) {
+        peers_.rejections().add(Rejected::unauthenticated,
+                                fmt::format("a client is refused: {}", reply.refusal.view()));
+    } else if (hello.link != 0 && reply.node != 0 && (hello.to == reply.node || hello.to == 0)) {
+        if (std::optional<PeerHandle> const peer = peers_.clients().accept(hello, connection)) {
+            incoming.role = *peer;
+            return;
+        }
+    }
+    reply.has_expired = hello.link != 0;
+    incoming.reader = {};
+    connection.stream->write(to_frame(reply));
+}
+
+std::string PeerAcceptor::reason_to_refuse_client(Hello const& hello) const
+{
+    if (std::string conflict = version_conflict(hello); !conflict.empty()) {
+        return conflict;
+    }
+    if (!peers_.on_client_link_event) {
+        return "the node accepts no clients";
+    }
+    if (!hello.cluster.is_empty() && !peers_.cluster().empty() &&
+        hello.cluster.view() != peers_.cluster()) {
+        return fmt::format("the client wants the cluster '{}', but the node belongs to '{}'",
+                           hello.cluster.view(), peers_.cluster());
+    }
+    if (!hello.resumes && peers_.clients().is_full()) {
+        return fmt::format("the node already has {} clients", ClientSlots::max_clients);
+    }
+    return {};
 }
 
 void PeerAcceptor::reply_to_probes(Incoming& incoming, bool has_ended)

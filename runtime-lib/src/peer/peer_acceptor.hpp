@@ -30,6 +30,8 @@ private:
     void on_bytes(Incoming& incoming, std::string_view piece);
     void read_handshake(Incoming& incoming, bool has_ended);
     bool admit(Option<Hello> const& hello, Stream& stream);
+    void accept_client(Incoming& incoming, std::unique_ptr<Stream> stream, Hello const& hello);
+    std::string reason_to_refuse_client(Hello const& hello) const;
     void reply_to_probes(Incoming& incoming, bool has_ended);
 
     Peers& peers_;

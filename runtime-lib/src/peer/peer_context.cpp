@@ -8,7 +8,12 @@ namespace janus::detail {
 
 std::string PeerContext::describe() const
 {
-    return runtime.nodes->describe(node);
+    return serves_client() ? "a client" : runtime.nodes->describe(node);
+}
+
+bool PeerContext::is_of_former_client(Address actor) const
+{
+    return serves_client() && peers.clients().client_of(actor) == 0;
 }
 
 void PeerContext::reject(Rejected kind, std::string_view what) const

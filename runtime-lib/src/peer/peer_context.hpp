@@ -19,7 +19,15 @@ struct PeerContext {
     PeerHandle const& handle;
     PeerReferences& references;
     NodeId const self; // this node's member id when the peer was created
-    NodeId const node; // the other node
+    NodeId const node; // the other node; see ClientSlots for the id of a peer that serves clients
+
+    /// Returns whether this process is a client.
+    bool is_on_client() const noexcept { return is_client_id(self); }
+    /// Returns whether this process is a node, and the other side is a client.
+    bool serves_client() const noexcept { return is_client_id(node) && !is_on_client(); }
+    bool is_client_link() const noexcept { return is_client_id(self | node); }
+    /// Returns whether `actor` belongs to a client that this peer no longer serves.
+    bool is_of_former_client(Address actor) const;
 
     /// Returns a description of the other node for the log, such as `node 'a'`.
     std::string describe() const;

@@ -51,6 +51,15 @@ PeerDirectory::Entry const* PeerDirectory::of_named(NodeId node)
     return &of(node);
 }
 
+void PeerDirectory::forget_if_lost(NodeId node)
+{
+    LockGuard const guard(lock_);
+    auto const found = by_node_.find(node);
+    if (found != by_node_.end() && is_node_lost({found->second->handle.cell})) {
+        by_node_.erase(found);
+    }
+}
+
 PeerDirectory::Entry const* PeerDirectory::find(NodeId node) const
 {
     LockGuard const guard(lock_);

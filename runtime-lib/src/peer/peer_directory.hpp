@@ -39,6 +39,9 @@ public:
     /// Works like `of` for a node that a message names. Returns null once messages have named too
     /// many unknown nodes.
     Entry const* of_named(NodeId node);
+    /// Makes `of` create a new peer if the node's present one is lost. Only a client does that,
+    /// because it can lose the link to a node that is still a member.
+    void forget_if_lost(NodeId node);
     /// Returns the node's peer, or null if there is none yet.
     Entry const* find(NodeId node) const;
     /// Returns the peer that lives in the cell. It takes no lock, because every message needs it.
@@ -53,7 +56,7 @@ public:
     }
 
 private:
-    static constexpr std::size_t bucket_count = 256; // four times the largest cluster
+    static constexpr std::size_t bucket_count = 2'048; // keeps chains short with many clients
 
     static std::size_t bucket_of(Cell const& cell) noexcept
     {

@@ -37,6 +37,13 @@ ActorName PeerReferences::identify(Address actor) const
         name.generation = actor.generation;
         name.node = peers_.home_of(actor);
     }
+    // The generation in the address of a client's actor has a meaning only on this node.
+    if (is_client_id(name.node) && is_elsewhere(actor)) {
+        name.generation = 1;
+        if (peers_.directory().of(*actor.cell).handle.peer->context().is_of_former_client(actor)) {
+            return {};
+        }
+    }
     return name;
 }
 
@@ -87,16 +94,41 @@ Address PeerReferences::import_actor(ActorName const& name, Protocols const& pro
         (name.generation & grain_generation) != 0) {
         return {};
     }
+    return import_plain_actor(name, protocols);
+}
+
+// A client cannot make this node create a peer by naming an unknown node or client.
+Address PeerReferences::import_plain_actor(ActorName const& name, Protocols const& protocols)
+{
+    bool const is_on_client = is_client_id(peers_.self());
+    bool const is_from_client = is_client_id(node_);
     if (name.node == peers_.self()) {
-        return peers_.exported().find(name.number, name.generation, protocols);
+        return peers_.exported().find(
+            name.number, is_on_client ? ExportedActors::any_generation : name.generation,
+            protocols);
     }
-    PeerDirectory::Entry const* const home = peers_.directory().of_named(name.node);
+    if (is_client_id(name.node) && !is_on_client) {
+        return peers_.clients().find_actor(name.node, name.number, !is_from_client);
+    }
+    PeerDirectory::Entry const* const home = is_from_client
+                                                 ? peers_.directory().find(name.node)
+                                                 : peers_.directory().of_named(name.node);
     return home != nullptr ? Address{home->handle.cell, name.generation, name.number} : Address{};
 }
 
 void PeerReferences::call_opened(std::uint64_t call, ReplySlot& slot)
 {
     handle_.peer->calls().incoming().open(call, slot);
+    if (is_client_id(node_)) {
+        request_opened();
+    }
+}
+
+void PeerReferences::call_closed() noexcept
+{
+    if (is_client_id(node_)) {
+        request_closed();
+    }
 }
 
 void PeerReferences::send_reply(std::uint64_t call, EncodedReply reply) noexcept

@@ -28,22 +28,30 @@ public:
     /// Notifies the other node that a local actor has ended.
     void send_ended(Address actor) const;
 
+    /// Counts the requests of a client whose reply has yet to be sent through this table.
+    void request_opened() noexcept { ++open_requests_; }
+    void request_closed() noexcept { --open_requests_; }
+    std::size_t open_requests() const noexcept { return open_requests_.load(); }
+
     std::uint64_t this_node() const noexcept override;
     ActorName export_actor(Address actor) override;
     std::uint64_t new_call() override { return next_call_.fetch_add(1, std::memory_order_relaxed); }
     void report_unsent_reply(std::string_view reason) override;
     Address import_actor(ActorName const& name, Protocols const& protocols) override;
     void call_opened(std::uint64_t call, ReplySlot& slot) override;
+    void call_closed() noexcept override;
     void send_reply(std::uint64_t call, EncodedReply reply) noexcept override;
     std::int64_t elapsed_milliseconds() noexcept override;
 
 private:
     ActorName identify(Address actor) const;
+    Address import_plain_actor(ActorName const& name, Protocols const& protocols);
 
     Peers& peers_;
     NodeId const node_;
     PeerHandle const& handle_;
     std::atomic<std::uint64_t> next_call_{1};
+    std::atomic<std::size_t> open_requests_{0};
 };
 
 } // namespace janus::detail

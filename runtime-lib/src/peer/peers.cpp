@@ -47,6 +47,7 @@ void Peers::begin_as(NodeId self)
     for (PeerDirectory::Entry const* const former : directory_.begin_as(self)) {
         former->handle.post([](Peer& peer) { peer.lost(); });
     }
+    clients_.clear();
 }
 
 void Peers::joined(NodeId node, std::string const& address)
@@ -113,7 +114,12 @@ List<NodeId> Peers::disconnected() const
 
 NodeId Peers::home_of(Address actor) const noexcept
 {
-    return is_elsewhere(actor) ? directory_.of(*actor.cell).node : self();
+    if (!is_elsewhere(actor)) {
+        return self();
+    }
+    NodeId const node = directory_.of(*actor.cell).node;
+    NodeId const client = is_client_id(node) ? clients_.client_of(actor) : 0;
+    return client != 0 ? client : node;
 }
 
 std::map<NodeId, Peer const*> Peers::all() const
@@ -139,7 +145,8 @@ bool Peers::is_queue_full(Address actor) noexcept
 Delivery Peers::predict_try_send(Address actor) noexcept
 {
     Peer& peer = *handle_of(*actor.cell).peer;
-    if (is_node_lost(actor) || peer.liveness().has_ended(actor)) {
+    if (is_node_lost(actor) || peer.context().is_of_former_client(actor) ||
+        peer.liveness().has_ended(actor)) {
         return Delivery::dead;
     }
     bool const is_full =
@@ -154,10 +161,10 @@ bool Peers::is_full_on_its_host(Address grain) noexcept
 
 bool Peers::check_alive(Address actor) noexcept
 {
-    if (is_node_lost(actor)) {
+    PeerHandle const& handle = handle_of(*actor.cell);
+    if (is_node_lost(actor) || handle.peer->context().is_of_former_client(actor)) {
         return false;
     }
-    PeerHandle const& handle = handle_of(*actor.cell);
     RemoteLiveness::Status const status = handle.peer->liveness().watch(actor);
     if (status == RemoteLiveness::Status::unknown) {
         handle.post([actor](Peer& peer) {

@@ -16,6 +16,7 @@
 #include "message/owned_envelope.hpp"
 #include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
+#include "peer/client_slots.hpp"
 #include "peer/exported_actors.hpp"
 #include "peer/frame_table.hpp"
 #include "peer/frames.hpp"
@@ -52,6 +53,11 @@ public:
     /// thread may call it.
     void begin_draining();
     std::function<ProbeFrame(NodeId requester, ProbeFrame const&)> reply_to_probe;
+
+    /// Called in a peer's turn when the link between a client and a node gains or loses its
+    /// connection, and when it ends. On the node, it is also called once a second. A node for which
+    /// it is empty accepts no clients.
+    std::function<void(Peer&)> on_client_link_event;
 
     // -- sending
     /// Sends a feature's frame to a member, exactly once unless one of the two nodes is lost. The
@@ -101,6 +107,7 @@ public:
     Runtime& runtime() const noexcept { return runtime_; }
     Net& net() const noexcept { return net_; }
     PeerDirectory& directory() noexcept { return directory_; }
+    ClientSlots& clients() noexcept { return clients_; }
     ExportedActors& exported() noexcept { return exported_; }
     Rejections& rejections() noexcept { return rejections_; }
 
@@ -125,6 +132,7 @@ private:
     std::string const cluster_;
     FrameTable frames_;
     PeerDirectory directory_{*this};
+    ClientSlots clients_{directory_};
     ExportedActors exported_;
     Rejections rejections_;
     std::atomic<bool> is_draining_{false};

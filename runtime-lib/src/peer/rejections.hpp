@@ -17,6 +17,7 @@ namespace janus::detail {
 enum class Rejected : std::uint8_t {
     unauthenticated, // a connection that does not come from a member
     itself,          // a connection from this node itself
+    client,          // a client that has broken the rules
     frame,           // a damaged frame or an invalid length
     reply,           // a reply to a call that is not pending
     message_type,    // an unknown message type or revision

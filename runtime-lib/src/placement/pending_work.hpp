@@ -2,6 +2,7 @@
 // PendingWork holds everything except messages that waits until a route knows the grain's host. A
 // route has it only while something waits.
 
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -45,6 +46,7 @@ struct PendingWork {
     std::vector<Reply<NodeId>> host_queries;
     std::vector<MigrationCall> migration_calls;
     std::vector<Barrier::Token> tokens; // from migrating grains that have sent to this grain
+    std::vector<std::shared_ptr<NodeId>> client_queries; // see Route::find_host
     /// The row's epoch at the moment when this node's monitors and links lost contact with the
     /// host. The next host reports whether an activation has ended in the meantime.
     std::optional<std::uint64_t> unwatched_since;
@@ -52,7 +54,8 @@ struct PendingWork {
     bool is_empty() const
     {
         return subscribers.empty() && commands.empty() && host_queries.empty() &&
-               migration_calls.empty() && tokens.empty() && !unwatched_since;
+               migration_calls.empty() && tokens.empty() && client_queries.empty() &&
+               !unwatched_since;
     }
 };
 

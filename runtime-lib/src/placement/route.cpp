@@ -230,6 +230,9 @@ void Route::admit_waiters(Hosting& hosting)
 {
     // The messages before the tokens are in the host's mailbox, which no later message overtakes.
     context_.pending().tokens.clear();
+    for (auto const& host : std::exchange(context_.pending().client_queries, {})) {
+        *host = context_.self;
+    }
     if (context_.placement.is_leaving ||
         context_.runtime().should_inject(PlantedBug::ignores_pending_subscriber)) {
         return;
@@ -281,6 +284,11 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
 void Route::find_host(Reply<NodeId> reply)
 {
     context_.pending().host_queries.push_back(std::move(reply));
+}
+
+void Route::find_host(std::shared_ptr<NodeId> host)
+{
+    context_.pending().client_queries.push_back(std::move(host));
 }
 
 void Route::migrate(NodeId target, Reply<MigrationOutcome> reply)

@@ -55,12 +55,16 @@ bool Subscription::forward(RouteContext& context)
         context.reply_to_host_queries(id_.node);
         forward_commands(context);
     }
-    if (!forward_messages(context.cell())) {
+    if (!forward_mailbox(context.cell(), host_)) {
         return false;
     }
     if (pending != nullptr) {
         for (Barrier::Token& token : std::exchange(pending->tokens, {})) {
             context.placement.peers.keep_until_acked(*host_.cell, std::move(token));
+        }
+        for (std::shared_ptr<NodeId>& host : std::exchange(pending->client_queries, {})) {
+            *host = id_.node;
+            context.placement.peers.keep_until_acked(*host_.cell, std::move(host));
         }
     }
     if (std::exchange(context.cell().cold_state->stop_requested, false)) {
@@ -82,12 +86,12 @@ void Subscription::forward_commands(RouteContext& context) const
     }
 }
 
-bool Subscription::forward_messages(Cell& cell) const
+bool forward_mailbox(Cell& cell, Address host)
 {
     while (has_message(cell)) {
-        if (!has_capacity(host_)) {
-            cell.runtime->add_waiting_sender(*host_.cell, cell);
-            if (!has_capacity(host_)) {
+        if (!has_capacity(host)) {
+            cell.runtime->add_waiting_sender(*host.cell, cell);
+            if (!has_capacity(host)) {
                 return false;
             }
         }
@@ -95,7 +99,7 @@ bool Subscription::forward_messages(Cell& cell) const
         if (cell.signals.load(std::memory_order_acquire) != nullptr) {
             return false;
         }
-        forward_message(cell, host_);
+        forward_message(cell, host);
     }
     return true;
 }

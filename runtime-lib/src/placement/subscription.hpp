@@ -34,13 +34,16 @@ public:
 
 private:
     void forward_commands(RouteContext& context) const;
-    bool forward_messages(Cell& cell) const;
 
     ExchangeId id_;
     Address host_;
     std::uint64_t epoch_;
     bool is_watching_ = false; // the host reports the end of each activation
 };
+
+/// Forwards the messages of a grain's cell to the grain's address on another node. Returns false if
+/// some must wait, in which case the cell is woken when they can follow.
+bool forward_mailbox(Cell& cell, Address host);
 
 /// Notifies the local monitors and links of an activation that has ended while they had no contact
 /// with a host. `epoch` and `recent_end` come from the new host; see `Hosting::recent_end`.

@@ -50,15 +50,18 @@ CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& targ
         ->allow_extra_args(false);
 }
 
+std::string address_problem(std::string const& text)
+{
+    return detail::split_address(text).second.empty()
+               ? fmt::format("'{}' is not a valid address; write, for example, 10.0.0.5:7470 "
+                             "or [::]:7470",
+                             text)
+               : std::string();
+}
+
 void add_address(CLI::App& app, char const* name, std::string& target, char const* help)
 {
-    app.add_option(name, target, help)->type_name("HOST:PORT")->check([](std::string const& text) {
-        return detail::split_address(text).second.empty()
-                   ? fmt::format("'{}' is not a valid address; write, for example, 10.0.0.5:7470 "
-                                 "or [::]:7470",
-                                 text)
-                   : std::string();
-    });
+    app.add_option(name, target, help)->type_name("HOST:PORT")->check(&address_problem);
 }
 
 void describe(CLI::App& app, Options& options)
@@ -131,6 +134,9 @@ void describe_cluster(CLI::App& app, ClusterOptions& cluster)
     app.option_defaults()->group("Cluster");
     app.add_option("--cluster", cluster.name, "join the cluster with this name through the store")
         ->type_name("NAME");
+    add_list(app, "--connect", cluster.connect, "host nothing, and be a client of these nodes")
+        ->type_name("HOST:PORT,...")
+        ->check(&address_problem);
     app.add_flag("--serve", cluster.serve, "host grains, and do not run main");
     app.add_option("--node", cluster.node, "node name (default: the host name and a number)")
         ->type_name("NAME");
@@ -171,15 +177,30 @@ void check_values(CLI::App const& app, Options const& options)
     }
 }
 
+// A single node uses --drain as the limit of its wait for the store. A client ignores the options
+// of nodes, so that it can share their janus.toml.
+bool works_without_cluster(std::string const& option, ClusterOptions const& cluster)
+{
+    bool const is_for_clients =
+        option == "--listen" || option == "--serve" || option == "--tls" || option == "--insecure";
+    return option == "--drain" || !cluster.connect.is_empty() ||
+           (is_for_clients && !cluster.listen.empty());
+}
+
 void check_together(CLI::App const& app, ClusterOptions const& cluster)
 {
     for (CLI::Option const* const option : app.get_options()) {
-        // A single node uses --drain too, as the limit of its wait for the store.
-        bool const needs_cluster =
-            option->get_group() == "Cluster" && option->get_name() != "--drain";
-        if (cluster.name.empty() && needs_cluster && option->count() != 0) {
-            throw CLI::ValidationError(option->get_name(), "needs --cluster NAME");
+        if (cluster.name.empty() && option->get_group() == "Cluster" && option->count() != 0 &&
+            !works_without_cluster(option->get_name(), cluster)) {
+            std::string const& name = option->get_name();
+            throw CLI::ValidationError(name, name == "--tls" || name == "--insecure"
+                                                 ? "needs --cluster NAME, --connect or --listen"
+                                                 : "needs --cluster NAME");
         }
+    }
+    if (cluster.serve && !cluster.connect.is_empty()) {
+        throw CLI::ValidationError("--connect",
+                                   "contradicts --serve, because a client hosts nothing");
     }
     if (cluster.insecure && !cluster.tls.empty()) {
         throw CLI::ValidationError("--insecure", "contradicts --tls; give one of them");

@@ -98,7 +98,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     std::int64_t code = 0;
     try {
         ActorSystem system(options);
-        if (program_has_durable_grains()) {
+        if (program_has_durable_grains() && options.cluster.connect.is_empty()) {
             system.node().grains().store();
         }
         try {

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "query/row_columns.hpp"
 #include "store/view/columns.hpp"
@@ -171,6 +172,10 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
     JANUS_ASSERT(type.exposed->view.columns[column].role == ColumnRole::indexed);
     if (std::string const problem = problem_of(query); !problem.empty()) {
         co_return Error("InvalidQuery", String(problem));
+    }
+    if (is_client(current_runtime())) {
+        co_return Error("NotOnClient", "a client cannot run a query, because it has no access to "
+                                       "the store; ask a grain to run it");
     }
     if (query.limit == 0) {
         co_return std::vector<ViewRow>();

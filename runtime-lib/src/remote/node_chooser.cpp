@@ -67,6 +67,10 @@ ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType con
                        NodeId former)
 {
     ClusterMember* const own = runtime.cluster_member;
+    if (is_client(runtime)) {
+        return NoNode{"not_on_client", "a client cannot start actors on nodes. Leave out `node:`, "
+                                       "or ask a grain to start the actor"};
+    }
     if (own == nullptr) {
         return choose_without_cluster(choice);
     }

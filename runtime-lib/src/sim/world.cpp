@@ -48,6 +48,7 @@ struct World::Machine {
     std::unique_ptr<Net> sockets;
     std::unique_ptr<ActorSystem> system; // null once it has crashed
     ClusterMember* member = nullptr;
+    bool is_client = false;
 
     Machine(World& world, std::size_t number)
         : random(world.seed_ * 2 + 3 + number * 0x9E37),
@@ -159,6 +160,28 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
     return number;
 }
 
+std::size_t World::start_client(std::vector<std::size_t> const& gateways)
+{
+    std::size_t const number = nodes_.size();
+    Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
+    made.is_client = true;
+    made.net = network_.open(number);
+    Options options = settings_.options;
+    for (std::size_t const gateway : gateways) {
+        options.cluster.connect.push(String(name_of(gateway)));
+    }
+    made.system = std::make_unique<ActorSystem>(options, Seams{.clock = &clock_,
+                                                               .random = &made.random,
+                                                               .log = &log_,
+                                                               .executor = &executor_,
+                                                               .output = &output_,
+                                                               .net = made.net.get(),
+                                                               .types = settings_.types});
+    executor_.add(made.system->runtime());
+    made.system->node().connect();
+    return number;
+}
+
 ActorSystem& World::node(std::size_t number)
 {
     return *nodes_[number]->system;
@@ -178,7 +201,7 @@ std::vector<std::size_t> World::living() const
 {
     std::vector<std::size_t> all;
     for (std::size_t number = 0; number < nodes_.size(); ++number) {
-        if (nodes_[number]->system != nullptr) {
+        if (nodes_[number]->system != nullptr && !nodes_[number]->is_client) {
             all.push_back(number);
         }
     }

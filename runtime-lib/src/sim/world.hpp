@@ -86,6 +86,9 @@ public:
     // If `types` is set, the node runs that version of the program instead of `Settings::types`.
     std::size_t start_another(List<String> offers = {}, ProgramTypes const* types = nullptr,
                               std::string const& zone = {});
+    // Starts a client of the given nodes, and returns its number, which works with `node`, `crash`,
+    // `freeze` and `cut`. A client is not among the `living`, and must be crashed before `settle`.
+    std::size_t start_client(std::vector<std::size_t> const& gateways);
     // Suspends the node for the given time, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
     ExpiringSet<std::size_t> const& frozen() const noexcept { return frozen_; }

@@ -59,6 +59,8 @@ public:
     virtual Address import_actor(ActorName const& name, Protocols const& protocols) = 0;
     // Reports that `slot` has been opened for a call that the other node has numbered.
     virtual void call_opened(std::uint64_t /* call */, ReplySlot& /* slot */) {}
+    // Reports that such a slot has sent its reply, and no longer uses this table.
+    virtual void call_closed() noexcept {}
     // Sends the reply to a call that the other node has numbered. It is called exactly once for
     // each call in a decoded or refused message, even if the last `Reply` is dropped unused, and it
     // may be called during decoding.

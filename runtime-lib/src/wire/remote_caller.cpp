@@ -47,6 +47,7 @@ public:
     void answered() noexcept override
     {
         table_.send_reply(call_, encode_reply(slot_, type_, table_));
+        table_.call_closed();
         drop_owner(slot_);
         delete this;
     }

@@ -1,0 +1,100 @@
+#pragma once
+// The frames that only the link between a client and a node carries. docs/internals/clients.md
+// describes the protocol.
+
+#include <cstdint>
+
+#include <janus/list.hpp>
+
+#include "message/node_directory.hpp"
+#include "peer/frames.hpp"
+
+namespace janus::detail {
+
+/// An active member, as clients know it.
+struct ListedNode {
+    NodeId id = 0;
+    String name;
+    String address;
+    bool is_draining = false;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("id", id);
+        archive& boost::serialization::make_nvp("name", name);
+        archive& boost::serialization::make_nvp("address", address);
+        archive& boost::serialization::make_nvp("is_draining", is_draining);
+    }
+};
+
+/// Tells a client about the sending node and its cluster. It is repeated after every change.
+struct StatusFrame {
+    static constexpr FrameKind kind = FrameKind::client_status;
+
+    bool is_serving = false;  // the node holds a lease, so it can reach grains
+    bool is_draining = false; // the node is about to leave, and waits for a ReleaseFrame
+    List<ListedNode> nodes = {};
+    List<NodeId> dead = {}; // the members that have recently been declared dead
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("is_serving", is_serving);
+        archive& boost::serialization::make_nvp("is_draining", is_draining);
+        archive& boost::serialization::make_nvp("nodes", nodes);
+        archive& boost::serialization::make_nvp("dead", dead);
+    }
+};
+
+/// Asks a node for a grain's host. The node responds with the control message `reply`, once all
+/// earlier messages of the client to that grain are in the host's mailbox.
+struct LocateFrame {
+    static constexpr FrameKind kind = FrameKind::client_locate;
+
+    ActorName grain;
+    std::uint64_t number = 0; // returned as `GrainControl::exchange`
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("grain", grain);
+        archive& boost::serialization::make_nvp("number", number);
+    }
+};
+
+/// Reports that the client will send no further message for a grain to this node.
+struct ReleaseFrame {
+    static constexpr FrameKind kind = FrameKind::client_release;
+
+    bool closes = false; // the client is ending, so the node ends the link
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("closes", closes);
+    }
+};
+
+/// Asks a node for a DescriptionFrame.
+struct DescribeFrame {
+    static constexpr FrameKind kind = FrameKind::client_describe;
+
+    String type; // the full name of a grain type, or empty
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("type", type);
+    }
+};
+
+struct DescriptionFrame {
+    static constexpr FrameKind kind = FrameKind::client_description;
+
+    List<String> types; // the names of all grain types of the node's program
+    String schema;      // see `describe_grain`; empty unless the request names one of them
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("types", types);
+        archive& boost::serialization::make_nvp("schema", schema);
+    }
+};
+
+} // namespace janus::detail

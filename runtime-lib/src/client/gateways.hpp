@@ -1,0 +1,71 @@
+#pragma once
+// Gateways holds a client's links to the nodes, and opens the routes that send through them. The
+// Connector adds and removes the links. It is thread-safe.
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "client/client_frames.hpp"
+#include "grain/grain_route.hpp"
+#include "peer/peers.hpp"
+#include "placement/work_counter.hpp"
+
+namespace janus::detail {
+
+/// A client's link to one node. Once it is lost, a new link to that node takes its place.
+struct GatewayLink {
+    GatewayLink(NodeId its_node, PeerHandle its_peer) : node(its_node), peer(its_peer) {}
+
+    bool is_lost() const noexcept { return is_node_lost({peer.cell}); }
+    bool is_connected() const noexcept;
+    /// Returns whether messages for grains should be sent through this link.
+    bool is_usable() const noexcept { return is_serving && !is_draining && is_connected(); }
+
+    NodeId const node;
+    PeerHandle const peer;
+    // These two are from the node's last StatusFrame.
+    std::atomic<bool> is_serving{false};
+    std::atomic<bool> is_draining{false};
+    WorkCounter routes;       ///< The routes that send through this link.
+    WorkCounter locates;      ///< The LocateFrames without a reply.
+    bool is_released = false; ///< A ReleaseFrame has been sent. Only the Connector uses it.
+};
+
+class Gateways final : public GrainRoutes {
+public:
+    using LinkPointer = std::shared_ptr<GatewayLink>;
+
+    explicit Gateways(Peers& its_peers) : peers(its_peers) {}
+
+    std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
+    bool scans_reminders_of(GrainType const&) override { return false; }
+    bool holds_lease() const override { return false; }
+
+    /// Returns the link to the node, or null.
+    LinkPointer find(NodeId node) const;
+    bool has_usable_link_to(NodeId node) const;
+    bool has_usable_link() const;
+    /// Returns the link to `preferred` if it is usable, else the next usable link, else null.
+    LinkPointer choose(NodeId preferred);
+    std::vector<LinkPointer> all() const;
+
+    /// Starts a link to the node, or changes the address that its link dials.
+    void dial(NodeId node, std::string const& address);
+    void remove(NodeId node);
+
+    /// Returns the last status that a serving node has sent.
+    StatusFrame status() const;
+    void on_status(NodeId sender, StatusFrame status);
+
+    Peers& peers;
+
+private:
+    mutable Lock lock_;
+    std::map<NodeId, LinkPointer> links_;
+    NodeId last_chosen_ = 0;
+    StatusFrame status_;
+};
+
+} // namespace janus::detail
