@@ -1,5 +1,5 @@
-// `janusc cert` creates a certificate authority and a node certificate for trying out TLS between
-// nodes.
+// `janusc cert` creates a certificate authority and a certificate for a node or a client, for
+// trying out TLS.
 
 #include <filesystem>
 #include <iostream>
@@ -91,7 +91,7 @@ Identity load(std::string const& path)
 
 } // namespace
 
-int make_certificates(std::string const& cluster, std::string const& folder)
+int make_certificates(std::string const& cluster, std::string const& folder, bool is_for_client)
 {
     auto const is_plain = [](unsigned char one) {
         return std::isalnum(one) || std::strchr("._-", one);
@@ -110,6 +110,16 @@ int make_certificates(std::string const& cluster, std::string const& folder)
              folder + "/ca");
     }
     Identity const authority = load(folder + "/ca");
+    if (is_for_client) {
+        save(new_identity("Janus client", 365, &authority,
+                          {{NID_subject_alt_name, "URI:spiffe://test/janus-client/" + cluster},
+                           {NID_ext_key_usage, "clientAuth"},
+                           {NID_authority_key_identifier, "keyid"}}),
+             folder + "/client");
+        std::cout
+            << "Good for a year. Copy only ca.pem, client.pem and client.key to the client.\n";
+        return 0;
+    }
     save(new_identity("Janus node", 365, &authority,
                       {{NID_subject_alt_name,
                         "DNS:localhost,IP:127.0.0.1,URI:spiffe://test/janus/" + cluster},

@@ -44,7 +44,10 @@ int pause_rebalancing(Command const& command);
 int resume_rebalancing(Command const& command);
 
 // Implements `janusc cert`. If the folder already has an authority, it signs the new certificate.
-int make_certificates(std::string const& cluster, std::string const& folder);
+int make_certificates(std::string const& cluster, std::string const& folder, bool is_for_client);
+
+// Implements `janusc call`. The words are TIMEOUT OPTION... -- TYPE KEY... CASE [JSON].
+int call_grain(std::span<std::string const> words);
 
 // Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
 json::value json_of_key(Schema const& schema, std::string const& key);

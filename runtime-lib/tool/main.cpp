@@ -1,10 +1,12 @@
-// janus-state implements `janusc state`, `cluster`, `cert` and most of `schema`. It is a separate
-// program because the transpiler does not link the runtime. janusc parses the options and runs:
+// janus-state implements `janusc state`, `cluster`, `cert`, `call` and most of `schema`. It is a
+// separate program because the transpiler does not link the runtime. janusc parses the options and
+// runs:
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
 //   janus-state text|json diff OLD.json NEW.json
 //   janus-state text|json sql ENGINE SCHEMAS.json
-//   janus-state text cert CLUSTER FOLDER
+//   janus-state text cert|client-cert CLUSTER FOLDER
+//   janus-state text call TIMEOUT OPTION... -- WORD...
 
 #include <algorithm>
 #include <cstdlib>
@@ -83,8 +85,11 @@ int run(std::span<std::string const> words)
         print_view_scripts(schemas_in(words[3]), words[2], words[0] == "json");
         return 0;
     }
-    if (words.size() == 4 && words[1] == "cert") {
-        return make_certificates(words[2], words[3]);
+    if (words.size() == 4 && (words[1] == "cert" || words[1] == "client-cert")) {
+        return make_certificates(words[2], words[3], words[1] != "cert");
+    }
+    if (words.size() > 2 && words[1] == "call") {
+        return call_grain(words.subspan(2));
     }
     for (Action const& action : actions) {
         if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {

@@ -2,7 +2,8 @@
 # in tests/runtime, and killed processes in tests/crash.
 
 foreach(name upgrade joint_stop failover refusals pooler deployment examples
-    remote_actors posts queries)
+    remote_actors posts queries
+    clients)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")
   add_test(NAME "${test}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE_DIR:janusc>")

@@ -51,6 +51,8 @@ struct CommandLine {
     std::optional<std::uintmax_t> cache_size;   // bytes
     std::string action;                         // cache, state and schema
     std::vector<std::string> operands;          // the arguments after the action
+    std::vector<std::string> call_options;      // call: the options that janus-state reads
+    std::string call_timeout = "5s";            // call --timeout
 };
 
 /// The result of a command line that runs no command, such as `--help` or a usage error. janusc

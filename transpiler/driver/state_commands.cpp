@@ -75,6 +75,10 @@ int print_sql(CommandLine const& line)
 
 int state_command(CommandLine const& line)
 {
+    if (line.action == "call") {
+        Words const options = joined({line.call_timeout}, line.call_options);
+        return exec_tool(line, joined(joined(options, {"--"}), line.operands));
+    }
     if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
     }

@@ -8,18 +8,10 @@ namespace janus::driver {
 
 namespace {
 
-CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& help,
-                   std::vector<std::string> const& actions, CommandLine& line, std::string& format)
+// Operands are collected as extras, because CLI11 would split an option value such as [1,2].
+void collect_operands(CLI::App& command, CommandLine& line)
 {
-    CLI::App& command = *app.add_subcommand(name, help);
-    command.add_option("ACTION", line.action)
-        ->required()
-        ->check(CLI::IsMember(actions))
-        ->type_name("");
-    // Operands are collected as extras, because CLI11 would split an option value such as [1,2].
     command.allow_extras();
-    command.add_flag_callback(
-        "--json", [&format] { format = "json"; }, "Print a line of JSON for each result");
     command.parse_complete_callback([&line, &command] {
         bool is_literal = false;
         for (std::string const& word : command.remaining()) {
@@ -31,6 +23,19 @@ CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& he
             }
         }
     });
+}
+
+CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& help,
+                   std::vector<std::string> const& actions, CommandLine& line, std::string& format)
+{
+    CLI::App& command = *app.add_subcommand(name, help);
+    command.add_option("ACTION", line.action)
+        ->required()
+        ->check(CLI::IsMember(actions))
+        ->type_name("");
+    command.add_flag_callback(
+        "--json", [&format] { format = "json"; }, "Print a line of JSON for each result");
+    collect_operands(command, line);
     return command;
 }
 
@@ -95,10 +100,51 @@ void add_cert(CLI::App& app, CommandLine& line)
             ->required()
             ->type_name("");
     }
+    CLI::Option const* const client =
+        command.add_flag("--client")
+            ->description("Create client.pem, which can call grains but cannot act as a node");
+    command.callback([&line, client] {
+        line.command = Command::state;
+        line.action = client->count() != 0 ? "client-cert" : "cert";
+    });
+}
+
+// The options are passed on as they are, because the tool reads them like any Janus program.
+void add_call(CLI::App& app, CommandLine& line)
+{
+    CLI::App& command =
+        *app.add_subcommand("call", "Send one message to a grain and print the reply");
+    auto const pass_on = [&](std::string const& name, char const* type, char const* help) {
+        command
+            .add_option_function<std::string>(
+                name,
+                [&line, name](std::string const& value) {
+                    line.call_options.push_back(name + '=' + value);
+                },
+                help)
+            ->type_name(type);
+    };
+    pass_on("--connect", "ADDRESSES", "The HOST:PORT of one or more nodes, separated by commas");
+    pass_on("--tls", "FOLDER", "Holds ca.pem, client.pem and client.key");
+    pass_on("--cluster", "NAME", "Refuse the nodes of any other cluster");
+    pass_on("--config", "FILE", "Read this file instead of ./janus.toml");
+    command.add_flag_callback(
+        "--insecure", [&line] { line.call_options.emplace_back("--insecure"); },
+        "Allow a connection to another machine without TLS");
+    command.add_option("--timeout", line.call_timeout, "How long to wait for the reply")
+        ->type_name("TIME")
+        ->capture_default_str();
+    collect_operands(command, line);
     command.callback([&line] {
         line.command = Command::state;
-        line.action = "cert";
+        line.action = "call";
     });
+    command.footer(
+        "  janusc call TYPE KEY... CASE [JSON]\n"
+        "  janusc call Account ann Deposit '{\"amount\": 5}'\n\n"
+        "Options also come from JANUS_CONNECT, JANUS_TLS and janus.toml, as for a program.\n"
+        "Exit codes: 0 success, 1 the handler failed, 2 invalid usage or JSON, 3 unknown\n"
+        "type, case or field, 4 no node can be used, 5 the ask failed for another reason.");
 }
 
 void add_new(CLI::App& app, CommandLine& line)
@@ -149,6 +195,7 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_schema(app, line, format);
     add_cluster(app, line, format);
     add_cert(app, line);
+    add_call(app, line);
 }
 
 } // namespace janus::driver

@@ -1,0 +1,93 @@
+// `janusc call` asks a node for the description of a grain type, sends one message to a grain of
+// that type, and prints the reply.
+
+#include <iostream>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "call_message.hpp"
+#include "client/client_frames.hpp"
+#include "commands.hpp"
+#include "node_session.hpp"
+#include "program/duration_option.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+Options read_call_options(std::span<std::string const> words)
+{
+    std::vector<char const*> arguments{"janusc"};
+    for (std::string const& word : words) {
+        arguments.push_back(word.c_str());
+    }
+    Options options = Options::from_command_line(static_cast<int>(arguments.size()),
+                                                 arguments.data(), "janusc call");
+    if (options.arguments.is_empty()) {
+        throw Problem("usage: janusc call TYPE KEY... CASE [JSON]");
+    }
+    if (options.cluster.connect.is_empty()) {
+        throw Problem("the address of a node is missing; pass --connect HOST:PORT, or set "
+                      "JANUS_CONNECT");
+    }
+    return options;
+}
+
+detail::DescriptionFrame describe(NodeSession& session, std::string const& type)
+{
+    constexpr Duration describe_timeout = seconds(5); // the node runs no code of the program
+    Result<detail::DescriptionFrame> description = session.exchange<detail::DescriptionFrame>(
+        to_frame(detail::DescribeFrame{String(type)}), describe_timeout);
+    if (description.is_error()) {
+        throw ClusterError("the node has stopped responding; no message was sent");
+    }
+    return *std::move(description);
+}
+
+void call_once(Options const& options, Duration timeout)
+{
+    std::vector<std::string> words;
+    for (String const& word : options.arguments) {
+        words.push_back(word.to_std());
+    }
+    NodeSession session(options);
+    words[0] = find_grain_type(describe(session, "").types, words[0]);
+    String const description = describe(session, words[0]).schema;
+    if (description.is_empty()) {
+        throw Problem(fmt::format(
+            "the node cannot describe {}, because the default value of a field panics", words[0]));
+    }
+    Schema const grain{parse(description.view())};
+    CallMessage const message = encode_call(grain, words, timeout);
+    auto const reply = session.exchange<detail::ReplyFrame>(message.frame, timeout);
+    if (reply.is_error()) {
+        throw problem_of(reply.error());
+    }
+    std::cout << text_of(decode_reply(message, reply->content.view())) << '\n';
+}
+
+int report_call_failure(CallExit code, char const* text)
+{
+    std::cerr << "janusc: error: " << text << '\n';
+    return static_cast<int>(code);
+}
+
+} // namespace
+
+int call_grain(std::span<std::string const> words)
+try {
+    std::optional<Duration> const timeout = detail::read_duration(words[0]);
+    if (!timeout || *timeout == Duration()) {
+        throw Problem(fmt::format(
+            "--timeout: '{}' is not a valid duration; write, for example, 500ms or 30s", words[0]));
+    }
+    call_once(read_call_options(words.subspan(1)), *timeout);
+    return 0;
+} catch (CallProblem const& problem) {
+    return report_call_failure(problem.code, problem.what());
+} catch (ClusterError const& error) {
+    return report_call_failure(CallExit::no_node, error.what());
+}
+
+} // namespace janus::tool

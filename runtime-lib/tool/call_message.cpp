@@ -1,0 +1,283 @@
+#include "call_message.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <janus/values/text.hpp>
+
+#include "peer/frames.hpp"
+#include "schema/grain_key.hpp"
+#include "schema/state_json.hpp"
+#include "wire/fields.hpp"
+
+namespace janus::tool {
+
+using namespace schema;
+
+namespace {
+
+using Names = std::vector<std::string>;
+
+// A case of one of the grain's protocols.
+struct MessageCase {
+    std::string protocol;
+    std::uint32_t revision;
+    Member member;
+
+    std::string full_name() const { return protocol + '.' + member.name; }
+};
+
+// Returns the index of the one full name that is `name` or ends with `.name`.
+std::size_t find_name(Names const& full_names, std::string const& name, std::string const& unknown,
+                      Names const& shown)
+{
+    Names matches;
+    for (std::string const& full : full_names) {
+        if (full == name) {
+            matches = {full};
+            break;
+        }
+        if (full.ends_with('.' + name)) {
+            matches.push_back(full);
+        }
+    }
+    if (matches.size() == 1) {
+        return static_cast<std::size_t>(std::ranges::find(full_names, matches[0]) -
+                                        full_names.begin());
+    }
+    throw CallProblem(
+        CallExit::unknown_name,
+        matches.empty()
+            ? fmt::format("{} '{}'; it has {}", unknown, name,
+                          shown.empty() ? "none" : fmt::format("{}", fmt::join(shown, ", ")))
+            : fmt::format("'{}' is ambiguous; write {}", name, fmt::join(matches, " or ")));
+}
+
+std::vector<Member> fields_to_give(Member const& message)
+{
+    std::vector<Member> fields = message.type.members();
+    std::erase_if(fields, [](Member const& field) { return field.type.form() == "reply"; });
+    return fields;
+}
+
+// Returns, for example, `Deposit { amount: i64 }`.
+std::string signature_of(Member const& message)
+{
+    Names fields;
+    for (Member const& field : fields_to_give(message)) {
+        fields.push_back(fmt::format("{}: {}", field.name, field.type.name()));
+    }
+    return fields.empty() ? message.name
+                          : fmt::format("{} {{ {} }}", message.name, fmt::join(fields, ", "));
+}
+
+std::vector<MessageCase> cases_of(Schema const& grain)
+{
+    std::vector<MessageCase> cases;
+    std::size_t index = 0;
+    for (Protocol const& protocol : grain.messages().protocols()) {
+        auto const revision = grain.facts.at("revisions").at(index++).to_number<std::uint32_t>();
+        if (protocol.type.has_named_cases()) {
+            for (Member const& member : protocol.type.members()) {
+                cases.push_back({protocol.names.at(0), revision, member});
+            }
+        }
+    }
+    return cases;
+}
+
+Names signatures_of(std::vector<MessageCase> const& cases)
+{
+    Names signatures;
+    for (MessageCase const& one : cases) {
+        signatures.push_back(signature_of(one.member));
+    }
+    return signatures;
+}
+
+MessageCase find_case(Schema const& grain, std::string const& name)
+{
+    std::vector<MessageCase> const cases = cases_of(grain);
+    Names names;
+    for (MessageCase const& one : cases) {
+        names.push_back(one.full_name());
+    }
+    return cases[find_name(names, name, grain.name() + " has no message", signatures_of(cases))];
+}
+
+// Fields without names are called 0, 1 and so on. One such field is given as its value, and several
+// as an array.
+json::object arguments_by_name(Member const& message, json::value const& given)
+{
+    std::vector<Member> const fields = fields_to_give(message);
+    bool const is_positional = !fields.empty() && std::isdigit(fields[0].name[0]) != 0;
+    if (!is_positional && given.is_object()) {
+        return given.as_object();
+    }
+    json::array const values = fields.size() == 1 ? json::array(1, given)
+                               : given.is_array() ? given.as_array()
+                                                  : json::array();
+    if (!is_positional || values.size() != fields.size()) {
+        throw Problem(
+            fmt::format("the JSON for {} must be {}", signature_of(message),
+                        is_positional ? "an array with a value for each field" : "an object"));
+    }
+    json::object named;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        named[fields[i].name] = values[i];
+    }
+    return named;
+}
+
+// Encodes a field whose type is written as in a schema.
+std::string plain_field(std::int64_t tag, char const* type, json::value const& value)
+{
+    return field_of_json(tag, Type(parse(type), json::object()), value);
+}
+
+std::string counted_field(std::string_view name, std::string_view bytes)
+{
+    std::string field;
+    detail::append_varint(field, detail::field_tag(name) << 3 |
+                                     static_cast<unsigned>(detail::WireKind::bytes));
+    detail::append_counted(field, bytes);
+    return field;
+}
+
+std::string encode_argument(Member const& message, Member const& field, json::value const* given)
+{
+    if (given == nullptr && field.has_default) {
+        return {};
+    }
+    if (given == nullptr && field.type.form() != "option") {
+        throw Problem(fmt::format("the field '{}' is missing; the message is {}", field.name,
+                                  signature_of(message)));
+    }
+    try {
+        return field_of_json(field.tag, field.type, given != nullptr ? *given : json::value());
+    } catch (Problem const& problem) {
+        throw Problem(
+            fmt::format("the field '{}' of {}: {}", field.name, message.name, problem.what()));
+    }
+}
+
+// The first `Reply` field becomes the message's only call, and any further ones have no caller.
+std::string encode_case(Member const& message, json::object const& arguments,
+                        std::optional<Type>& reply)
+{
+    std::vector<Member> const expected = fields_to_give(message);
+    for (auto const& argument : arguments) {
+        if (std::ranges::count(expected, std::string(argument.key()), &Member::name) == 0) {
+            throw CallProblem(CallExit::unknown_name,
+                              fmt::format("there is no field '{}'; the message is {}",
+                                          std::string(argument.key()), signature_of(message)));
+        }
+    }
+    std::string bytes;
+    detail::append_varint(bytes, static_cast<u128>(message.tag));
+    for (Member const& field : message.type.members()) {
+        if (field.type.form() != "reply") {
+            bytes += encode_argument(message, field, arguments.if_contains(field.name));
+            continue;
+        }
+        bytes += plain_field(field.tag, R"("u64")", reply ? 0 : 1);
+        if (!reply) {
+            reply = field.type;
+        }
+    }
+    return bytes;
+}
+
+// The value of a `Reply[void]` is an empty tuple.
+json::value shown_value(Type const& type, json::value value)
+{
+    return type.form() == "tuple" && type.members().empty() ? json::value() : std::move(value);
+}
+
+} // namespace
+
+std::string find_grain_type(List<String> const& types, std::string const& name)
+{
+    Names names;
+    for (String const& type : types) {
+        names.push_back(type.to_std());
+    }
+    std::ranges::sort(names);
+    return names[find_name(names, name, "the node has no grain type", names)];
+}
+
+CallMessage encode_call(Schema const& grain, std::span<std::string const> words, Duration timeout)
+{
+    namespace field = detail::wire_field;
+    std::size_t const case_at = 1 + grain.key().members().size();
+    if (words.size() <= case_at || words.size() > case_at + 2) {
+        throw Problem(fmt::format(
+            "the key of {} is {}; pass one argument for each part, then the message, and then its "
+            "fields as one argument of JSON. The messages are {}",
+            grain.name(), grain.key().name(), fmt::join(signatures_of(cases_of(grain)), ", ")));
+    }
+    MessageCase const message = find_case(grain, words[case_at]);
+    json::object const arguments = words.size() > case_at + 1
+                                       ? arguments_by_name(message.member, parse(words.back()))
+                                       : json::object();
+    CallMessage call;
+    std::string content =
+        counted_field(field::content, encode_case(message.member, arguments, call.reply));
+    content += plain_field(detail::field_tag(field::request), R"("u64")", 1);
+    content += plain_field(detail::field_tag(field::acknowledged), R"("bool")", !call.reply);
+    content += plain_field(detail::field_tag(field::time_left), R"("i64")", timeout.millis());
+    content +=
+        plain_field(detail::field_tag(field::calls), R"(["list", "u64"])", json::array(1, 1));
+
+    detail::MessageHead head;
+    head.to.type = String(grain.name());
+    head.to.key = Bytes(key_of(grain, words.first(case_at)).key);
+    head.type = String(message.protocol);
+    head.revision = message.revision;
+    detail::append_message(call.frame, encode(head).unwrap(), content);
+    return call;
+}
+
+json::value decode_reply(CallMessage const& message, std::string_view content)
+{
+    namespace field = detail::wire_field;
+    if (detail::ByteCursor first(content); first.varint() >> 3 == detail::field_tag(field::error)) {
+        throw problem_of(decode<AskError>(counted_field(field::content, first.counted()))
+                             .unwrap_or(AskError{AskError::NoReply{}}));
+    }
+    if (!message.reply) {
+        return nullptr;
+    }
+    Type const whole = message.reply->element();
+    Type const& type = whole.members().at(0).type;
+    json::value value = json_of_record(whole, content).at(0);
+    Member const* const ok = type.form() == "union" ? member_with(type, 1) : nullptr;
+    if (ok == nullptr || ok->name != "Ok") {
+        return shown_value(type, std::move(value));
+    }
+    if (json::value const* const error = value.as_object().if_contains("Err")) {
+        throw CallProblem(CallExit::handler_failed,
+                          "the handler replied with an error: " + text_of(error->at("value")));
+    }
+    return shown_value(ok->type.members().at(0).type, value.at("Ok").at("value"));
+}
+
+CallProblem problem_of(AskError const& error)
+{
+    if (which(error) == AskError::Case::Failed) {
+        return {CallExit::handler_failed,
+                fmt::format("the handler replied with an error: {}", error.name().view())};
+    }
+    if (which(error) == AskError::Case::ActorCrashed) {
+        return {CallExit::handler_failed,
+                "the handler crashed; the log of the grain's node has the reason"};
+    }
+    return {CallExit::ask_failed,
+            fmt::format("the ask failed with {}; the message {}", error.name().view(),
+                        error.maybe_executed() ? "may have had an effect" : "has had no effect")};
+}
+
+} // namespace janus::tool
