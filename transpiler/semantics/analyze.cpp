@@ -9,6 +9,7 @@
 #include "semantics/analyse/function_accesses.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/imported_methods.hpp"
+#include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/lost_updates.hpp"
 #include "semantics/analyse/lost_writes.hpp"
 #include "semantics/analyse/missing_hooks.hpp"
@@ -29,11 +30,13 @@
 #include "semantics/check/globals.hpp"
 #include "semantics/check/receivers.hpp"
 #include "semantics/check/script_globals.hpp"
+#include "semantics/check/settings_uses.hpp"
 #include "semantics/check/supervisors.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/declare/annotation_places.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/declare/settings.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/generics/changing_calls.hpp"
@@ -273,6 +276,7 @@ void Analysis::check_bodies()
         checker.function_body(*declared.entity, *declared.syntax->body);
         checker.finish();
     }
+    check_test_settings(environment_, declarations_);
     for (Module const& module : program_->module_storage) {
         if (module.main) {
             check_main(*module.main);
@@ -386,6 +390,7 @@ std::unique_ptr<Program> Analysis::run()
     }
     report_sibling_clashes();
     resolve_signatures(environment_, declarations_);
+    declare_settings(environment_, declarations_);
     warn_of_equal_overloads();
     order_modules();
     check_bodies();
@@ -403,6 +408,7 @@ std::unique_ptr<Program> Analysis::run()
     check_posted_messages(*program_, environment_.diagnostics);
     check_atomic_turns(*program_, environment_.diagnostics);
     check_backfilled_fields(*program_, environment_.diagnostics);
+    refuse_early_settings(environment_);
     check_outside_actors(*program_, environment_.diagnostics);
     check_c_functions(*program_, environment_.diagnostics);
     check_imported_methods(*program_, environment_.diagnostics);
@@ -412,6 +418,7 @@ std::unique_ptr<Program> Analysis::run()
     WaitingVariants variants{environment_};
     infer_suspension(*program_, environment_.diagnostics, &variants);
     check_instances(environment_, ChangingCalls{environment_});
+    mask_logged_secrets(*program_);
     find_function_accesses(*program_);
     find_captures(*program_, environment_.diagnostics);
     find_indirect_accesses(*program_);
