@@ -10,6 +10,7 @@
 #include "client/client_frames.hpp"
 #include "commands.hpp"
 #include "node_session.hpp"
+#include "program/command_line.hpp"
 #include "program/duration_option.hpp"
 
 namespace janus::tool {
@@ -22,8 +23,11 @@ Options read_call_options(std::span<std::string const> words)
     for (std::string const& word : words) {
         arguments.push_back(word.c_str());
     }
-    Options options = Options::from_command_line(static_cast<int>(arguments.size()),
-                                                 arguments.data(), "janusc call");
+    // A project's janus.toml may have settings, which only its program knows.
+    detail::SettingOptions settings(detail::SettingOptions::Use::part_of_program);
+    Options options =
+        detail::read_command_line(static_cast<int>(arguments.size()), arguments.data(),
+                                  "janusc call", settings, [](CLI::App&) {});
     if (options.arguments.is_empty()) {
         throw Problem("usage: janusc call TYPE KEY... CASE [JSON]");
     }
@@ -45,7 +49,7 @@ detail::DescriptionFrame describe(NodeSession& session, std::string const& type)
     return *std::move(description);
 }
 
-void call_once(Options const& options, Duration timeout)
+void call_once(Options const& options, Duration timeout, Secrets secrets)
 {
     std::vector<std::string> words;
     for (String const& word : options.arguments) {
@@ -64,7 +68,7 @@ void call_once(Options const& options, Duration timeout)
     if (reply.is_error()) {
         throw problem_of(reply.error());
     }
-    std::cout << text_of(decode_reply(message, reply->content.view())) << '\n';
+    std::cout << text_of(decode_reply(message, reply->content.view(), secrets)) << '\n';
 }
 
 int report_call_failure(CallExit code, char const* text)
@@ -75,14 +79,14 @@ int report_call_failure(CallExit code, char const* text)
 
 } // namespace
 
-int call_grain(std::span<std::string const> words)
+int call_grain(std::span<std::string const> words, Secrets secrets)
 try {
     std::optional<Duration> const timeout = detail::read_duration(words[0]);
     if (!timeout || *timeout == Duration()) {
         throw Problem(fmt::format(
             "--timeout: '{}' is not a valid duration; write, for example, 500ms or 30s", words[0]));
     }
-    call_once(read_call_options(words.subspan(1)), *timeout);
+    call_once(read_call_options(words.subspan(1)), *timeout, secrets);
     return 0;
 } catch (CallProblem const& problem) {
     return report_call_failure(problem.code, problem.what());

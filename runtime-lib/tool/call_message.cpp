@@ -241,7 +241,7 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
     return call;
 }
 
-json::value decode_reply(CallMessage const& message, std::string_view content)
+json::value decode_reply(CallMessage const& message, std::string_view content, Secrets secrets)
 {
     namespace field = detail::wire_field;
     if (detail::ByteCursor first(content); first.varint() >> 3 == detail::field_tag(field::error)) {
@@ -253,7 +253,7 @@ json::value decode_reply(CallMessage const& message, std::string_view content)
     }
     Type const whole = message.reply->element();
     Type const& type = whole.members().at(0).type;
-    json::value value = json_of_record(whole, content).at(0);
+    json::value value = json_of_record(whole, content, secrets).at(0);
     Member const* const ok = type.form() == "union" ? member_with(type, 1) : nullptr;
     if (ok == nullptr || ok->name != "Ok") {
         return shown_value(type, std::move(value));

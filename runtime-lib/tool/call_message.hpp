@@ -9,7 +9,7 @@
 #include <janus/values/ask_error.hpp>
 #include <janus/values/time_values.hpp>
 
-#include "schema/schema.hpp"
+#include "schema/state_json.hpp"
 
 namespace janus::tool {
 
@@ -42,7 +42,8 @@ CallMessage encode_call(schema::Schema const& grain, std::span<std::string const
                         Duration timeout);
 
 /// Returns the value in the content of a ReplyFrame, or throws CallProblem if it is an error.
-boost::json::value decode_reply(CallMessage const& message, std::string_view content);
+boost::json::value decode_reply(CallMessage const& message, std::string_view content,
+                                schema::Secrets secrets);
 
 /// Returns the problem of an ask that has failed with `error`.
 CallProblem problem_of(AskError const& error);

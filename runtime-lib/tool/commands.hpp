@@ -49,7 +49,7 @@ int resume_rebalancing(Command const& command);
 int make_certificates(std::string const& cluster, std::string const& folder, bool is_for_client);
 
 // Implements `janusc call`. The words are TIMEOUT OPTION... -- TYPE KEY... CASE [JSON].
-int call_grain(std::span<std::string const> words);
+int call_grain(std::span<std::string const> words, Secrets secrets);
 
 // Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
 json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets);

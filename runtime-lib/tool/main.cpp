@@ -92,7 +92,7 @@ int run(std::span<std::string const> words)
         return make_certificates(words[2], words[3], words[1] != "cert");
     }
     if (words.size() > 2 && words[1] == "call") {
-        return call_grain(words.subspan(2));
+        return call_grain(words.subspan(2), reveals ? Secrets::revealed : Secrets::masked);
     }
     for (Action const& action : actions) {
         if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {

@@ -19,11 +19,15 @@ a=$(address_of a)
 
 # The options come from flags, the environment and janus.toml.
 expect 5 janusc call Account ann Deposit '{"amount": 5}' --connect "$a" --tls viewer
+printf '%s\n' 'tls = "viewer"' 'setting_of_a_program = 1' >janus.toml
+expect 5 janusc call Account ann Deposit '{"amount": 0, "note": "x"}' --connect "$a"
 echo 'tls = "viewer"' >janus.toml
 export JANUS_CONNECT=127.0.0.1:1,$a
 expect null janusc call bank.Account ann Promote '"Gold"'
 expect 3 janusc call Account ann Withdraw '{"amount": 2}'
-expect '{"balance":3,"tier":"Gold","notes":{"cash":5},"last":null}' janusc call Account ann Show
+expect '{"balance":3,"tier":"Gold","notes":{"cash":5,"x":0},"last":"<secret>"}' \
+    janusc call Account ann Show
+expect '"last":null' janusc call Account ann Show --reveal
 expect null janusc call Cell -1 2 Hello '"there"'
 (($(janusc call Account ann Pad 3000000 | wc -c) == 3000003)) || give_up "a large reply is cut"
 fails 1 '{"TooLow":{"balance":3}}' janusc call Account ann Withdraw '{"amount": 9}'

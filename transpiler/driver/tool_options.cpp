@@ -132,6 +132,7 @@ void add_call(CLI::App& app, CommandLine& line)
     command.add_flag_callback(
         "--insecure", [&line] { line.call_options.emplace_back("--insecure"); },
         "Allow a connection to another machine without TLS");
+    command.add_flag("--reveal", line.reveals, "Show the values of @secret fields in the reply");
     command.add_option("--timeout", line.call_timeout, "How long to wait for the reply")
         ->type_name("TIME")
         ->capture_default_str();

@@ -59,6 +59,13 @@ private:
         parts_.push_back(array_of(std::string(name), described, std::string(key)));
     }
 
+    void secret_field(std::string_view name, std::string_view key, void* value,
+                      WireType const& type) override
+    {
+        renamed_field(name, key, value, type);
+        parts_.back().as_array().emplace_back("secret");
+    }
+
     bool element(void* value, WireType const& type) override
     {
         json::value const described = describe(value, type);
