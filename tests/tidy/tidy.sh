@@ -183,6 +183,7 @@ placement: values seams observe message actor task grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
 session: values seams message actor task store grain peer membership placement
+client: values codec seams message actor task wire grain schema peer placement
 supervision: values seams message actor grain
 files: values platform seams scheduler message actor task
 net: values seams scheduler message actor task transport wire
@@ -192,10 +193,9 @@ otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire session
 node: values seams observe scheduler message actor grain supervision peer transport
-node: platform membership placement rebalancing group session http wire query
+node: platform membership placement rebalancing group session client http otlp wire query
 admin: values platform codec seams observe message actor encoding json store schema grain
-admin: supervision transport http peer membership rebalancing group node
-node: otlp
+admin: supervision transport http peer membership rebalancing group client node
 remote: values message actor wire supervision peer node
 program: values seams observe scheduler message actor store grain transport sim node'
 
@@ -221,7 +221,7 @@ supervision: os_process supervisor
 files: files
 net: asio net
 http: http
-node: cluster options system
+node: client cluster options system
 remote: remote
 sim: sim
 program: program settings testing

@@ -22,9 +22,11 @@ private:
 
 } // namespace
 
-std::unique_ptr<Admin> make_admin(Options const& options, GrainHost& grains, ClusterMember* member)
+std::unique_ptr<Admin> make_admin(Options const& options, GrainHost& grains, ClusterMember* member,
+                                  ClusterClient* client)
 {
-    return std::make_unique<NodeAdmin>(options, ObservedNode{grains.runtime(), grains, member});
+    return std::make_unique<NodeAdmin>(options,
+                                       ObservedNode{grains.runtime(), grains, member, client});
 }
 
 } // namespace janus::detail

@@ -10,6 +10,7 @@
 
 #include "admin/dashboard.hpp"
 #include "message/debugger.hpp"
+#include "node/cluster_client.hpp"
 #include "node/cluster_member.hpp"
 #include "node/metrics_scrape.hpp"
 #include "node/node.hpp"
@@ -73,6 +74,9 @@ std::string readiness_problem_of(ObservedNode const& node)
 {
     if (node.member != nullptr) {
         return node.member->readiness_problem();
+    }
+    if (node.client != nullptr && !node.client->gateways().has_usable_link()) {
+        return "cannot reach a node";
     }
     return node.runtime.is_ending() || node.runtime.is_stopping() ? "stopping" : "";
 }

@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+class ClusterClient;
+
 struct ObservedNode {
     /// Returns the id of this member, which is 0 outside a cluster.
     NodeId self() const;
@@ -25,6 +27,7 @@ struct ObservedNode {
     Runtime& runtime;
     GrainHost& grains;
     ClusterMember* member; ///< Null outside a cluster.
+    ClusterClient* client; ///< null without --connect
 };
 
 } // namespace janus::detail

@@ -8,6 +8,7 @@
 
 namespace janus::detail {
 
+class ClusterClient;
 class ClusterMember;
 class GrainHost;
 
@@ -21,8 +22,9 @@ public:
     virtual void close_port() = 0;
 };
 
-/// `member` is null outside a cluster, and must not listen yet. The result must outlive the node's
-/// runtime, which reports to it.
-std::unique_ptr<Admin> make_admin(Options const& options, GrainHost& grains, ClusterMember* member);
+/// `member` is null outside a cluster, and must not listen yet. `client` is null without
+/// `--connect`. The result must outlive the node's runtime, which reports to it.
+std::unique_ptr<Admin> make_admin(Options const& options, GrainHost& grains, ClusterMember* member,
+                                  ClusterClient* client);
 
 } // namespace janus::detail

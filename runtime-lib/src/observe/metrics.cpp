@@ -118,7 +118,8 @@ Metrics::Metrics(MetricWarning warn)
       spans_exported(registry_, "janus_spans_exported_total",
                      "Spans that the receiver of traces has accepted."),
       spans_dropped(registry_, "janus_spans_dropped_total", "Sampled spans that were lost.",
-                    {MetricLabel{"reason", {"queue_full", "unavailable", "rejected"}}})
+                    {MetricLabel{"reason", {"queue_full", "unavailable", "rejected"}}}),
+      clients(registry_, "janus_clients", "Clients that are connected to this node.")
 {}
 
 void Metrics::enable(std::span<std::string_view const> grain_types)

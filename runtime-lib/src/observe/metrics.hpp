@@ -78,6 +78,8 @@ public:
 
     CounterMetric<0> spans_exported;
     CounterMetric<1> spans_dropped; ///< by reason
+
+    GaugeMetric<0> clients;
 };
 
 } // namespace janus::detail
