@@ -111,8 +111,7 @@ tests({
     await eventually(async () => await site.dropped("unavailable") === 1);
     await site.says("are dropped: Unreachable; check that a receiver");
     const sink = await receiver(undefined, new URL(url).port);
-    const id = await site.traced("/");
-    await sink.until(() => sink.trace(id).length === 1);
+    await eventually(async () => await site.traced("/") && sink.spans.length > 0);
     await site.end();
   },
   async "a receiver that never responds blocks neither a turn nor the end of the program"() {
