@@ -25,23 +25,23 @@ constexpr std::uint32_t kept_cells = 256; // the maximum number of free cells pe
 
 } // namespace
 
-Runtime::Runtime(Settings const& settings, ActorLife& life)
-    : Scheduler(settings), sockets(settings.seams.sockets), life_(life),
-      random_(settings.seams.random != nullptr ? settings.seams.random : &real_random_),
-      tracer_(settings.seams.tracer), faults_(settings.seams.faults),
-      sim_observer_(settings.seams.sim_observer),
-      output_(settings.seams.output != nullptr ? *settings.seams.output : process_output()),
-      files_(settings.seams.files != nullptr ? *settings.seams.files : machine_files()),
-      observer_(settings.observe || tracer_ != nullptr ? std::make_unique<Observer>(sim_observer_)
-                                                       : nullptr)
+Runtime::Runtime(Settings const& initial, ActorLife& life)
+    : Scheduler(initial), sockets(initial.seams.sockets), life_(life),
+      random_(initial.seams.random != nullptr ? initial.seams.random : &real_random_),
+      tracer_(initial.seams.tracer), faults_(initial.seams.faults),
+      sim_observer_(initial.seams.sim_observer),
+      output_(initial.seams.output != nullptr ? *initial.seams.output : process_output()),
+      files_(initial.seams.files != nullptr ? *initial.seams.files : machine_files()),
+      observer_(initial.observe || tracer_ != nullptr ? std::make_unique<Observer>(sim_observer_)
+                                                      : nullptr)
 {
-    if (settings.spans != nullptr) {
-        spans = std::make_shared<SpanRecorder>(*settings.spans, clock(), random(), metrics);
+    if (initial.spans != nullptr) {
+        spans = std::make_shared<SpanRecorder>(*initial.spans, clock(), random(), metrics);
         record_exemplars();
     }
     show_to_debugger(*this);
     if (executor() == nullptr) {
-        start_threads(settings);
+        start_threads(initial);
     }
 }
 
