@@ -15,6 +15,12 @@ struct Place {
     std::string text;
 };
 
+/// A change to the source that follows the help of a diagnostic.
+struct Edit {
+    source::Span span;
+    std::string text;
+};
+
 /// One error, warning or hint about the source. A compiler phase builds it with the chainable
 /// setters and passes it to `Diagnostics`.
 ///
@@ -32,6 +38,7 @@ struct Diagnostic {
     /// The text that would replace `span` if the help were followed; empty if there is none.
     std::string replacement;
     std::vector<Place> places;
+    std::vector<Edit> edits;
 
     Diagnostic() = default;
     Diagnostic(Code code_, source::Span span_, std::string message_)

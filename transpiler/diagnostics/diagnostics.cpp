@@ -47,8 +47,50 @@ bool Diagnostics::shown(Diagnostic const& diagnostic) const
     return info(diagnostic.code).on_by_default || policy_.enabled.contains(diagnostic.code);
 }
 
+Diagnostics Diagnostics::recorder()
+{
+    Diagnostics made;
+    made.is_recorder_ = true;
+    return made;
+}
+
+std::vector<Diagnostic> Diagnostics::take()
+{
+    errors_ = 0;
+    return std::exchange(entries_, {});
+}
+
+void Diagnostics::append(Diagnostics const& other, std::uint32_t file)
+{
+    std::size_t errors_left = other.errors_;
+    std::size_t warnings_left = other.warnings_;
+    for (Diagnostic diagnostic : other.entries_) {
+        errors_left -= diagnostic.severity == Severity::error ? 1 : 0;
+        warnings_left -= diagnostic.severity == Severity::warning ? 1 : 0;
+        diagnostic.span.file = file;
+        for (Place& place : diagnostic.places) {
+            place.span.file = file;
+        }
+        for (Edit& edit : diagnostic.edits) {
+            edit.span.file = file;
+        }
+        add(std::move(diagnostic));
+    }
+    // The other sink has only counted the diagnostics beyond its limit.
+    if (errors_left != 0) {
+        errors_ += errors_left;
+        errors_by_file_[file] += errors_left;
+    }
+    warnings_ += warnings_left;
+}
+
 void Diagnostics::add(Diagnostic diagnostic)
 {
+    if (is_recorder_) {
+        errors_ += diagnostic.severity == Severity::error ? 1 : 0;
+        entries_.push_back(std::move(diagnostic));
+        return;
+    }
     if (!shown(diagnostic)) {
         return;
     }

@@ -30,7 +30,15 @@ public:
     Diagnostics() = default;
     explicit Diagnostics(Policy policy) : policy_(std::move(policy)) {}
 
+    /// Returns a sink that keeps every diagnostic unchanged, so that `take` can pass them on later.
+    [[nodiscard]] static Diagnostics recorder();
+    /// Removes all diagnostics from a recorder, and returns them in the order of their arrival.
+    [[nodiscard]] std::vector<Diagnostic> take();
+
     void add(Diagnostic diagnostic);
+    /// Adds the content of a sink that has the same policy and is about a single file. All its
+    /// spans are moved to the file `file`.
+    void append(Diagnostics const& other, std::uint32_t file);
     /// Adds a diagnostic that consists of only a message.
     Diagnostics& report(Code code, source::Span span, std::string message);
 
@@ -56,6 +64,7 @@ private:
     std::set<std::pair<std::uint64_t, std::uint32_t>> seen_;
     std::size_t errors_ = 0;
     std::size_t warnings_ = 0;
+    bool is_recorder_ = false;
 };
 
 } // namespace janus::diagnostics

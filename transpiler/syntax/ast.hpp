@@ -28,6 +28,9 @@ struct Name {
     explicit operator bool() const { return !text.empty(); }
 };
 
+/// The text of a name that an unfinished line lacks, as in `point.`. Its span is empty.
+inline constexpr std::string_view missing_name = "<missing>";
+
 using Path = List<Name>;
 
 /// `do … end` or `{ … }`. `brace` is kept for the formatter.

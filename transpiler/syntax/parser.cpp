@@ -4,13 +4,16 @@
 #include "syntax/grammar/control.hpp"
 #include "syntax/layout_check.hpp"
 #include "syntax/lexer/lexer.hpp"
+#include "syntax/outline.hpp"
 #include "syntax/repair/lost_names.hpp"
 #include "syntax/repair/repair.hpp"
 #include "syntax/repair/undeclared_records.hpp"
+#include "syntax/repair/unfinished_lines.hpp"
 #include "syntax/syntax_error.hpp"
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -38,12 +41,7 @@ public:
         }
     }
 
-    std::unordered_set<std::string_view> lost()
-    {
-        bool const has_no_errors = input_.errors().empty() && damaged_lines_.empty();
-        return has_no_errors ? std::unordered_set<std::string_view>{}
-                             : lost_names(list_, file_.text(), input_.skipped());
-    }
+    std::vector<SkippedTokens> const& skipped() const { return input_.skipped(); }
 
     /// Reports the errors that were found while the tokens were repaired.
     void begin_with(std::vector<SyntaxError> const& errors)
@@ -110,11 +108,21 @@ private:
                     layout_errors_.push_back(std::move(*problem));
                 }
             }
-        } else if (input_.kind() != TokenKind::end_of_file) {
+        } else if (!has_only_separators_left()) {
             skip_from(input_.token());
             return true;
         }
         return found;
+    }
+
+    [[nodiscard]] bool has_only_separators_left() const
+    {
+        std::uint32_t ahead = 0;
+        while (input_.kind(ahead) == TokenKind::newline ||
+               input_.kind(ahead) == TokenKind::semicolon) {
+            ++ahead;
+        }
+        return input_.kind(ahead) == TokenKind::end_of_file;
     }
 
     void note_names_spelled_end()
@@ -188,7 +196,8 @@ private:
 struct Attempt {
     diagnostics::Diagnostics diagnostics;
     std::vector<ast::Item> items;
-    std::unordered_set<std::string_view> lost_names;
+    std::optional<TokenList> repaired; // null if the original tokens were parsed
+    std::vector<SkippedTokens> skipped;
     std::vector<SyntaxError> errors; // the errors that the grammar found
     std::vector<diagnostics::Diagnostic> layout_errors;
     std::vector<std::uint32_t> names_spelled_end;
@@ -208,7 +217,7 @@ Attempt read(source::SourceFile const& file, TokenList const& list,
     Parser parser(file, list, damaged, arena, result.diagnostics);
     parser.begin_with(errors);
     result.items = parser.run();
-    result.lost_names = parser.lost();
+    result.skipped = parser.skipped();
     result.errors = parser.errors();
     result.layout_errors = parser.layout_errors();
     result.names_spelled_end = parser.names_spelled_end();
@@ -227,6 +236,7 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
         auto errors = next.errors;
         if (next.cost < best.cost) {
             best = std::move(next);
+            best.repaired = repaired.list;
             best_tokens = repaired;
         }
         return errors;
@@ -250,6 +260,49 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
     }
 }
 
+/// Parses the tokens, and repairs them if they have errors. `first_errors` receives the errors of
+/// the tokens as they are.
+Attempt read_best(source::SourceFile const& file, Lexed const& lexed, Arena& arena,
+                  diagnostics::Diagnostics const& before, std::vector<SyntaxError>& first_errors)
+{
+    Attempt best = read(file, lexed.list, {}, lexed.damaged, arena, before);
+    first_errors = best.errors;
+    if (!best.errors.empty()) {
+        read_repaired(file, lexed, arena, before, best);
+    }
+    return best;
+}
+
+void take_tree(ast::Module& module, source::SourceFile const& file, TokenList const& list,
+               Attempt const& attempt, std::vector<source::Span> const& unfinished)
+{
+    module.items = module.arena->list(attempt.items);
+    outline_module(module, file,
+                   {attempt.repaired ? *attempt.repaired : list, attempt.skipped, unfinished});
+}
+
+/// Builds the tree of `module`, and returns the attempt whose diagnostics are reported. The tree
+/// comes from another attempt if completing the unfinished lines saves more of the code.
+Attempt build_tree(ast::Module& module, source::SourceFile const& file, Lexed const& lexed,
+                   diagnostics::Diagnostics const& before)
+{
+    std::vector<SyntaxError> errors;
+    Attempt best = read_best(file, lexed, *module.arena, before, errors);
+    if (!errors.empty()) {
+        auto [list, lines] = complete_lines(file, lexed.list, errors);
+        Lexed const completed{std::move(list), {}, lexed.damaged};
+        if (!lines.empty()) {
+            Attempt const other = read_best(file, completed, *module.arena, before, errors);
+            if (other.cost <= best.cost) {
+                take_tree(module, file, completed.list, other, lines);
+                return best;
+            }
+        }
+    }
+    take_tree(module, file, lexed.list, best, {});
+    return best;
+}
+
 } // namespace
 
 ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diagnostics)
@@ -257,36 +310,32 @@ ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diag
     ast::Module module;
     module.arena = std::make_unique<Arena>();
     module.file = file.id();
-    auto const errors_before = diagnostics.error_count();
     if (file.text().size() > max_file_size) {
         diagnostics.add(diagnostics::Diagnostic(Code::P0017, {file.id(), 0, 0},
                                                 "this file is larger than 40 MiB"));
         return module;
     }
-    auto lexed = lex(file, diagnostics);
+    // Each attempt copies the sink, so the sink must not hold the diagnostics of other files.
+    diagnostics::Diagnostics own(diagnostics.policy());
+    auto lexed = lex(file, own);
     module.comments = std::move(lexed.comments);
     std::vector<diagnostics::Diagnostic> layout_errors;
     if (lexed.readable) {
-        auto const before = diagnostics;
-        auto best = read(file, lexed.list, {}, lexed.damaged, *module.arena, before);
-        if (!best.errors.empty()) {
-            read_repaired(file, lexed, *module.arena, before, best);
-        }
-        module.items = module.arena->list(std::move(best.items));
-        module.lost_names = std::move(best.lost_names);
+        Attempt best = build_tree(module, file, lexed, own);
         module.names_spelled_end = std::move(best.names_spelled_end);
-        diagnostics = std::move(best.diagnostics);
+        own = std::move(best.diagnostics);
         layout_errors = std::move(best.layout_errors);
     }
-    module.complete = diagnostics.error_count() == errors_before;
+    module.complete = !own.has_errors();
     if (module.complete) {
         module.record_names = undeclared_records(lexed.list, file.text());
         // Layout errors are reported only here, because they would duplicate other syntax errors.
         for (auto const& problem : layout_errors) {
-            diagnostics.add(problem);
+            own.add(problem);
         }
         module.complete = layout_errors.empty();
     }
+    diagnostics.append(own, file.id());
     return module;
 }
 

@@ -35,7 +35,8 @@ source::Span Builder::span(std::uint32_t first, std::uint32_t last) const
 
 std::string_view Builder::text(std::uint32_t token) const
 {
-    return file_.text(span(token));
+    bool const is_missing = is(token, T::identifier) && span(token).empty();
+    return is_missing ? ast::missing_name : file_.text(span(token));
 }
 
 ast::Name Builder::name(NodeView node) const

@@ -140,6 +140,12 @@ void Lexer::lex_next()
 
 void Lexer::lex_line_break()
 {
+    if (in_hole() && strings_end_with_line_) {
+        return unterminated_string(holes_.back().begin);
+    }
+    if (in_hole()) {
+        note_line_break_in_interpolation();
+    }
     code_on_line_ = false;
     bool const repeated =
         !result_.list.kinds.empty() && result_.list.kinds.back() == TokenKind::newline;

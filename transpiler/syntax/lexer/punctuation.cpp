@@ -85,6 +85,10 @@ void Lexer::lex_punctuation()
 {
     char const first = text_[at_];
     if (first == '$' && peek(1) == '"') {
+        if (!in_hole()) {
+            interpolation_start_ = {at_, result_.list.kinds.size(), result_.comments.size(),
+                                    open_brackets_, true};
+        }
         std::uint32_t const begin = at_;
         at_ += 2;
         lex_interpolation(begin, TokenKind::interpolation_begin, TokenKind::interpolation);

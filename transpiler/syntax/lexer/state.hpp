@@ -42,6 +42,7 @@ private:
     void lex_string(std::uint32_t begin, TokenKind kind);
     void lex_multi_line_string();
     void lex_interpolation(std::uint32_t begin, TokenKind when_hole, TokenKind when_end);
+    void note_line_break_in_interpolation();
     void end_hole();
     void unterminated_string(std::uint32_t begin);
 
@@ -83,6 +84,7 @@ private:
         bool known = false;
     };
     Restart restart_;
+    Restart interpolation_start_; // where the outermost interpolated string has begun
     bool strings_end_with_line_ = false;
 };
 

@@ -14,7 +14,9 @@ void Lexer::lex_string(std::uint32_t begin, TokenKind kind)
     for (++at_; at_ < text_.size(); ++at_) {
         char const character = text_[at_];
         if (character == '"') {
-            if (has_line_break && !restart_.known) {
+            if (has_line_break && in_hole()) {
+                note_line_break_in_interpolation();
+            } else if (has_line_break && !restart_.known) {
                 restart_ = {begin, result_.list.kinds.size(), result_.comments.size(),
                             open_brackets_, true};
             }
@@ -76,10 +78,19 @@ void Lexer::lex_interpolation(std::uint32_t begin, TokenKind when_hole, TokenKin
             return;
         } else if (character == '\n' && strings_end_with_line_) {
             break;
+        } else if (character == '\n') {
+            note_line_break_in_interpolation();
         }
     }
     append(when_end, begin);
     unterminated_string(string_begin);
+}
+
+void Lexer::note_line_break_in_interpolation()
+{
+    if (!restart_.known) {
+        restart_ = interpolation_start_;
+    }
 }
 
 // Called at the `}` or `:` that ends the value of a hole. A format extends to the closing brace.

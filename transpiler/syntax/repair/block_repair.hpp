@@ -70,7 +70,6 @@ private:
     void close_before(OpenBlock const& block);
     void insert(std::uint32_t at, TokenKind kind);
     void note_head(std::uint32_t token);
-    void pair_brackets();
 
     Repaired const& before_;
     TokenList const& list_;

@@ -37,7 +37,7 @@ Repaired BlockRepair::run() &&
         }
         result_.errors.push_back(error);
     }
-    pair_brackets();
+    pair_brackets(result_.list, text_);
     return std::move(result_);
 }
 
@@ -204,11 +204,9 @@ void BlockRepair::insert(std::uint32_t at, TokenKind kind)
     }
 }
 
-/// Pairs the brackets again, so that no pair extends beyond the declaration that contains it.
-void BlockRepair::pair_brackets()
+void pair_brackets(TokenList& list, std::string_view text)
 {
-    auto& list = result_.list;
-    grammar::TokenInput const in(list, text_);
+    grammar::TokenInput const in(list, text);
     std::vector<std::uint32_t> open;
     for (std::uint32_t token = 0; token < list.size(); ++token) {
         auto const one = list.kinds[token];

@@ -34,4 +34,8 @@ struct Repaired {
 [[nodiscard]] Repaired repair_blocks(Repaired const& before, std::string_view text,
                                      std::vector<SyntaxError> const& errors);
 
+/// Pairs the brackets again, so that no pair extends beyond the declaration that contains it. No
+/// token may have a partner yet.
+void pair_brackets(TokenList& list, std::string_view text);
+
 } // namespace janus::syntax
