@@ -22,7 +22,7 @@ std::vector<Module const*> imported_by(Module const& from)
     std::vector<Module const*> found;
     std::unordered_set<Module const*> seen;
     auto const visit = [&](Module const& module, auto const& self) -> void {
-        for (Module const* import : module.imports) {
+        for (Module const* import : imports_and_siblings(module)) {
             if (seen.insert(import).second) {
                 found.push_back(import);
                 self(*import, self);
@@ -44,7 +44,8 @@ std::set<Module const*> importers_of(Module const& target,
     for (bool grew = true; grew;) {
         grew = false;
         for (Module const* module : modules) {
-            if (module != &target && std::ranges::any_of(module->imports, leads_to_target)) {
+            if (module != &target &&
+                std::ranges::any_of(imports_and_siblings(*module), leads_to_target)) {
                 grew = found.insert(module).second || grew;
             }
         }
@@ -382,8 +383,7 @@ std::set<Module const*> add_includes(Module const& module, Headers& headers, For
         // The first module defines the types of all, so it needs the includes of all.
         bool wanted = false;
         for (Module const* user : together) {
-            bool const direct =
-                std::find(user->imports.begin(), user->imports.end(), other) != user->imports.end();
+            bool const direct = std::ranges::count(imports_and_siblings(*user), other) != 0;
             bool const uses = returns ? headers.held(user).contains(other) : direct;
             wanted = wanted || (uses && (leads || user == &module));
         }

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -192,7 +193,9 @@ private:
     void apply_call(Call const& call)
     {
         Function& function = *call.function;
-        if (function.cpp_name == "janus::grain_save") {
+        if (function.is_broken) {
+            note_reload(); // The missing statements may do anything.
+        } else if (function.cpp_name == "janus::grain_save") {
             note_wait(call.span);
         } else if (function.cpp_name == "janus::grain_reload") {
             note_reload();
@@ -266,7 +269,6 @@ private:
     TurnState at_return_{.is_reachable = false};
 };
 
-/// Collects the calls of `post`, and of `ask` with a key, that name the case of their message.
 class AtomicCallFinder final : public Visitor {
 public:
     using Visitor::visit;
@@ -276,13 +278,13 @@ public:
             auto const& call = as<IntrinsicCall>(*slot);
             if ((call.intrinsic == Intrinsic::post || is_keyed_ask(call)) &&
                 call.arguments[1]->kind == ExprKind::construct_case) {
-                found[as<ConstructCase>(*call.arguments[1]).case_].push_back(&call);
+                found.push_back(&call);
             }
         }
         for_each_child(*slot, *this);
     }
 
-    std::map<Case const*, std::vector<IntrinsicCall const*>> found;
+    AtomicCalls found;
 };
 
 bool handles(Actor const& grain, Case const* message)
@@ -294,10 +296,13 @@ bool handles(Actor const& grain, Case const* message)
 
 class AtomicTurnChecker {
 public:
-    AtomicTurnChecker(Program& program, diagnostics::Diagnostics& diagnostics)
+    AtomicTurnChecker(Program& program, AtomicCalls const& calls,
+                      diagnostics::Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {
-        for_each_root(program, calls_);
+        for (IntrinsicCall const* const call : calls) {
+            calls_[as<ConstructCase>(*call->arguments[1]).case_].push_back(call);
+        }
     }
 
     void check(Actor& grain)
@@ -323,7 +328,7 @@ private:
     [[nodiscard]] IntrinsicCall const* find_call(Actor const& grain, Arm const& arm)
     {
         for (Case const* const message : arm.cases) {
-            for (IntrinsicCall const* const call : calls_.found[message]) {
+            for (IntrinsicCall const* const call : calls_[message]) {
                 Actor const* const receiver = named_receiver(*call);
                 if (receiver ? receiver == &grain : count_handlers(message) == 1) {
                     return call;
@@ -353,14 +358,22 @@ private:
 
     Program& program_;
     diagnostics::Diagnostics& diagnostics_;
-    AtomicCallFinder calls_;
+    std::unordered_map<Case const*, AtomicCalls> calls_;
 };
 
 } // namespace
 
-void check_atomic_turns(Program& program, diagnostics::Diagnostics& diagnostics)
+AtomicCalls find_atomic_calls(Owner owner)
 {
-    AtomicTurnChecker checker(program, diagnostics);
+    AtomicCallFinder finder;
+    for_each_root(owner, finder);
+    return std::move(finder.found);
+}
+
+void check_atomic_turns(Program& program, AtomicCalls const& calls,
+                        diagnostics::Diagnostics& diagnostics)
+{
+    AtomicTurnChecker checker(program, calls, diagnostics);
     for (Actor& actor : program.actors) {
         if (actor.grain && actor.options.persist == Persist::turn) {
             checker.check(actor);

@@ -9,9 +9,17 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
-void check_atomic_turns(Program& program, diagnostics::Diagnostics& diagnostics);
+using AtomicCalls = std::vector<IntrinsicCall const*>;
+
+/// Returns the calls of `post`, and of `ask` with a key, that name the case of their message.
+AtomicCalls find_atomic_calls(Owner owner);
+
+/// Runs the pass. `calls` are those of the whole program.
+void check_atomic_turns(Program& program, AtomicCalls const& calls,
+                        diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -9,7 +9,8 @@ namespace janus::semantics {
 void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnostics)
 {
     auto const is_scalar = [](TypeRef type) {
-        return type->kind < TypeKind::void_ || (type->variants && type->variants->payload_free);
+        return type->kind < TypeKind::void_ || type->kind == TypeKind::error ||
+               (type->variants && type->variants->payload_free);
     };
     auto const refuse = [&](TypeRef type, Span span, std::string_view verb) {
         diagnostics.add(

@@ -36,6 +36,7 @@ public:
     void find_kept();
     void borrow_self();
     void refuse_kept_references();
+    bool is_kept(Local const* local) const { return local->is_kept || kept_.contains(local); }
 
 private:
     /// One closure that the walk is inside of.
@@ -212,11 +213,11 @@ void CaptureFinder::find_kept()
     for (bool more = true; more;) {
         more = false;
         for (auto const& [argument, parameter] : passed_) {
-            more = (kept_.contains(parameter) && kept_.insert(argument).second) || more;
+            more = (is_kept(parameter) && kept_.insert(argument).second) || more;
         }
         for (auto made = made_.rbegin(); made != made_.rend(); ++made) {
             Closure& closure = *made->closure;
-            if (closure.kept || made->borrowed || (made->holder && !kept_.contains(made->holder))) {
+            if (closure.kept || made->borrowed || (made->holder && !is_kept(made->holder))) {
                 continue;
             }
             closure.kept = true;
@@ -288,12 +289,17 @@ bool is_borrowed(Call const& call, std::size_t at)
     return taken && taken->kind == TypeKind::function && !is_lazy;
 }
 
-void find_captures(Program& program, diagnostics::Diagnostics& diagnostics)
+void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnostics)
 {
-    CaptureFinder finder{program, diagnostics};
-    for_each_root(program, finder);
+    CaptureFinder finder{selection.program, diagnostics};
+    for_each_root(selection, finder);
     finder.mark_shared_cells();
     finder.find_kept();
+    for (Function const* const function : selection.selected_functions()) {
+        for (Local* const parameter : function->parameters) {
+            parameter->is_kept = finder.is_kept(parameter);
+        }
+    }
     finder.borrow_self();
     finder.refuse_kept_references();
 }

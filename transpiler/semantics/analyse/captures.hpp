@@ -12,11 +12,12 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
 /// Runs the pass. Reports S6001 for a closure that may outlive a `&mut` reference that it uses.
-void find_captures(Program& program, diagnostics::Diagnostics& diagnostics);
+void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnostics);
 
 /// Returns whether argument `at` is a callback that the library does not keep after the call.
 bool is_borrowed(Call const& call, std::size_t at);

@@ -66,11 +66,9 @@ Diagnostic unused_value(Expr const& value)
 
 } // namespace
 
-void warn_of_dropped_values(Environment& environment)
+void warn_of_dropped_errors(Environment& environment, BodyFindings& body)
 {
-    // The search for effects walks whole bodies, which are incomplete after an error.
-    bool const is_complete = !environment.diagnostics.has_errors();
-    for (DroppedValue const& dropped : environment.dropped_values) {
+    for (DroppedValue const& dropped : body.dropped) {
         Expr& value = *dropped.value;
         if (!is_dropped(dropped)) {
             continue;
@@ -81,9 +79,19 @@ void warn_of_dropped_values(Environment& environment)
                 problem.severity = diagnostics::Severity::error;
             }
             environment.report(std::move(problem));
-        } else if (is_complete && dropped.place == DropPlace::statement &&
-                   !may_have_effects(environment.builtins, value)) {
-            environment.report(unused_value(value));
+        } else if (!body.is_broken && dropped.place == DropPlace::statement) {
+            body.unused_values.push_back(&value);
+        }
+    }
+}
+
+void warn_of_unused_values(Environment& environment)
+{
+    for (CheckedBody const& body : environment.bodies) {
+        for (Expr* const value : body.found.unused_values) {
+            if (!may_have_effects(environment.builtins, *value)) {
+                environment.report(unused_value(*value));
+            }
         }
     }
 }

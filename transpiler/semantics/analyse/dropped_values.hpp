@@ -1,14 +1,16 @@
 //! Warns about values that the program computes and then drops. The checker collects them in
-//! `Environment::dropped_values`; see decision 106.
+//! `BodyFindings::dropped`; see decision 106.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-/// Reports each dropped value that is or contains an error (W0008). If the program has no compile
-/// errors, it also reports each dropped value of an expression without effects (W0024). Call it
-/// after all bodies have been checked.
-void warn_of_dropped_values(Environment& environment);
+/// Reports each dropped value of the body that is or contains an error (W0008), and fills in
+/// `BodyFindings::unused_values`.
+void warn_of_dropped_errors(Environment& environment, BodyFindings& body);
+
+/// Reports each of `BodyFindings::unused_values` whose expression has no effects (W0024).
+void warn_of_unused_values(Environment& environment);
 
 } // namespace janus::semantics

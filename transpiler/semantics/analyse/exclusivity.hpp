@@ -5,11 +5,12 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
-/// Reports S3010 to S3012 and W0020, and sets `Local::is_disturbed`. Call it after
-/// `find_indirect_accesses`.
-void check_exclusivity(Program& program, diagnostics::Diagnostics& diagnostics);
+/// Reports S3010 to S3012 and W0020, and sets `Local::is_disturbed`. Returns true if the
+/// diagnostics depend on the results of `find_indirect_accesses`; `is_disturbed` always does.
+bool check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

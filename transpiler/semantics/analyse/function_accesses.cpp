@@ -96,8 +96,9 @@ Accesses accesses_of_trait_method(Function const& method, std::vector<Function c
 }
 
 /// Finds the implementations of each trait method, and makes the method depend on them.
-Implementations link_trait_methods(Program& program, DependencyFinder& graph)
+Implementations link_trait_methods(Selection const& selection, DependencyFinder& graph)
 {
+    Program const& program = selection.program;
     std::unordered_multimap<TypeRef, Impl const*> impls; // by the trait's `Self`
     for (Impl const& impl : program.impls) {
         if (impl.trait) {
@@ -105,12 +106,14 @@ Implementations link_trait_methods(Program& program, DependencyFinder& graph)
         }
     }
     Implementations found;
-    for (Function& method : program.functions) {
+    for (Function* const selected : selection.selected_functions()) {
+        Function& method = *selected;
         if (!method.owner || method.owner->kind != TypeKind::parameter) {
             continue;
         }
         // A library does not know the implementations in the programs that use it.
         method.accesses.calls_values = method.module && !program.is_whole();
+        graph.functions.push_back(&method);
         for (auto [impl, end] = impls.equal_range(method.owner); impl != end; ++impl) {
             for (Function const* own : impl->second->methods) {
                 if (!own || own->name != method.name) {
@@ -294,11 +297,12 @@ void add_concurrent(Actor& actor, Accesses& concurrent)
 
 } // namespace
 
-void find_function_accesses(Program& program)
+void find_function_accesses(Selection const& selection)
 {
+    Program& program = selection.program;
     DependencyFinder graph;
-    for_each_root(program, graph);
-    Implementations implementations = link_trait_methods(program, graph);
+    for_each_root(selection, graph);
+    Implementations implementations = link_trait_methods(selection, graph);
     do {
         summarise(graph, implementations);
     } while (mark_written_arguments(program, graph));
@@ -322,7 +326,7 @@ void find_function_accesses(Program& program)
         }
     }
     WriteMarker marker;
-    for_each_root(program, marker);
+    for_each_root(selection, marker);
 }
 
 void find_indirect_accesses(Program& program)

@@ -4,13 +4,14 @@
 #pragma once
 
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
 /// Sets `Function::accesses` and `Trait::changes_objects`. Marks the variables that have aliases or
 /// are changed through them, and the methods that change `self` in this way. Call it once it is
 /// known which functions suspend.
-void find_function_accesses(Program& program);
+void find_function_accesses(Selection const& selection);
 
 /// Sets `Program::of_function_values`, `of_impls` and `during_waits`. Call it once captures are
 /// known.

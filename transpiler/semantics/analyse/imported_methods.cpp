@@ -17,8 +17,8 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        Function const* const method =
-            slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
+        Function const* method = slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
+        method = method && method->variant_of ? method->variant_of : method;
         if (method && method->kind == FunctionKind::method && method->module &&
             !sees(module_, *method->module)) {
             diagnostics_.add(
@@ -39,24 +39,11 @@ private:
 
 } // namespace
 
-void check_imported_methods(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_imported_methods(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
-    if (program.modules.size() == 1) {
-        return;
-    }
-    for (Function& function : program.functions) {
-        if (function.module && function.kind != FunctionKind::closure) {
-            ImportedMethods{*function.module, diagnostics}.visit_function(function);
-        }
-    }
-    for (Actor& actor : program.actors) {
-        ImportedMethods check{*actor.module, diagnostics};
-        for_each_root(actor, check);
-    }
-    for (Global& global : program.globals) {
-        if (global.module && global.initial) {
-            ImportedMethods{*global.module, diagnostics}.visit(global.initial);
-        }
+    if (owner_as<Function>(owner) || owner_as<Actor>(owner) || owner_as<Global>(owner)) {
+        ImportedMethods check{*entity_of(owner).module, diagnostics};
+        for_each_root(owner, check);
     }
 }
 

@@ -4,11 +4,12 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
 /// Reports (S4004) each direct call of a method whose module the caller's module does not import,
 /// not even indirectly. Calls through a bound or a `&dyn` need no import.
-void check_imported_methods(Program& program, diagnostics::Diagnostics& diagnostics);
+void check_imported_methods(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

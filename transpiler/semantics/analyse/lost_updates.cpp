@@ -135,13 +135,9 @@ bool is_among(std::set<ChangedPlace> const& places, ChangedPlace const& place)
 
 class LostUpdates final : public Visitor {
 public:
-    LostUpdates(Program& program, diagnostics::Diagnostics& diagnostics)
-        : functions_(changes_of_functions(program)), diagnostics_(diagnostics)
-    {
-        for (auto const& [function, changes] : functions_) {
-            note_globals(changes);
-        }
-    }
+    LostUpdates(FunctionChanges const& functions, diagnostics::Diagnostics& diagnostics)
+        : functions_(functions), diagnostics_(diagnostics)
+    {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -160,22 +156,19 @@ public:
     }
 
     void visit(Actor& actor);
-    void report();
+    void note_globals(Changes const& changes);
+
+    Changes of_globals;
 
 private:
     void look_at(Expr*& code, bool in_nursery);
     void compare(std::vector<ConcurrentCode> const& branches);
-    void note_globals(Changes const& changes);
-    void warn_of_update(WaitingUpdate const& update, std::string_view others);
 
-    FunctionChanges functions_;
-    std::set<ChangedPlace> by_actors_; // module-level variables that actors change
-    Changes of_globals_;               // updates of module-level variables by any code
+    FunctionChanges const& functions_;
     diagnostics::Diagnostics& diagnostics_;
-    std::map<std::pair<std::uint32_t, std::uint32_t>, Diagnostic> lost_; // keyed by source position
 };
 
-void LostUpdates::warn_of_update(WaitingUpdate const& update, std::string_view others)
+Diagnostic lost_update(WaitingUpdate const& update, std::string_view others)
 {
     std::string const name = text_of(*update.place);
     Diagnostic problem{
@@ -185,7 +178,7 @@ void LostUpdates::warn_of_update(WaitingUpdate const& update, std::string_view o
     std::string const then =
         update.adds ? fmt::format("`{} {}= n`", name, name_of(*update.adds)) : "use `n`";
     problem.suggest(fmt::format("wait first: `let n = …`, then {}", then));
-    lost_.emplace(std::pair{update.span.file, update.span.begin}, std::move(problem));
+    return problem;
 }
 
 /// Checks one actor. It handles one message at a time, so only `@reentrant` arms and tasks outside
@@ -234,34 +227,22 @@ void LostUpdates::visit(Actor& actor)
         Local const* const local = where.first.local;
         bool const shared = !local || local->kind == LocalKind::state;
         if (shared && is_among(by_reentrant, where.first)) {
-            warn_of_update(update, "`@reentrant` arms");
+            diagnostics_.add(lost_update(update, "`@reentrant` arms"));
         }
     }
     for (ChangedPlace const& place : branches.front().changes.places) {
         if (place.global) {
-            by_actors_.insert(place);
+            of_globals.places.insert(place);
         }
     }
     note_globals(branches.front().changes);
-}
-
-void LostUpdates::report()
-{
-    for (auto const& [where, update] : of_globals_.waiting) {
-        if (is_among(by_actors_, where.first)) {
-            warn_of_update(update, "actors");
-        }
-    }
-    for (auto& [place, problem] : lost_) {
-        diagnostics_.add(std::move(problem));
-    }
 }
 
 void LostUpdates::note_globals(Changes const& changes)
 {
     for (auto const& [where, update] : changes.waiting) {
         if (where.first.global) {
-            of_globals_.waiting.emplace(where, update);
+            of_globals.waiting.emplace(where, update);
         }
     }
 }
@@ -287,7 +268,7 @@ void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
             };
             bool const many = branch.many && !branch.fresh.contains(place.local);
             if (many || std::any_of(branches.begin(), branches.end(), changes_it)) {
-                warn_of_update(update, "other tasks");
+                diagnostics_.add(lost_update(update, "other tasks"));
             }
         }
     }
@@ -295,14 +276,26 @@ void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
 
 } // namespace
 
-void warn_of_lost_updates(Program& program, diagnostics::Diagnostics& diagnostics)
+Changes warn_of_lost_updates(FunctionChanges const& functions, Owner owner,
+                             diagnostics::Diagnostics& diagnostics)
 {
-    LostUpdates check{program, diagnostics};
-    for_each_root(program, check);
-    for (Actor& actor : program.actors) {
-        check.visit(actor);
+    LostUpdates check{functions, diagnostics};
+    for_each_root(owner, check);
+    if (Actor* const actor = owner_as<Actor>(owner)) {
+        check.visit(*actor);
+    } else if (auto const own = functions.find(owner_as<Function>(owner)); own != functions.end()) {
+        check.note_globals(own->second);
     }
-    check.report();
+    return std::move(check.of_globals);
+}
+
+void warn_of_lost_global_updates(Changes const& all, diagnostics::Diagnostics& diagnostics)
+{
+    for (auto const& [where, update] : all.waiting) {
+        if (is_among(all.places, where.first)) {
+            diagnostics.add(lost_update(update, "actors"));
+        }
+    }
 }
 
 } // namespace janus::semantics

@@ -402,10 +402,10 @@ void LostWriteFinder::report_unread()
 
 } // namespace
 
-void reject_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics)
+void reject_lost_writes(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
     LostWriteFinder finder{diagnostics};
-    for_each_root(program, finder);
+    for_each_root(owner, finder);
     finder.report_unread();
 }
 

@@ -4,11 +4,12 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
 /// Reports such writes as S0004, however they are made: by assignment, by a method, or through a
 /// `&mut`, slice or `&dyn` argument. Call it once accesses and captures are known.
-void reject_lost_writes(Program& program, diagnostics::Diagnostics& diagnostics);
+void reject_lost_writes(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

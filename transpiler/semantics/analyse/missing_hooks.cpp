@@ -51,33 +51,31 @@ bool is_hook_name(std::string_view name)
 
 } // namespace
 
-void warn_of_missing_hooks(Program& program, diagnostics::Diagnostics& diagnostics)
+void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics)
 {
-    for (Actor& actor : program.actors) {
-        HookEvidence evidence;
-        for_each_root(actor, evidence);
-        for (Function* function : actor.functions) {
-            evidence.visit_function(*function);
-        }
-        for (Function const* function : actor.functions) {
-            if (is_hook_name(function->name) && !evidence.used.contains(function->name)) {
-                diagnostics.add(
-                    Diagnostic{Code::W0017, function->span,
-                               fmt::format("`func {}` is an ordinary function, so the runtime "
-                                           "never calls it",
-                                           function->name)}
-                        .suggest(fmt::format("remove `func` to make it a hook: `{} do … end`",
-                                             function->name)));
-            }
-        }
-        if (evidence.reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
+    HookEvidence evidence;
+    for_each_root(actor, evidence);
+    for (Function* function : actor.functions) {
+        evidence.visit_function(*function);
+    }
+    for (Function const* function : actor.functions) {
+        if (is_hook_name(function->name) && !evidence.used.contains(function->name)) {
             diagnostics.add(
-                Diagnostic{Code::W0016, *evidence.reminder,
-                           fmt::format("this reminder never fires, because `{}` has no "
-                                       "`on_reminder` hook",
-                                       actor.name)}
-                    .suggest("add `on_reminder(name, scheduled_at) do … end` to the grain"));
+                Diagnostic{Code::W0017, function->span,
+                           fmt::format("`func {}` is an ordinary function, so the runtime "
+                                       "never calls it",
+                                       function->name)}
+                    .suggest(fmt::format("remove `func` to make it a hook: `{} do … end`",
+                                         function->name)));
         }
+    }
+    if (evidence.reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
+        diagnostics.add(
+            Diagnostic{Code::W0016, *evidence.reminder,
+                       fmt::format("this reminder never fires, because `{}` has no "
+                                   "`on_reminder` hook",
+                                   actor.name)}
+                .suggest("add `on_reminder(name, scheduled_at) do … end` to the grain"));
     }
 }
 

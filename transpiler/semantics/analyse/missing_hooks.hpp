@@ -7,6 +7,6 @@
 
 namespace janus::semantics {
 
-void warn_of_missing_hooks(Program& program, diagnostics::Diagnostics& diagnostics);
+void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -34,18 +34,13 @@ private:
 
 } // namespace
 
-void check_outside_actors(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_outside_actors(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
-    ActorsOnly check{diagnostics};
-    for (Module& module : program.module_storage) {
-        if (module.main && module.main->body) {
-            check.visit(module.main->body);
-        }
-        for (Test& test : module.tests) {
-            if (test.function->body) {
-                check.visit(test.function->body);
-            }
-        }
+    Function* const function = owner_as<Function>(owner);
+    if (function && function->body &&
+        (function == function->module->main ||
+         std::ranges::count(function->module->tests, function, &Test::function) != 0)) {
+        ActorsOnly{diagnostics}.visit(function->body);
     }
 }
 

@@ -4,10 +4,11 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
 /// Reports S2001 for each call of these functions directly in `main` or in a test.
-void check_outside_actors(Program& program, diagnostics::Diagnostics& diagnostics);
+void check_outside_actors(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -98,21 +98,20 @@ private:
 
 } // namespace
 
-void check_posted_messages(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
     KeyedCallChecker calls(diagnostics);
-    for_each_root(program, calls);
-    for (Actor& actor : program.actors) {
-        if (!actor.posts) {
-            continue;
-        }
-        for (IntrinsicCall const* const post : posts_of(actor)) {
-            std::optional<Diagnostic> problem = find_unfit_grain(actor, post->span, "post");
-            problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
-            problem = problem ? problem : find_unfit_message(*post->arguments[1]);
-            if (problem) {
-                diagnostics.add(*std::move(problem));
-            }
+    for_each_root(owner, calls);
+    Actor* const actor = owner_as<Actor>(owner);
+    if (!actor || !actor->posts) {
+        return;
+    }
+    for (IntrinsicCall const* const post : posts_of(*actor)) {
+        std::optional<Diagnostic> problem = find_unfit_grain(*actor, post->span, "post");
+        problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
+        problem = problem ? problem : find_unfit_message(*post->arguments[1]);
+        if (problem) {
+            diagnostics.add(*std::move(problem));
         }
     }
 }

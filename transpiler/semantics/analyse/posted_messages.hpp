@@ -4,9 +4,10 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
-void check_posted_messages(Program& program, diagnostics::Diagnostics& diagnostics);
+void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

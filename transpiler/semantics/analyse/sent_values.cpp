@@ -76,30 +76,26 @@ private:
 
 class SentValues final : public Visitor {
 public:
-    SentValues(Program& program, diagnostics::Diagnostics& diagnostics)
-        : program_(program), diagnostics_(diagnostics)
+    SentValues(Actor const& actor, diagnostics::Diagnostics& diagnostics)
+        : diagnostics_(diagnostics)
     {
-        for (Actor const& actor : program.actors) {
-            for (std::size_t at = 0; at < actor.state.size(); ++at) {
-                if (actor.state[at].tag == MemoryTag::local_exclusive) {
-                    exclusive_.insert(actor.state_locals[at]);
-                }
+        for (std::size_t at = 0; at < actor.state.size(); ++at) {
+            if (actor.state[at].tag == MemoryTag::local_exclusive) {
+                exclusive_.insert(actor.state_locals[at]);
             }
         }
     }
 
-    void run()
+    void run(Owner owner)
     {
-        if (!exclusive_.empty()) {
-            for (Actor const& actor : program_.actors) {
-                for (Function* function : actor.functions) {
-                    if (function->body && function->body->type->kind != TypeKind::void_) {
-                        reject_escape(function->body, "returned");
-                    }
-                }
-            }
+        if (exclusive_.empty()) {
+            return;
         }
-        for_each_root(program_, *this);
+        Function* const function = owner_as<Function>(owner);
+        if (function && function->body && function->body->type->kind != TypeKind::void_) {
+            reject_escape(function->body, "returned");
+        }
+        for_each_root(owner, *this);
     }
 
     using Visitor::visit;
@@ -171,9 +167,6 @@ private:
     /// and booleans are reported only if `numbers` is set, because they may be copied but not sent.
     void reject_escape(Expr* value, std::string_view what, bool numbers = false)
     {
-        if (exclusive_.empty()) {
-            return;
-        }
         WholeField search{exclusive_};
         search.visit(value);
         if (!search.found) {
@@ -193,16 +186,18 @@ private:
                 .at(field.span, "declared here"));
     }
 
-    Program& program_;
     diagnostics::Diagnostics& diagnostics_;
     Locals exclusive_;
 };
 
 } // namespace
 
-void check_sent_values(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_sent_values(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
-    SentValues{program, diagnostics}.run();
+    Function const* const function = owner_as<Function>(owner);
+    if (Actor const* const actor = function ? function->actor : owner_as<Actor>(owner)) {
+        SentValues{*actor, diagnostics}.run(owner);
+    }
 }
 
 } // namespace janus::semantics

@@ -3,6 +3,7 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 #include <string_view>
 
@@ -13,6 +14,6 @@ namespace janus::semantics {
 bool is_runtime_method(Function const& function, std::string_view type, std::string_view name);
 
 /// Reports S3002 wherever such state is sent, returned or copied.
-void check_sent_values(Program& program, diagnostics::Diagnostics& diagnostics);
+void check_sent_values(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

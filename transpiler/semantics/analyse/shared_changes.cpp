@@ -228,14 +228,13 @@ static Changes outside(Changes const& all)
     return kept;
 }
 
-FunctionChanges changes_of_functions(Program& program)
+void find_function_changes(Selection const& selection, FunctionChanges& known)
 {
-    FunctionChanges known;
     std::vector<Function*> open;
-    for (Function& function : program.functions) {
-        if (function.body && function.kind != FunctionKind::closure) {
-            known[&function];
-            open.push_back(&function);
+    for (Function* const function : selection.selected_functions()) {
+        if (function->body) {
+            known[function] = {};
+            open.push_back(function);
         }
     }
     std::map<Function const*, std::set<Function*>> callers;
@@ -257,7 +256,6 @@ FunctionChanges changes_of_functions(Program& program)
             open.insert(open.end(), callers[function].begin(), callers[function].end());
         }
     }
-    return known;
 }
 
 } // namespace janus::semantics

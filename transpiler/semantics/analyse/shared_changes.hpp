@@ -3,6 +3,7 @@
 //! program.
 #pragma once
 
+#include "semantics/program/selection.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <compare>
@@ -49,7 +50,8 @@ struct Changes {
 /// What each function changes, directly or through its callees: the state of its actor,
 /// module-level variables and borrowed parameters.
 using FunctionChanges = std::map<Function const*, Changes>;
-FunctionChanges changes_of_functions(Program& program);
+/// Replaces the entries of the selected functions in `known`.
+void find_function_changes(Selection const& selection, FunctionChanges& known);
 
 /// Collects what a piece of code changes, its closures and tasks included.
 class ChangeCollector : public Visitor {

@@ -125,9 +125,12 @@ private:
         return !owner || owner->kind == TypeKind::dyn || owner->kind == TypeKind::parameter;
     }
 
-    /// Queues the body of a function. Returns false if it has none.
+    /// Queues the body of a function. Returns false if it has none, or if a part of it is missing.
     bool follow(Function& function)
     {
+        if (function.is_broken) {
+            return false;
+        }
         if (function.body && seen_.insert(&function).second) {
             callees_.push_back(&function);
         }

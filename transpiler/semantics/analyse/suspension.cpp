@@ -20,9 +20,45 @@ using diagnostics::quoted;
 
 namespace {
 
+bool is_waiting(Function const& function)
+{
+    return function.suspends && !function.only_yields;
+}
+
 bool waits(WaitSite const& site)
 {
-    return !site.may_yield && (!site.callee || site.callee->suspends);
+    return !site.may_yield && (!site.callee || is_waiting(*site.callee));
+}
+
+/// Returns the cause that leads to a waiting operation most directly, or null. `chain` lists the
+/// functions that an explanation has already passed through.
+WaitCause const* main_cause(Function const& function, std::vector<Function const*> const& chain)
+{
+    auto const& causes = function.wait_causes;
+    auto found = std::ranges::find_if(causes, [](WaitCause const& cause) {
+        return !cause.callee || cause.callee->wait_causes.empty();
+    });
+    if (found == causes.end()) {
+        found = std::ranges::find_if(causes, [&](WaitCause const& cause) {
+            return cause.callee != &function && std::ranges::count(chain, cause.callee) == 0;
+        });
+    }
+    return found == causes.end() ? nullptr : &*found;
+}
+
+/// Adds labels that follow the chain of calls to the operation that actually waits.
+void explain_wait(Diagnostic& problem, Function const* callee)
+{
+    constexpr std::size_t max_chain_length = 4;
+    for (std::vector<Function const*> chain; callee && chain.size() < max_chain_length;) {
+        WaitCause const* const cause = main_cause(*callee, chain);
+        if (!cause) {
+            return;
+        }
+        std::string name = callee->name.empty() ? "the closure" : quoted(callee->name);
+        problem.at(cause->span, fmt::format("{} waits because of {}", name, cause->what));
+        chain.push_back(std::exchange(callee, cause->callee));
+    }
 }
 
 /// Returns whether the value is used as a plain function type, so that it must not suspend.
@@ -49,7 +85,9 @@ public:
 private:
     void suspend(WaitUnit& unit, WaitSite const& cause);
     void propagate_to_callers();
-    void keep_plain(Function const* function);
+    void note_causes();
+    void find_yielding();
+    void keep_plain(Function* function);
     void find_plain();
     void let_loops_yield();
     void count(WaitUnit const& unit);
@@ -58,7 +96,7 @@ private:
     void report(FunctionValue const& value);
     void report(HigherOrderCall const& site);
     bool redirect(HigherOrderCall const& site, WaitingVariants& variants);
-    void explain(Diagnostic& problem, Function const* callee) const;
+
     TypeRef with_flag(TypeRef function_type, bool suspends);
 
     Program& program_;
@@ -67,7 +105,6 @@ private:
     std::multimap<Function const*, std::pair<WaitUnit*, WaitSite const*>> callers_;
     std::map<Function const*, WaitUnit const*> bodies_;
     std::vector<Function const*> worklist_; // suspending functions whose callers are not marked yet
-    std::set<Function const*> plain_; // functions that are used where suspending is impossible
 };
 
 /// Marks the unit as suspending. Each function enters the work list at most once.
@@ -98,14 +135,52 @@ void Solver::propagate_to_callers()
     }
 }
 
-/// Forbids the function, and everything that it calls, to yield in loops.
-void Solver::keep_plain(Function const* function)
+void Solver::note_causes()
 {
-    std::vector<Function const*> found{function};
+    for (WaitUnit const& unit : sites_.units) {
+        if (!unit.function || !unit.cause) {
+            continue;
+        }
+        unit.function->wait_causes.clear();
+        for (WaitSite const& site : unit.sites) {
+            if (waits(site)) {
+                unit.function->wait_causes.push_back({site.span, site.what, site.callee});
+            }
+        }
+    }
+}
+
+/// Sets `Function::can_yield`.
+void Solver::find_yielding()
+{
+    auto const mark = [this](WaitUnit const& unit) {
+        if (unit.function && unit.suspends && !*unit.suspends &&
+            !std::exchange(unit.function->can_yield, true)) {
+            worklist_.push_back(unit.function);
+        }
+    };
+    for (WaitUnit const& unit : sites_.units) {
+        if (std::ranges::any_of(unit.sites, [](WaitSite const& site) {
+                return site.may_yield || (site.callee && site.callee->can_yield);
+            })) {
+            mark(unit);
+        }
+    }
+    while (!worklist_.empty()) {
+        auto const [begin, end] = callers_.equal_range(worklist_.back());
+        worklist_.pop_back();
+        std::for_each(begin, end, [&](auto const& caller) { mark(*caller.second.first); });
+    }
+}
+
+/// Forbids the function, and everything that it calls, to yield in loops.
+void Solver::keep_plain(Function* function)
+{
+    std::vector<Function*> found{function};
     while (!found.empty()) {
-        Function const* next = found.back();
+        Function* const next = found.back();
         found.pop_back();
-        if (next->suspends || !plain_.insert(next).second) {
+        if (!next->can_yield || std::exchange(next->is_kept_plain, true)) {
             continue;
         }
         auto const body = bodies_.find(next);
@@ -144,11 +219,11 @@ void Solver::find_plain()
 void Solver::let_loops_yield()
 {
     for (WaitUnit& unit : sites_.units) {
-        if (!unit.suspends || plain_.contains(unit.function)) {
+        if (!unit.suspends || (unit.function && unit.function->is_kept_plain)) {
             continue;
         }
         for (WaitSite const& site : unit.sites) {
-            if (site.may_yield) {
+            if (site.may_yield || (site.callee && site.callee->suspends)) {
                 suspend(unit, site);
             }
         }
@@ -157,6 +232,9 @@ void Solver::let_loops_yield()
     for (WaitUnit const& unit : sites_.units) {
         if (unit.cause && unit.suspends) {
             count(unit);
+        }
+        if (unit.function) {
+            unit.function->only_yields = unit.function->can_yield && unit.function->suspends;
         }
     }
 }
@@ -202,7 +280,7 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
         return false;
     }
     Function const* function = named_function(given);
-    return function ? function->suspends
+    return function ? is_waiting(*function)
                     : given.type && given.type->kind == TypeKind::function && given.type->flag;
 }
 
@@ -241,6 +319,8 @@ bool Solver::redirect(WaitingVariants& variants)
 
 void Solver::finish()
 {
+    note_causes();
+    find_yielding();
     find_plain();
     let_loops_yield();
     for (WaitUnit const& unit : sites_.units) {
@@ -259,22 +339,6 @@ void Solver::finish()
     }
 }
 
-/// Adds labels that follow the chain of calls to the operation that actually waits.
-void Solver::explain(Diagnostic& problem, Function const* callee) const
-{
-    constexpr int max_chain_length = 4;
-    for (int i = 0; callee && i < max_chain_length; ++i) {
-        auto body = bodies_.find(callee);
-        if (body == bodies_.end() || !body->second->cause) {
-            return;
-        }
-        WaitSite const& cause = *body->second->cause;
-        std::string name = callee->name.empty() ? "the closure" : quoted(callee->name);
-        problem.at(cause.span, fmt::format("{} waits because of {}", name, cause.what));
-        callee = cause.callee;
-    }
-}
-
 void Solver::report(WaitUnit const& unit)
 {
     for (WaitSite const& site : unit.sites) {
@@ -283,7 +347,7 @@ void Solver::report(WaitUnit const& unit)
         }
         Diagnostic problem{Code::S0012, site.span,
                            fmt::format("{} cannot wait, but {} does", unit.place, site.what)};
-        explain(problem, site.callee);
+        explain_wait(problem, site.callee);
         diagnostics_.add(std::move(problem).suggest(unit.help));
     }
 }
@@ -327,7 +391,7 @@ void Solver::settle(FunctionValue const& value)
     } else if (value.conversion) { // The function suspends, so the conversion is unnecessary.
         node.type = type;
         *value.conversion = &node;
-    } else {
+    } else if (!value.passed_to || !value.passed_to->is_broken) {
         report(value);
     }
 }
@@ -341,16 +405,15 @@ void Solver::report(FunctionValue const& value)
     std::string place = value.passed_to
                             ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
                             : fmt::format("{} used as a `{}`", subject, to_string(node.type));
-    auto body = bodies_.find(value.function);
-    WaitSite const* cause = body == bodies_.end() ? nullptr : body->second->cause;
+    WaitCause const* const cause = main_cause(*value.function, {});
     Diagnostic problem{Code::S0012, node.span, fmt::format("{} cannot wait", place)};
     if (closure && cause) {
         problem = Diagnostic{Code::S0012, cause->span,
                              fmt::format("{} cannot wait, but {} does", place, cause->what)};
-        explain(problem, cause->callee);
+        explain_wait(problem, cause->callee);
         problem.at(node.span, "this closure");
     } else {
-        explain(problem, value.function);
+        explain_wait(problem, value.function);
     }
     bool const kept = value.passed_to &&
                       (value.passed_to->name == "on_cancel" || value.passed_to->name == "monitor");
@@ -375,7 +438,7 @@ void Solver::report(HigherOrderCall const& site)
     for (std::size_t at = 0; at < call.arguments.size() && at < call.function->parameters.size();
          ++at) {
         Expr const& given = *call.arguments[at];
-        if (named_function(given) || !waits_unexpectedly(call, at)) {
+        if (named_function(given) || !waits_unexpectedly(call, at) || call.function->is_broken) {
             continue;
         }
         diagnostics_.add(Diagnostic{Code::S0012, given.span,
@@ -387,12 +450,12 @@ void Solver::report(HigherOrderCall const& site)
 
 } // namespace
 
-void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
+void infer_suspension(Selection const& selection, diagnostics::Diagnostics& diagnostics,
                       WaitingVariants* variants)
 {
     for (;;) {
-        WaitSites sites = collect_wait_sites(program);
-        Solver solver{program, sites, diagnostics};
+        WaitSites sites = collect_wait_sites(selection);
+        Solver solver{selection.program, sites, diagnostics};
         solver.solve();
         if (!variants || !solver.redirect(*variants)) {
             return solver.finish();

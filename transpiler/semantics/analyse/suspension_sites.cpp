@@ -52,26 +52,37 @@ void WaitSiteCollector::collect_actor(Actor& actor)
         collect_forbidden(field.initial, "the initial value of a state field",
                           "set the field in `on_start`");
     }
-    for (Hook& hook : actor.hooks) {
-        collect_hook(hook);
+    for (Handler const handler : handlers_of(actor)) {
+        collect_handler(handler);
     }
-    for (Migration& migration : actor.migrations) {
-        collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
-    }
-    auto handler = [&](Expr*& body, bool& suspends) {
+}
+
+void WaitSiteCollector::collect_handler(Handler handler)
+{
+    Actor& actor = *handler.actor;
+    module_ = actor.module;
+    auto const collect_turn = [&](Expr*& body, bool& suspends) {
         WaitUnit unit;
         unit.suspends = &suspends;
         unit.may_yield = true;
+        suspends = false;
         collect_code(body, std::move(unit));
     };
-    for (Arm& arm : actor.arms) {
+    if (handler.kind == Handler::Kind::hook) {
+        collect_hook(actor.hooks[handler.position]);
+    } else if (handler.kind == Handler::Kind::migration) {
+        collect_forbidden(actor.migrations[handler.position].body, "a schema migration",
+                          "move it to `on_activate`");
+    } else if (handler.kind == Handler::Kind::arm) {
+        Arm& arm = actor.arms[handler.position];
         collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
-        handler(arm.body, arm.suspends);
+        collect_turn(arm.body, arm.suspends);
+    } else {
+        collect_turn(actor.message_body, actor.message_suspends);
+        collect_forbidden(actor.after_timeout, "the timeout of an `after`",
+                          "keep the timeout in a state field");
+        collect_turn(actor.after_body, actor.after_suspends);
     }
-    handler(actor.message_body, actor.message_suspends);
-    collect_forbidden(actor.after_timeout, "the timeout of an `after`",
-                      "keep the timeout in a state field");
-    handler(actor.after_body, actor.after_suspends);
 }
 
 void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
@@ -122,9 +133,8 @@ void WaitSiteCollector::find_trait_methods(Program& program)
     }
 }
 
-void WaitSiteCollector::collect(Program& program)
+void WaitSiteCollector::collect_initial_values(Program& program)
 {
-    find_trait_methods(program);
     for (Struct& structure : program.structs) {
         for (Field& field : structure.fields) {
             collect_forbidden(field.initial, "a default value", "set the field explicitly");
@@ -140,13 +150,26 @@ void WaitSiteCollector::collect(Program& program)
     for (Global& global : program.globals) {
         collect_forbidden(global.initial, "a module-level initialiser", "compute it in `main`");
     }
-    for (Function& function : program.functions) {
-        if (function.kind == FunctionKind::extern_ && function.blocking) {
-            function.suspends = true;
+}
+
+void WaitSiteCollector::collect(Selection const& selection)
+{
+    Program& program = selection.program;
+    find_trait_methods(program);
+    if (selection.is_everything) {
+        collect_initial_values(program);
+    }
+    for (Function* const function : selection.selected_functions()) {
+        if (function->kind == FunctionKind::extern_ && function->blocking) {
+            function->suspends = true;
         }
-        if (function.kind != FunctionKind::closure) {
-            collect_function(function);
+        collect_function(*function);
+    }
+    if (!selection.is_everything) {
+        for (Handler const handler : selection.handlers) {
+            collect_handler(handler);
         }
+        return;
     }
     for (Actor& actor : program.actors) {
         collect_actor(actor);
@@ -156,10 +179,10 @@ void WaitSiteCollector::collect(Program& program)
     }
 }
 
-WaitSites collect_wait_sites(Program& program)
+WaitSites collect_wait_sites(Selection const& selection)
 {
     WaitSites sites;
-    WaitSiteCollector{sites}.collect(program);
+    WaitSiteCollector{sites}.collect(selection);
     return sites;
 }
 

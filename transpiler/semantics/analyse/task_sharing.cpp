@@ -100,10 +100,11 @@ private:
 
 class SharingCheck : public Visitor {
 public:
-    /// The check applies `writes` to the body of every task.
-    SharingCheck(Program& program, diagnostics::Diagnostics& diagnostics, GlobalWrites& writes)
-        : program_(program), diagnostics_(diagnostics), writes_(writes)
+    SharingCheck(Program& program, diagnostics::Diagnostics& diagnostics)
+        : program_(program), diagnostics_(diagnostics)
     {}
+
+    SharingFacts facts;
 
     void visit(Expr*& slot) override
     {
@@ -112,7 +113,7 @@ public:
             check(as<Closure>(*as<SpawnTask>(*slot).closure));
         }
         if (slot->kind == ExprKind::spawn_task) {
-            writes_.visit(as<SpawnTask>(*slot).closure);
+            facts.tasks.push_back(as<SpawnTask>(*slot).closure);
         }
         if (slot->kind == ExprKind::intrinsic) {
             sent(as<IntrinsicCall>(*slot));
@@ -265,6 +266,7 @@ private:
                     .suggest("copy the state into a `let`, and use the copy in the function"));
         }
         for (Local const* local : closure.captures) {
+            facts.uses_type_arguments = facts.uses_type_arguments || local->type->open;
             if (!local->shared_cell && shares_storage(program_, local->type)) {
                 diagnostics_.add(
                     Diagnostic{
@@ -337,7 +339,6 @@ private:
 
     Program& program_;
     diagnostics::Diagnostics& diagnostics_;
-    GlobalWrites& writes_;
     std::set<Local const*> warned_;
     std::map<Local const*, Closure const*> closures_; // the closure that each `let` holds
 };
@@ -370,14 +371,28 @@ bool uses_actor(Closure const& closure)
     return use.found;
 }
 
-void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics)
+SharingFacts warn_of_shared_variables(Program& program, Owner owner,
+                                      diagnostics::Diagnostics& diagnostics)
 {
+    SharingCheck check{program, diagnostics};
+    for_each_root(owner, check);
+    return std::move(check.facts);
+}
+
+void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
+                            diagnostics::Diagnostics& diagnostics)
+{
+    if (std::ranges::none_of(program.globals,
+                             [](Global const& one) { return one.mutable_ || one.deferred; })) {
+        return;
+    }
     GlobalWrites writes;
     for (Actor& actor : program.actors) {
         for_each_root(actor, writes);
     }
-    SharingCheck check{program, diagnostics, writes};
-    for_each_root(program, check);
+    for (Expr* task : tasks) {
+        writes.visit(task);
+    }
     for (auto const& [global, place] : writes.found) {
         diagnostics.add(Diagnostic{
             Code::W0009, place,

@@ -5,6 +5,7 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
@@ -15,8 +16,19 @@ bool shares_storage(Program& program, TypeRef type);
 /// Returns whether a closure uses the state, the parameters or the functions of its actor.
 bool uses_actor(Closure const& closure);
 
+/// What `warn_of_shared_variables` leaves to its caller.
+struct SharingFacts {
+    std::vector<Expr*> tasks;         ///< The closures of the tasks that the code starts.
+    bool uses_type_arguments = false; ///< The diagnostics depend on `Program::type_arguments`.
+};
+
 /// Reports W0009 for shared variables, S3002 for closures that would share variables with another
 /// actor, and P0014 for a borrow into an option that is also borrowed. Captures must be known.
-void warn_of_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics);
+SharingFacts warn_of_shared_variables(Program& program, Owner owner,
+                                      diagnostics::Diagnostics& diagnostics);
+
+/// Reports W0009 for each module-level variable that an actor or one of `tasks` changes.
+void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
+                            diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

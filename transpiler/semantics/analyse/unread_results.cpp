@@ -41,19 +41,20 @@ ResultStore result_stored_by(Stmt const& statement)
 
 class UnreadResults final : public Visitor {
 public:
-    explicit UnreadResults(Environment& environment) : environment_(environment)
+    UnreadResults(Environment& environment, std::span<DroppedValue const> all)
+        : environment_(environment)
     {
-        // `warn_of_dropped_values` reports these.
-        for (DroppedValue const& dropped : environment.dropped_values) {
+        // `warn_of_dropped_errors` reports these.
+        for (DroppedValue const& dropped : all) {
             if (dropped.local && !dropped.local->used) {
                 reported_.insert(dropped.local);
             }
         }
     }
 
-    void run()
+    void run(Owner owner)
     {
-        for_each_root(environment_.program, *this);
+        for_each_root(owner, *this);
         for (Local const* local : variables_) {
             if (reads_[local] == 0) {
                 warn(*local, local->span, "is never read");
@@ -138,9 +139,10 @@ private:
 
 } // namespace
 
-void warn_of_unread_results(Environment& environment)
+void warn_of_unread_results(Environment& environment, Owner owner,
+                            std::span<DroppedValue const> dropped)
 {
-    UnreadResults{environment}.run();
+    UnreadResults{environment, dropped}.run(owner);
 }
 
 } // namespace janus::semantics

@@ -15,7 +15,7 @@ class WaitSiteCollector : public Visitor {
 public:
     explicit WaitSiteCollector(WaitSites& sites) : sites_(sites) {}
 
-    void collect(Program& program);
+    void collect(Selection const& selection);
 
     void visit(Expr*& slot) override;
     void visit(Stmt*& slot) override;
@@ -41,7 +41,9 @@ private:
     void collect_code(Expr*& body, WaitUnit unit);
     void collect_forbidden(Expr*& value, std::string_view place, std::string_view help);
     void collect_function(Function& function);
+    void collect_initial_values(Program& program);
     void collect_actor(Actor& actor);
+    void collect_handler(Handler handler);
     void collect_hook(Hook& hook);
     void collect_supervisor(Supervisor& supervisor);
     void find_trait_methods(Program& program);

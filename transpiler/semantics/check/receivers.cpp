@@ -45,10 +45,12 @@ void propagate_receiver_mutations(Environment& environment)
     for (;;) {
         auto const changed = std::stable_partition(uses.begin(), uses.end(), unknown);
         if (changed == uses.end()) {
-            return;
+            return uses.clear();
         }
         std::for_each(changed, uses.end(), [&](ReceiverUse const& use) {
             record_mutation(environment, *use.local, use.caller, use.method->name, use.receiver);
+            std::ranges::move(environment.diagnostics.take(),
+                              std::back_inserter(use.body->found.problems));
         });
         uses.erase(changed, uses.end());
     }

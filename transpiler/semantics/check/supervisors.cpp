@@ -190,12 +190,15 @@ void SupervisorReader::child(ast::Child const& syntax)
     ModuleScope* scope = &scope_;
     for (std::size_t at = 0; at + 1 < syntax.path.size(); ++at) {
         Symbol const part = scope->find_before(syntax.path[at].text, syntax.path[at + 1].text);
+        record_symbol(environment_, syntax.path[at].span, part);
+        record_qualifier(environment_, syntax.path[at + 1].span, part);
         if (part.kind == SymbolKind::module) {
             scope = part.module;
         }
     }
     ast::Name const name = syntax.path.back();
     Symbol const symbol = scope->find(name.text);
+    record_symbol(environment_, name.span, symbol);
     if (symbol.kind == SymbolKind::actor) {
         made.actor = symbol.actor;
     } else if (symbol.kind == SymbolKind::supervisor) {

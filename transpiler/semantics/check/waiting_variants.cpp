@@ -29,7 +29,10 @@ Function* WaitingVariants::make(Function& original, WaitingParameters const& wai
     auto const syntax = environment_.function_syntax.find(&original);
     bool const of_trait = original.owner && original.owner->kind == TypeKind::parameter;
     bool const written = syntax != environment_.function_syntax.end() && original.body;
-    if (!written || of_trait || !user) {
+    if (CheckedBody* const body = written ? body_of(environment_, original) : nullptr) {
+        body->needs_full_check = body->users_need_full_check = true;
+    }
+    if (!written || of_trait || !user || original.is_broken) {
         return nullptr;
     }
     Function& made = copy(original, waiting);
@@ -91,12 +94,17 @@ Function& WaitingVariants::copy(Function& original, WaitingParameters const& wai
 /// are not errors in the function that the user wrote.
 bool WaitingVariants::check_silently(Function& made)
 {
-    diagnostics::Diagnostics scratch;
-    std::swap(environment_.diagnostics, scratch);
     made.body = nullptr;
     check_function(environment_, made);
-    std::swap(environment_.diagnostics, scratch);
-    return !scratch.has_errors();
+    BodyFindings& found = body_of(environment_, made)->found;
+    bool const is_valid = std::ranges::count(found.problems, diagnostics::Severity::error,
+                                             &Diagnostic::severity) == 0;
+    found.problems.clear();
+    found.index = {};
+    if (!is_valid) {
+        found.dropped.clear();
+    }
+    return is_valid;
 }
 
 } // namespace janus::semantics

@@ -3,6 +3,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/returns_value.hpp"
+#include "semantics/environment/recording.hpp"
 
 #include <algorithm>
 #include <array>
@@ -51,6 +52,7 @@ std::vector<TypeParameter> make_generics(Environment& environment,
         made.push_back({parameter.name.text,
                         environment.types.parameter(
                             parameter.name.text, environment.next_identity++, std::move(bounds))});
+        record_type_parameter(environment, parameter.name.span, made.back().type);
     }
     return made;
 }
@@ -72,8 +74,13 @@ void add_where_bounds(Environment& environment, Function& function, ast::Functio
             if (parameter.name == bound.name.text) {
                 bounds.insert(bounds.end(), parameter.type->bounds.begin(),
                               parameter.type->bounds.end());
+                auto const declared = environment.type_parameter_names.extract(parameter.type);
                 parameter.type = environment.types.parameter(parameter.name,
                                                              environment.next_identity++, bounds);
+                if (declared) {
+                    record_type_parameter(environment, declared.mapped(), parameter.type);
+                    record_name(environment, bound.name.span, parameter.type);
+                }
             }
         }
         for (TypeParameter const& parameter : context.generics) {

@@ -35,8 +35,7 @@ TypeRef TypeReader::trait(ast::Type const& type)
         return nullptr;
     }
     ast::Path const path = named->path;
-    Symbol const symbol =
-        path.size() == 1 ? context_.scope->find(path[0].text) : find_path(path, true);
+    Symbol const symbol = find_path(path, true);
     if (symbol.kind != SymbolKind::trait) {
         return nullptr;
     }
@@ -57,8 +56,7 @@ TypeRef TypeReader::trait(ast::Type const& type)
 TypeRef TypeReader::read_dyn(ast::DynType const& type)
 {
     ast::Path const path = type.trait->path;
-    Symbol const symbol =
-        path.size() == 1 ? context_.scope->find(path[0].text) : find_path(path, true);
+    Symbol const symbol = find_path(path, true);
     std::string const name{path.back().text};
     if (symbol.kind != SymbolKind::trait) {
         if (symbol) {

@@ -4,6 +4,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
+#include "semantics/environment/recording.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
@@ -223,11 +224,15 @@ bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScop
 Symbol TypeReader::find_path(ast::Path path, bool use)
 {
     if (!context_.scope->find(path[0].text)) {
-        return find_in_library(path);
+        Symbol const found = find_in_library(path);
+        record_symbol(environment_, path.back().span, found);
+        return found;
     }
     ModuleScope* scope = context_.scope;
     for (std::size_t at = 0; at + 1 < path.size(); ++at) {
         Symbol const part = scope->find_before(path[at].text, path[at + 1].text);
+        record_symbol(environment_, path[at].span, part);
+        record_qualifier(environment_, path[at + 1].span, part);
         if (part.kind != SymbolKind::module) {
             return {};
         }
@@ -235,6 +240,7 @@ Symbol TypeReader::find_path(ast::Path path, bool use)
     }
     Symbol const found =
         path.size() == 1 ? scope->find(path[0].text) : scope->find_own(path.back().text);
+    record_symbol(environment_, path.back().span, found);
     if (use) {
         report_hidden(environment_, *context_.scope, *scope, found, path.back());
     }
@@ -252,8 +258,12 @@ Symbol TypeReader::find_in_library(ast::Path path)
         return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
     }
     std::string_view const library = library_of(module);
-    return library.empty() ? Symbol{}
-                           : library_scope(environment_, library).find_own(path.back().text);
+    if (library.empty()) {
+        return {};
+    }
+    ModuleScope const& scope = library_scope(environment_, library);
+    record_qualifier(environment_, path.back().span, scope);
+    return scope.find_own(path.back().text);
 }
 
 TypeRef TypeReader::find_named(std::string_view name, std::vector<TypeRef> const& arguments,
@@ -262,16 +272,24 @@ TypeRef TypeReader::find_named(std::string_view name, std::vector<TypeRef> const
     if (name == "Self" && context_.self) {
         return context_.self;
     }
+    Span const written{span.file, span.begin,
+                       std::min(span.end, span.begin + static_cast<std::uint32_t>(name.size()))};
     for (TypeParameter const& parameter : context_.generics) {
         if (parameter.name == name) {
+            record_name(environment_, written, parameter.type);
             return parameter.type;
         }
     }
     Symbol const symbol = context_.scope->find(name);
     if (symbol.is_type()) {
+        record_symbol(environment_, written, symbol);
         return apply(symbol, arguments, span);
     }
-    return builtin(name, arguments, span);
+    TypeRef const type = builtin(name, arguments, span);
+    if (type && type->kind != TypeKind::error) {
+        record_name(environment_, written, type->structure ? Target{type->structure} : type);
+    }
+    return type;
 }
 
 TypeRef TypeReader::builtin(std::string_view name, std::vector<TypeRef> const& arguments, Span span)

@@ -36,6 +36,7 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
 {
     ast::Name const name = literal.path[0];
     Module* const module = scope.module;
+    environment.body->found.depends_on_file = true;
     if (environment.options.strict || !module || name.text == "Self" ||
         !module->syntax->record_names.contains(name.text) ||
         may_mean_another(environment, scope, name.text)) {
@@ -59,6 +60,9 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
     symbol.structure = &made;
     symbol.span = made.span;
     scope.names.emplace(made.name, symbol);
+    if (scope.siblings && !scope.siblings->by_name.empty()) {
+        scope.siblings->by_name[made.name].push_back(&scope);
+    }
     Declaration declaration;
     declaration.kind = Declaration::Kind::structure;
     declaration.structure = &made;

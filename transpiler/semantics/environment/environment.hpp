@@ -3,6 +3,7 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
+#include "semantics/environment/checked_body.hpp"
 #include "semantics/environment/options.hpp"
 #include "semantics/environment/symbols.hpp"
 #include "semantics/program/program.hpp"
@@ -22,20 +23,6 @@ namespace janus::semantics {
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;
-
-/// A value that the program computes and does not use; see analyse/dropped_values.hpp.
-struct DroppedValue {
-    enum class Place : std::uint8_t {
-        statement,
-        fallback,  // `f() catch 0`, where `f` has no value to replace
-        binding,   // `let local = value`, which drops the value only if `local` stays unused
-        with_step, // a step of a `with` that has no `else`
-        closing,   // the call of `close` that ends a `using`
-    };
-    Expr* value = nullptr;
-    Place place = Place::statement;
-    Local const* local = nullptr;
-};
 
 /// The prelude's types that the language itself refers to.
 struct Builtins {
@@ -140,6 +127,7 @@ struct ReceiverUse {
     Local* local = nullptr;     // the variable that the place belongs to
     Function* caller = nullptr; // the method whose `self` is `local`, or null
     Span receiver;
+    CheckedBody* body = nullptr; // the body that contains the call
 };
 
 struct Environment {
@@ -194,6 +182,7 @@ struct Environment {
     Builtins builtins;
     ModuleScope prelude;
     std::deque<ModuleScope> scopes;
+    Siblings siblings;
     std::deque<ModuleScope> libraries; // the library modules that have been used so far
     std::deque<AliasEntity> aliases;
     std::unordered_map<Function const*, FunctionSyntax> function_syntax;
@@ -211,8 +200,14 @@ struct Environment {
     std::unordered_map<Actor const*, std::unordered_set<Case const*>> received_inside;
     /// Impls of built-in traits that have errors. They count as present, to avoid further errors.
     std::vector<Impl const*> broken_impls;
-    std::vector<DroppedValue> dropped_values;
-    /// The missing bounds of type parameters that have already been reported.
+    /// The first one stands for all code outside bodies, such as signatures and initial values.
+    std::deque<CheckedBody> bodies{1};
+    CheckedBody* body = &bodies.front(); // the one that is being checked
+    std::unordered_map<Function const*, CheckedBody*> function_bodies;
+    bool needs_full_check = false;                    // no body can be checked again by itself
+    std::unordered_set<std::string_view> state_names; // of all actors
+    std::unordered_map<TypeRef, Span> type_parameter_names; // filled only for an index
+    /// The missing bounds of type parameters that the current body has already reported.
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds;
     std::unordered_map<std::string, Struct*> records; // see undeclared_record.hpp
     std::uint64_t next_identity = 1;

@@ -93,12 +93,13 @@ bool may_hold_error(Builtins const& builtins, TypeRef type)
     return ErrorSearch(builtins).finds_error(type);
 }
 
-std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Environment const& environment)
+std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Builtins const& builtins,
+                                                                std::span<DroppedValue const> all)
 {
     std::unordered_map<Expr const*, TypeRef> found;
-    for (DroppedValue const& dropped : environment.dropped_values) {
+    for (DroppedValue const& dropped : all) {
         TypeRef const type = is_dropped(dropped) ? lost_type(*dropped.value) : nullptr;
-        if (type && type->open && !may_hold_error(environment.builtins, type)) {
+        if (type && type->open && !may_hold_error(builtins, type)) {
             found.emplace(dropped.value, type);
         }
     }

@@ -19,6 +19,7 @@ bool may_hold_error(Builtins const& builtins, TypeRef type);
 
 /// Returns the dropped values whose type arguments decide whether they hold an error, each with its
 /// `lost_type`.
-std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Environment const& environment);
+std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Builtins const& builtins,
+                                                                std::span<DroppedValue const> all);
 
 } // namespace janus::semantics

@@ -17,6 +17,8 @@ struct AnalyzeOptions {
     bool implicit_interpolation = false;
     bool separate_modules = false; // other runs of janusc translate the imported modules
     bool tests = false;            // check the `test` blocks of the files on the command line
+    bool tests_of_imports = false; // with `tests`, also check those of the imported modules
+    bool index = false;            // record what an editor needs; see index/file_index.hpp
     /// Returns true if a literal names no time zone. If this is null, every name is accepted.
     bool (*is_unknown_time_zone)(std::string_view name) = nullptr;
 };

@@ -50,6 +50,19 @@ Symbol ModuleScope::find_own(std::string_view name) const
     return {};
 }
 
+static std::span<ModuleScope* const> siblings_to_ask(Siblings const* siblings,
+                                                     std::string_view name)
+{
+    if (!siblings) {
+        return {};
+    }
+    if (siblings->by_name.empty()) {
+        return siblings->scopes;
+    }
+    auto const found = siblings->by_name.find(name);
+    return found == siblings->by_name.end() ? std::span<ModuleScope* const>{} : found->second;
+}
+
 Symbol ModuleScope::find(std::string_view name) const
 {
     if (Symbol own = find_own(name)) {
@@ -77,7 +90,7 @@ Symbol ModuleScope::find(std::string_view name) const
             return symbol;
         }
     }
-    for (ModuleScope const* sibling : siblings) {
+    for (ModuleScope const* sibling : siblings_to_ask(siblings, name)) {
         if (Symbol symbol = sibling->find_own(name)) {
             return symbol;
         }
@@ -115,7 +128,8 @@ bool ModuleScope::is_poisoned(std::string_view name) const
         return std::any_of(scopes.begin(), scopes.end(),
                            [&](ModuleScope const* scope) { return in(*scope); });
     };
-    return in(*this) || any_of(open_imports) || any_of(siblings);
+    return name == ast::missing_name || (lost_in_body && lost_in_body->contains(name)) ||
+           in(*this) || any_of(open_imports) || (siblings && any_of(siblings->scopes));
 }
 
 void ModuleScope::collect_names(std::vector<std::string_view>& all) const
@@ -135,8 +149,10 @@ void ModuleScope::collect_names(std::vector<std::string_view>& all) const
     for (ModuleScope const* scope : open_imports) {
         add(*scope);
     }
-    for (ModuleScope const* scope : siblings) {
-        add(*scope);
+    for (std::size_t at = 0; siblings && at < siblings->scopes.size(); ++at) {
+        if (siblings->scopes[at] != this) {
+            add(*siblings->scopes[at]);
+        }
     }
     if (parent) {
         parent->collect_names(all);

@@ -62,6 +62,14 @@ struct Symbol {
     std::size_t type_parameters() const;
 };
 
+/// The modules that were named together, each of which sees the names of the others.
+struct Siblings {
+    std::vector<ModuleScope*> scopes;
+    /// The scopes that declare each name, in the order of `scopes`. Until all modules have declared
+    /// their names it is empty, and a lookup asks every scope.
+    std::unordered_map<std::string_view, std::vector<ModuleScope*>> by_name;
+};
+
 /// The names that a module or a namespace declares, and the scopes that a lookup continues in.
 struct ModuleScope {
     Module* module = nullptr;
@@ -70,7 +78,7 @@ struct ModuleScope {
     std::unordered_map<std::string_view, std::vector<Function*>> functions;
     std::vector<ModuleScope*> open_imports; // from `import m`, whose names need no qualifier
     std::unordered_map<std::string_view, Symbol> selected; // use m.{a, b}
-    std::vector<ModuleScope*> siblings;
+    Siblings* siblings = nullptr;                          // includes this scope
     /// Imports that a lookup has used: module scopes, and symbols of `selected`.
     mutable std::unordered_set<void const*> used_imports;
     ModuleScope* prelude = nullptr;
@@ -81,6 +89,8 @@ struct ModuleScope {
     bool uses_visibility = false;     // some declaration is marked `pub` or `export`
     /// Names whose declarations have syntax errors.
     std::unordered_set<std::string_view> const* lost = nullptr;
+    /// Names that are lost only in the body that is being checked.
+    std::unordered_set<std::string_view> const* lost_in_body = nullptr;
     std::unordered_set<std::string_view>
         poisoned_names; // names whose declaration or import has failed
     /// Names that a script binds twice, with the last binding.

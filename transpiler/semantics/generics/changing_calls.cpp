@@ -207,7 +207,9 @@ private:
 
 ChangingCalls::ChangingCalls(Environment& environment) : environment_(environment)
 {
-    find_self_calls();
+    for (Function& function : environment.program.functions) {
+        find_self_calls(function);
+    }
     find_candidates();
     if (candidates_.empty()) {
         return;
@@ -271,18 +273,42 @@ void ChangingCalls::rewrite_calls()
     }
 }
 
-void ChangingCalls::find_self_calls()
+bool ChangingCalls::update(Selection const& selection)
 {
-    for (Function& method : environment_.program.functions) {
-        if (method.kind != FunctionKind::method || !method.body || method.mutates_self ||
-            is_trait_method(method)) {
+    std::size_t const requirement_count = requirements_.size();
+    auto const is_candidate = [this](SelfCall call) { return candidates_.contains(call.method); };
+    for (Function* const function : selection.functions) {
+        if (is_trait_method(*function)) {
             continue;
         }
-        SelfCallFinder finder;
-        finder.visit(method.body);
-        for (Call const* const call : finder.found) {
-            self_calls_[&method].push_back({call->function, call->arguments[0]->type, call->trait});
+        self_calls_.erase(function);
+        find_self_calls(*function);
+        if (candidates_.contains(function) || requirements_.contains(function) ||
+            std::ranges::any_of(self_calls_[function], is_candidate)) {
+            return false;
         }
+        Rewriter{*this, *function}.visit_function(*function);
+    }
+    for (Handler const handler : selection.handlers) {
+        if (requirements_.contains(handler.actor)) {
+            return false;
+        }
+        Rewriter rewriter{*this, *handler.actor};
+        for_each_root(handler, rewriter);
+    }
+    return requirements_.size() == requirement_count;
+}
+
+void ChangingCalls::find_self_calls(Function& method)
+{
+    if (method.kind != FunctionKind::method || !method.body || method.mutates_self ||
+        is_trait_method(method)) {
+        return;
+    }
+    SelfCallFinder finder;
+    finder.visit(method.body);
+    for (Call const* const call : finder.found) {
+        self_calls_[&method].push_back({call->function, call->arguments[0]->type, call->trait});
     }
 }
 
@@ -345,7 +371,8 @@ bool ChangingCalls::changes(SelfCall call, Visited& visited) const
         if (!found) {
             return call.receiver->open && call.receiver->kind != TypeKind::dyn;
         }
-        return changes({method_of(*found->impl, *call.method), call.receiver, nullptr}, visited);
+        Function const* const own = method_of(*found->impl, *call.method);
+        return own && changes({own, call.receiver, nullptr}, visited);
     }
     if (!visited.emplace(call.method, call.receiver).second) {
         return false;

@@ -19,8 +19,12 @@ namespace janus::semantics {
 class ChangingCalls {
 public:
     /// Finds these calls, rewrites them, and sets `mutates_self` of the methods that make them on
-    /// their `self`. All bodies must have been checked without errors.
+    /// their `self`. All bodies must have been checked.
     explicit ChangingCalls(Environment& environment);
+
+    /// Does the same for code that has been checked again. Returns false if that may have changed
+    /// which methods change `self` through a bound; the object is useless then.
+    [[nodiscard]] bool update(Selection const& selection);
 
     /// Returns whether `method` changes a receiver of this type or, if the type has type
     /// parameters, whether it may do so. `trait` is the `Call::trait` of the call.
@@ -44,7 +48,7 @@ private:
         TypeRef trait = nullptr;
     };
 
-    void find_self_calls();
+    void find_self_calls(Function& method);
     void find_candidates();
     void mark_methods();
     void rewrite_calls();

@@ -407,41 +407,30 @@ Requirement instance_of(Function const& function, TypeRef owner, std::span<TypeR
     return {need::Instance{&function}, std::move(types), span};
 }
 
-std::vector<Definition> collect_requirements(Environment& environment)
+std::optional<Definition> collect_requirements(Environment& environment, Owner owner,
+                                               std::span<DroppedValue const> dropped)
 {
-    std::vector<Definition> definitions;
-    auto const dropped = dropped_generic_values(environment);
-    auto const collect = [&](auto& entity, std::vector<TypeRef> parameters) {
-        if (!entity.module && parameters.empty()) {
-            return;
+    std::vector<TypeRef> parameters;
+    if (Function const* const function = owner_as<Function>(owner)) {
+        // Each impl has its own copy of a default method.
+        if (is_trait_method(*function)) {
+            return std::nullopt;
         }
-        RequirementCollector collector{environment, dropped, entity, std::move(parameters)};
-        collector.add(entity);
-        definitions.push_back(collector.take());
-    };
-    Program& program = environment.program;
-    for (Struct& structure : program.structs) {
-        collect(structure, types_of(structure.generics));
+        parameters = parameters_of(*function);
+    } else if (Struct const* const structure = owner_as<Struct>(owner)) {
+        parameters = types_of(structure->generics);
+    } else if (Variants const* const variants = owner_as<Variants>(owner)) {
+        parameters = types_of(variants->generics);
+    } else if (Actor const* const actor = owner_as<Actor>(owner)) {
+        parameters = types_of(actor->generics);
     }
-    for (Variants& variants : program.variants) {
-        collect(variants, types_of(variants.generics));
+    if (!entity_of(owner).module && parameters.empty()) {
+        return std::nullopt;
     }
-    for (Actor& actor : program.actors) {
-        collect(actor, types_of(actor.generics));
-    }
-    for (Supervisor& supervisor : program.supervisors) {
-        collect(supervisor, {});
-    }
-    for (Global& global : program.globals) {
-        collect(global, {});
-    }
-    // A closure is part of the code around it, and each impl has its own copy of a default method.
-    for (Function& function : program.functions) {
-        if (function.kind != FunctionKind::closure && !is_trait_method(function)) {
-            collect(function, parameters_of(function));
-        }
-    }
-    return definitions;
+    auto const lost = dropped_generic_values(environment.builtins, dropped);
+    RequirementCollector collector{environment, lost, entity_of(owner), std::move(parameters)};
+    std::visit([&](auto* entity) { collector.add(*entity); }, owner);
+    return collector.take();
 }
 
 } // namespace janus::semantics

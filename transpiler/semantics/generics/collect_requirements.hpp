@@ -1,4 +1,4 @@
-//! Finds the requirements of every definition in a checked program. This is the one list of the
+//! Finds the requirements of the definitions in a checked program. This is the one list of the
 //! constructs that need something of a type.
 #pragma once
 
@@ -9,9 +9,10 @@
 
 namespace janus::semantics {
 
-/// Returns all definitions, including the generic ones of the prelude, types first. The program may
-/// have errors.
-std::vector<Definition> collect_requirements(Environment& environment);
+/// Returns the requirements of a declaration. Returns nothing for a method of a trait, and for a
+/// declaration of the prelude that is not generic. `dropped` includes the values that it drops.
+std::optional<Definition> collect_requirements(Environment& environment, Owner owner,
+                                               std::span<DroppedValue const> dropped);
 
 /// Returns the type parameters that the function can mention: those of the type or the actor
 /// around it, then its own.

@@ -4,6 +4,7 @@
 #include "semantics/generics/requirement_rules.hpp"
 #include "semantics/program/substitute.hpp"
 
+#include <boost/container_hash/hash.hpp>
 #include <deque>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -45,27 +46,24 @@ private:
 
 class InstanceCheck {
 public:
-    InstanceCheck(Environment& environment, ChangingCalls const& changing)
+    InstanceCheck(Environment& environment, ChangingCalls const& changing,
+                  Definitions const& definitions)
         : environment_(environment), changing_(changing), problems_(environment),
-          definitions_(collect_requirements(environment))
-    {
-        for (Definition& definition : definitions_) {
-            changing.add_requirements(definition);
-            by_entity_[definition.entity] = &definition;
-        }
-    }
+          definitions_(definitions)
+    {}
 
-    void run()
+    void run(std::span<Entity const* const> roots)
     {
-        for (Definition const& root : definitions_) {
-            for (Requirement const& requirement : root.requirements) {
-                if (root.entity->module && !has_type_parameters(requirement) &&
-                    !check_from(*root.entity->module, requirement)) {
+        for (Entity const* const root : roots) {
+            for (Requirement const& requirement : definitions_.at(root).requirements) {
+                if (!has_type_parameters(requirement) && !check_from(*root->module, requirement)) {
                     return;
                 }
             }
         }
     }
+
+    Instances result;
 
 private:
     /// A definition with types for its parameters.
@@ -82,7 +80,7 @@ private:
     };
 
     bool check_from(Module& root, Requirement const& first);
-    bool instantiate(Module& root, Pending const& use);
+    bool instantiate(Pending const& use);
     void check(Module& root, Pending const& next);
     void note_impl(Module& root, Pending const& call, Function const& method);
     void report(Diagnostic problem, Instance const* inside);
@@ -90,11 +88,9 @@ private:
     Environment& environment_;
     ChangingCalls const& changing_;
     OncePerPlace problems_;
-    std::vector<Definition> definitions_;
-    std::unordered_map<Entity const*, Definition const*> by_entity_;
+    Definitions const& definitions_;
     std::deque<Instance> instances_;
-    /// Each module has its own instances, because its source file must include the impls they use.
-    std::set<std::tuple<Module const*, Entity const*, std::vector<TypeRef>>> instantiated_;
+    std::set<std::pair<Entity const*, std::vector<TypeRef>>> instantiated_;
     std::set<std::vector<TypeRef>> checked_bounds_;
     std::vector<Pending> pending_;
 };
@@ -108,23 +104,24 @@ bool InstanceCheck::check_from(Module& root, Requirement const& first)
         pending_.pop_back();
         if (!std::holds_alternative<need::Instance>(next.requirement.need)) {
             check(root, next);
-        } else if (!instantiate(root, next)) {
+        } else if (!instantiate(next)) {
             return false;
         }
     }
     return true;
 }
 
-bool InstanceCheck::instantiate(Module& root, Pending const& use)
+bool InstanceCheck::instantiate(Pending const& use)
 {
     Entity const* const generic = std::get<need::Instance>(use.requirement.need).generic;
     std::vector<TypeRef> const& types = use.requirement.types;
-    auto const found = by_entity_.find(generic);
-    if (types.empty() || found == by_entity_.end() ||
-        !instantiated_.emplace(&root, generic, types).second) {
+    auto const found = definitions_.find(generic);
+    if (types.empty() || found == definitions_.end() ||
+        !instantiated_.emplace(generic, types).second) {
         return true;
     }
-    Definition const& definition = *found->second;
+    Definition const& definition = found->second;
+    result.generics.insert(generic);
 
     std::size_t repeats = 0;
     for (Instance const* user = use.inside; user; user = user->user) {
@@ -143,7 +140,7 @@ bool InstanceCheck::instantiate(Module& root, Pending const& use)
     for (std::size_t at = 0; at < types.size(); ++at) {
         arguments[definition.parameters[at]->number] = types[at];
         if (generic->module) {
-            environment_.program.type_arguments.emplace(definition.parameters[at], types[at]);
+            result.type_arguments.emplace_back(definition.parameters[at], types[at]);
         }
     }
     // In reverse, so that the first requirement is taken from the stack first.
@@ -231,23 +228,73 @@ void InstanceCheck::report(Diagnostic problem, Instance const* inside)
     problems_.report(std::move(problem));
 }
 
-} // namespace
-
-void check_definitions(Environment& environment)
+/// Returns whether `check_requirement` can find more than `check_types` has found.
+bool needs_instance_check(Requirement const& requirement)
 {
-    OncePerPlace problems{environment};
-    for (Definition const& definition : collect_requirements(environment)) {
-        for (Requirement const& requirement : definition.requirements) {
-            if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
-                problems.report(std::move(*problem));
-            }
-        }
-    }
+    return has_type_parameters(requirement) ||
+           !std::holds_alternative<need::FitsLiteral>(requirement.need);
 }
 
-void check_instances(Environment& environment, ChangingCalls const& changing)
+std::size_t hash_of_need(Need const& need)
 {
-    InstanceCheck{environment, changing}.run();
+    using boost::hash_value;
+    if (auto const* const fits = std::get_if<need::FitsLiteral>(&need)) {
+        return hash_value(std::tuple(fits->literal->low, fits->literal->high, fits->literal->huge));
+    }
+    if (auto const* const stored = std::get_if<need::Storable>(&need)) {
+        return hash_value(std::tuple(stored->may_be_transient, stored->is_key, stored->is_session));
+    }
+    if (auto const* const printed = std::get_if<need::Printable>(&need)) {
+        return std::hash<std::string_view>{}(printed->format);
+    }
+    if (auto const* const instance = std::get_if<need::Instance>(&need)) {
+        return hash_value(instance->generic);
+    }
+    if (auto const* const called = std::get_if<need::TraitMethod>(&need)) {
+        return hash_value(called->method);
+    }
+    if (auto const* const remote = std::get_if<need::RemoteArgument>(&need)) {
+        return hash_value(remote->parameter);
+    }
+    auto const* const unchanged = std::get_if<need::UnchangedReceiver>(&need);
+    return unchanged ? hash_value(unchanged->method) : 0;
+}
+
+} // namespace
+
+void check_definition(Environment& environment, Definition& definition)
+{
+    OncePerPlace problems{environment};
+    std::vector<Requirement> remaining;
+    for (Requirement& requirement : definition.requirements) {
+        if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
+            problems.report(std::move(*problem));
+        } else if (needs_instance_check(requirement)) {
+            remaining.push_back(std::move(requirement));
+        }
+    }
+    definition.requirements = std::move(remaining);
+}
+
+std::size_t hash_requirements(Definition const& definition, bool only_generic)
+{
+    std::size_t hash = 0;
+    for (Requirement const& requirement : definition.requirements) {
+        if (!only_generic || has_type_parameters(requirement)) {
+            boost::hash_combine(hash, requirement.need.index());
+            boost::hash_combine(hash, hash_of_need(requirement.need));
+            boost::hash_range(hash, requirement.types.begin(), requirement.types.end());
+        }
+    }
+    return hash;
+}
+
+Instances check_instances(Environment& environment, ChangingCalls const& changing,
+                          Definitions const& definitions, std::span<Entity const* const> roots)
+{
+    InstanceCheck check{environment, changing, definitions};
+    check.run(roots);
+    return std::move(check.result);
 }
 
 } // namespace janus::semantics

@@ -7,14 +7,27 @@
 
 namespace janus::semantics {
 
-/// Reports the requirements that are not met whatever the type parameters stand for. The program
-/// may have other errors.
-void check_definitions(Environment& environment);
+/// Reports the requirements that are not met whatever the type parameters stand for. It removes
+/// them from the definition, together with those that need no further check.
+void check_definition(Environment& environment, Definition& definition);
 
-/// Follows every use of a generic definition from the code that names concrete types, through
-/// generic callers, impls and modules. Reports a requirement that an instance does not meet at
-/// that first use, together with the place that has the requirement.
-/// Fills in `Program::type_arguments` and `Module::impl_modules`.
-void check_instances(Environment& environment, ChangingCalls const& changing);
+/// Returns a hash of everything in the requirements that decides whether they are met. With
+/// `only_generic`, it leaves out those that are the same for all instances.
+std::size_t hash_requirements(Definition const& definition, bool only_generic);
+
+using Definitions = std::unordered_map<Entity const*, Definition>;
+
+/// The instances that the code of one module needs.
+struct Instances {
+    std::unordered_set<Entity const*> generics;
+    std::vector<std::pair<TypeRef, TypeRef>> type_arguments; ///< See `Program::type_arguments`.
+};
+
+/// Follows every use of a generic definition from the code of `roots` that names concrete types,
+/// through generic callers, impls and modules. Reports a requirement that an instance does not meet
+/// at that first use, together with the place that has the requirement. All roots belong to one
+/// module, whose `impl_modules` are filled in.
+Instances check_instances(Environment& environment, ChangingCalls const& changing,
+                          Definitions const& definitions, std::span<Entity const* const> roots);
 
 } // namespace janus::semantics

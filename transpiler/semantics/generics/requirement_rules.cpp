@@ -229,7 +229,11 @@ public:
         }
         Function const* const own = implementation(method, types_[1]);
         if (!own) {
-            return fail(unsatisfied(types_[1], method.name));
+            // An impl that lacks the method has been reported where it is declared.
+            if (method.derived || !find_impl(environment_, type_, types_[1])) {
+                fail(unsatisfied(types_[1], method.name));
+            }
+            return;
         }
         outcome.consequences.push_back(
             instance_of(*own, type_, std::span{types_}.subspan(2), span_));

@@ -3,13 +3,15 @@
 //! The index also covers code with errors, as far as the checker has understood that code.
 #pragma once
 
-#include "semantics/environment/symbols.hpp"
 #include "semantics/program/program.hpp"
 
 #include <variant>
 #include <vector>
 
 namespace janus::semantics {
+
+struct AliasEntity;
+struct ModuleScope;
 
 /// What a name refers to. A state field and a parameter are a `Local`, an imported module is a
 /// `ModuleScope`, and a `TypeRef` is a type parameter or a type without a declaration, like `i64`.
@@ -34,19 +36,21 @@ struct TypedExpression {
     TypeRef type = nullptr;
 };
 
-/// The name after a `.` or `?.`, with what precedes the dot. At most one of `type` and `module` is
-/// set, and neither if the receiver has an error.
+/// The name after a `.` or `?.`, with what precedes the dot.
 struct MemberSite {
     enum class Kind : std::uint8_t {
-        value,    ///< `value.name`. After `?.`, `type` is the content of the option.
-        type,     ///< `Type.name`, or `.name` where a `type` is expected.
-        module,   ///< `module.name`, also for the standard library.
-        own_actor ///< `self.name` inside an actor.
+        value,     ///< `value.name`. After `?.`, `type` is the content of the option.
+        type,      ///< `Type.name`, or `.name` where a `type` is expected.
+        module,    ///< `module.name`, also for the standard library and for `cluster`.
+        own_actor, ///< `self.name` inside `actor`.
+        actor      ///< `Name.name`, where `Name` is `actor` or `supervisor`.
     };
     Span name; ///< Is empty, and directly follows the dot, if the name is still missing.
     Kind kind{};
-    TypeRef type = nullptr;
+    TypeRef type = nullptr; ///< Is the error type if the receiver has an error.
     ModuleScope const* module = nullptr;
+    Actor const* actor = nullptr;
+    Supervisor const* supervisor = nullptr;
 };
 
 /// A call, whose closing parenthesis may be missing.
@@ -58,6 +62,7 @@ struct CallSite {
     Case const* case_ = nullptr;      ///< The case that the call constructs, or null.
     bool has_receiver = false;        ///< The first parameter of `callee` is not in `arguments`.
     bool waits = false;
+    Expr const* node = nullptr; ///< What the call has become in the checked program, or null.
 };
 
 /// A `send`, `try_send`, `send_after`, `post` or `ask` that names the case of its message.
@@ -78,6 +83,7 @@ struct ArmSite {
 struct VisibleLocal {
     Span range;
     Local const* local = nullptr;
+    bool has_open_end = false; ///< The block has no `end` or `}` of its own.
 };
 
 /// A body or a block, and the declarations around it.

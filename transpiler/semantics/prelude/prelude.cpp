@@ -14,14 +14,17 @@ namespace janus::semantics {
 
 namespace {
 
-// The prelude has its own file number, so that its spans are not mistaken for the user's.
-constexpr std::uint32_t prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
+// The parts of the prelude count their file numbers down from this one, so that their spans are not
+// mistaken for the user's.
+constexpr std::uint32_t first_prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
 
 ast::Module const& parse_part(Environment& environment, std::string name, std::string_view text)
 {
     diagnostics::Diagnostics problems;
-    source::SourceFile const& file = environment.program.prelude_sources.emplace_back(
-        prelude_file, name, name, std::string(text));
+    auto& sources = environment.program.prelude_sources;
+    source::SourceFile const& file =
+        sources.emplace_back(first_prelude_file - static_cast<std::uint32_t>(sources.size()), name,
+                             name, std::string(text));
     environment.program.prelude_syntax.push_back(syntax::parse(file, problems));
     // P0015 reports a method without a body, which the prelude is allowed to have.
     for (Diagnostic const& problem : problems.sorted()) {

@@ -128,7 +128,7 @@ void ProgramDump::module(Module const& module)
 {
     line("module " + module.path);
     ++depth_;
-    for (Module const* import : module.imports) {
+    for (Module const* import : imports_and_siblings(module)) {
         line("import " + import->path);
     }
     for (std::string_view include : module.cpp_includes) {

@@ -47,6 +47,8 @@ struct Local {
     bool has_alias = false;
     /// The local refers into a collection that may be changed or copied while it is in scope.
     bool is_disturbed = false;
+    /// The local is a parameter, and a function that is passed for it may outlive the call.
+    bool is_kept = false;
 };
 
 enum class ExprKind : std::uint8_t {

@@ -117,6 +117,13 @@ struct ExternType : Entity {
 };
 
 enum class FunctionKind : std::uint8_t { free, method, actor_method, extern_, builtin, closure };
+/// A place at which a function waits.
+struct WaitCause {
+    Span span;
+    std::string what;                 // describes the place in a message, for example "`ask`"
+    Function const* callee = nullptr; // null unless the place is a call
+};
+
 struct Function : Entity {
     FunctionKind kind = FunctionKind::free;
     TypeRef owner = nullptr; // the type of `self` in a method
@@ -144,6 +151,11 @@ struct Function : Entity {
     bool uses_variables = false;       // uses module-level variables, directly or through calls
     bool named = false;                // is called or used as a value somewhere
     bool task_body = false;            // the body of a `spawn do`; an escaping error fails the task
+    bool is_broken = false;            // statements with errors have been removed from the body
+    bool can_yield = false;            // never waits, but reaches a loop that may end the turn
+    bool only_yields = false;          // suspends only because such a loop does end the turn
+    bool is_kept_plain = false;        // can yield, but is used where suspending is impossible
+    std::vector<WaitCause> wait_causes;
     /// The original, if this is its variant for suspending callbacks.
     Function const* variant_of = nullptr;
     bool counts_calls = false; // calls suspending functions, so each call may end the turn
@@ -399,8 +411,9 @@ struct Module {
     std::string path; // as an import names it, for example "chat/room"
     std::uint32_t file = 0;
     ast::Module const* syntax = nullptr; // kept for its comments
-    /// The imported modules and the siblings. The generated header includes their headers.
     std::vector<Module*> imports;
+    /// All modules that were named together with this one, including itself, or null.
+    std::vector<Module*> const* siblings = nullptr;
     std::vector<Module const*> impl_modules; // modules with impls that its generic instances call
     std::vector<std::string_view> cpp_includes; // use cpp "…"
     std::vector<Declaration> declarations;
@@ -410,19 +423,12 @@ struct Module {
     bool entry = false;       // the program begins here
 };
 
+/// Returns the imports of the module and its siblings. Its generated header includes their headers.
+std::vector<Module*> imports_and_siblings(Module const& module);
+
 /// Returns whether `other` is `module` itself, or a module that it imports directly or indirectly.
-inline bool sees(Module const& module, Module const& other)
-{
-    std::vector<Module const*> seen{&module};
-    for (std::size_t at = 0; at < seen.size() && seen[at] != &other; ++at) {
-        for (Module const* const imported : seen[at]->imports) {
-            if (std::ranges::count(seen, imported) == 0) {
-                seen.push_back(imported);
-            }
-        }
-    }
-    return std::ranges::count(seen, &other) != 0;
-}
+/// Siblings count as importing each other.
+bool sees(Module const& module, Module const& other);
 
 /// Returns whether the function is an `extern func` that no header declares, so that janusc must.
 inline bool is_undeclared_c_function(Function const& function)
@@ -434,7 +440,8 @@ inline bool is_undeclared_c_function(Function const& function)
 struct Program {
     std::unique_ptr<syntax::Arena> arena; // owns expressions, statements, patterns
     TypeTable types;
-    std::vector<Module*> modules; // imports before their importers
+    std::vector<Module*> modules;  // imports before their importers
+    std::vector<Module*> siblings; // see `Module::siblings`
     /// The types that each type parameter of a function or an actor is instantiated with.
     std::unordered_multimap<TypeRef, TypeRef> type_arguments;
     // These containers own the entities. They are deques, so that pointers to entities stay valid.
@@ -459,7 +466,7 @@ struct Program {
     /// Returns whether all code is known. It is not in a library, which has no `main`.
     bool is_whole() const
     {
-        return std::ranges::any_of(modules, [](Module const* one) { return one->main != nullptr; });
+        return std::ranges::any_of(module_storage, [](Module const& one) { return one.main; });
     }
 };
 

@@ -84,7 +84,6 @@ void Handlers::warn_of_lost_reply(Pattern const& pattern)
 
 void Handlers::arm(ast::ReceiveArm const& syntax)
 {
-    std::size_t const errors_before = environment_.diagnostics.error_count();
     BodyChecker body{environment_, scope_, actor_};
     Arm made;
     arm_annotations(made, syntax);
@@ -100,6 +99,7 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
     }
     body.state().scopes.push();
     made.pattern = body.pattern(syntax.pattern, actor_.message);
+    record_arm(environment_, actor_, *made.pattern);
     if (!actor_.protocols.empty()) {
         cases_of(made);
     }
@@ -123,7 +123,8 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
     body.state().pop_frame();
     body.finish();
     bool const leaves = made.body->type->kind == TypeKind::never;
-    if (!leaves && environment_.diagnostics.error_count() == errors_before) {
+    if (!leaves && !environment_.diagnostics.has_errors() &&
+        !environment_.body->syntax->is_damaged) {
         warn_of_lost_reply(*made.pattern);
     }
     if (actor_.message_local) {
@@ -151,6 +152,10 @@ void Handlers::message_body(ast::Receive const& syntax)
     actor_.message_body = body.message_block(*syntax.body);
     actor_.stop_code = environment_.scalar(TypeKind::i64);
     body.finish();
+    actor_.after_timeout = actor_.after_body = nullptr;
+    if (syntax.after) {
+        after(*syntax.after);
+    }
 }
 
 void Handlers::after(ast::After const& syntax)
@@ -163,25 +168,6 @@ void Handlers::after(ast::After const& syntax)
     actor_.after_body = body.effect_block(*syntax.body);
     body.state().pop_frame();
     body.finish();
-}
-
-void Handlers::receive(ast::Receive const& syntax)
-{
-    if (!actor_.message) {
-        return;
-    }
-    if (syntax.body) {
-        message_body(syntax);
-    }
-    for (ast::ReceiveArm const& one : syntax.arms) {
-        arm(one);
-    }
-    if (syntax.after) {
-        after(*syntax.after);
-    }
-    if (!syntax.incomplete) {
-        coverage();
-    }
 }
 
 } // namespace janus::semantics

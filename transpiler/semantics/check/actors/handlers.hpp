@@ -10,17 +10,18 @@ class Handlers : ActorPart {
 public:
     using ActorPart::ActorPart;
 
-    void receive(ast::Receive const& syntax);
+    void arm(ast::ReceiveArm const& syntax);
+    /// Checks a `receive` without arms, and its `after` clause.
+    void message_body(ast::Receive const& syntax);
+    void after(ast::After const& syntax);
+    void coverage();
 
 private:
     void arm_annotations(Arm& made, ast::ReceiveArm const& syntax);
-    void arm(ast::ReceiveArm const& syntax);
     void warn_of_lost_reply(Pattern const& pattern);
     void cases_of(Arm& arm);
-    void message_body(ast::Receive const& syntax);
-    void after(ast::After const& syntax);
-    // These are defined in coverage.cpp.
-    void coverage();
+
+    // These are defined in coverage.cpp, like `coverage`.
     void unreachable(TypeRef protocol);
     void missing_cases(Variants const& protocol);
 };

@@ -76,6 +76,7 @@ void Hooks::hook(ast::Hook const& syntax)
         syntax.kind == ast::HookKind::init ? ast::HookKind::on_start : syntax.kind;
     for (Hook const& earlier : actor_.hooks) {
         if (earlier.kind == kind) {
+            environment_.needs_full_check = true; // The diagnostic mentions another body.
             environment_.report(
                 Diagnostic{Code::S0008, syntax.name.span,
                            fmt::format("`{}` is declared twice", syntax.name.text)}
@@ -148,9 +149,6 @@ bool Hooks::check_migration(ast::Migrate const& syntax)
 
 void Hooks::migration(ast::Migrate const& syntax)
 {
-    if (!check_migration(syntax)) {
-        return;
-    }
     BodyChecker body{environment_, scope_, actor_};
     body.state().in_migration = true;
     Migration made{static_cast<std::int64_t>(syntax.from), static_cast<std::int64_t>(syntax.to),

@@ -12,12 +12,13 @@ public:
     using ActorPart::ActorPart;
 
     void hook(ast::Hook const& syntax);
+    /// Returns false after reporting that the actor cannot have this schema migration.
+    bool check_migration(ast::Migrate const& syntax);
     void migration(ast::Migrate const& syntax);
 
 private:
     std::vector<TypeRef> hook_parameters(ast::HookKind kind);
     TypeRef returned_message();
-    bool check_migration(ast::Migrate const& syntax);
 };
 
 } // namespace janus::semantics

@@ -76,6 +76,36 @@ static void check_type_bounds(Environment& environment, Expr const& made)
     }
 }
 
+/// Gives the new records of the index their final types, and records the messages that are sent.
+void FinalTypes::finish_index(FileIndex& index)
+{
+    std::vector<Span> unresolved;
+    auto const finish_new = [&](auto& records, std::size_t& done, auto member) {
+        for (; done < records.size(); ++done) {
+            TypeRef& type = records[done].*member;
+            type = type && type->open ? inference_.finish(type, unresolved) : type;
+        }
+    };
+    finish_new(index.references, body_.final_references, &Reference::owner);
+    finish_new(index.expressions, body_.final_expressions, &TypedExpression::type);
+    finish_new(index.members, body_.final_members, &MemberSite::type);
+    for (Expr const* const made : body_.nodes) {
+        auto const* const call =
+            made->kind == ExprKind::intrinsic ? &as<IntrinsicCall>(*made) : nullptr;
+        if (!call || call->intrinsic < Intrinsic::send || call->intrinsic > Intrinsic::ask) {
+            continue;
+        }
+        Expr const* message = call->arguments[call->intrinsic == Intrinsic::send_after ? 2 : 1];
+        while (message->kind == ExprKind::convert) {
+            message = as<Convert>(*message).operand;
+        }
+        if (message->kind == ExprKind::construct_case) {
+            index.messages.push_back(
+                {call->span, call->intrinsic, as<ConstructCase>(*message).case_});
+        }
+    }
+}
+
 void FinalTypes::finish()
 {
     environment_.choices.clear();
@@ -143,6 +173,9 @@ void FinalTypes::finish()
             parts_.branches.check_exhaustive(
                 match, match.type->kind == TypeKind::void_ ? Want::nothing : Want::value);
         }
+    }
+    if (FileIndex* const index = recording(environment_)) {
+        finish_index(*index);
     }
     body_.nodes.clear();
     body_.patterns.clear();

@@ -16,6 +16,7 @@ public:
 
 private:
     void check_widening(Convert& made);
+    void finish_index(FileIndex& index);
 };
 
 } // namespace janus::semantics

@@ -31,6 +31,9 @@ Local* BodyPart::declare(std::string_view name, Span span, TypeRef type, bool mu
     local->mutable_ = mutable_;
     body_.locals.push_back(local);
     body_.scopes.declare(local);
+    if (FileIndex* const index = recording(environment_)) {
+        index->references.push_back({span, local, true, nullptr});
+    }
     return local;
 }
 
@@ -82,6 +85,7 @@ Expr* BodyPart::fail(Diagnostic problem)
 Expr* BodyPart::local_ref(Local* local, Span span)
 {
     local->used = true;
+    record_name(environment_, name_at_end(span, local->name), local);
     auto* made = node<LocalRef>(ExprKind::local, span, local->type);
     made->local = local;
     return made;

@@ -4,6 +4,7 @@
 
 #include "diagnostics/quoted.hpp"
 #include "semantics/check/body/state.hpp"
+#include "semantics/environment/recording.hpp"
 
 #include <string>
 #include <string_view>

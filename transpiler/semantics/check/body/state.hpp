@@ -51,6 +51,12 @@ struct BodyState {
     bool next_closure_is_task = false;
     bool has_cancelled_arm = false; // the current `match` has an arm for `cancelled`
 
+    // For an editor: how many locals in scope and how many typed records are already dealt with.
+    std::size_t recorded_locals = 0;
+    std::size_t final_references = environment.body->found.index.references.size();
+    std::size_t final_expressions = environment.body->found.index.expressions.size();
+    std::size_t final_members = environment.body->found.index.members.size();
+
     // Everything that FinalTypes must resolve or check at the end of the body.
     std::vector<Expr*> nodes;
     std::vector<Pattern*> patterns;

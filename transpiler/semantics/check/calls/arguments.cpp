@@ -10,6 +10,27 @@
 
 namespace janus::semantics {
 
+void record_callee(Environment& environment, Function const& function,
+                   CallArguments const& arguments)
+{
+    CallSite* const site = record_call(environment, arguments.span, arguments.written);
+    if (!site) {
+        return;
+    }
+    site->callee = &function;
+    site->has_receiver = arguments.receiver && site->arguments.size() == arguments.written.size();
+    // A property is called without parentheses, so the call ends with its name.
+    record_name(environment,
+                site->name.empty() ? name_at_end(site->span, function.name) : site->name,
+                &function);
+    for (ast::Argument const& argument : arguments.written) {
+        auto const named = std::ranges::find(function.parameters, argument.name.text, &Local::name);
+        if (argument.name && named != function.parameters.end()) {
+            record_name(environment, argument.name.span, *named);
+        }
+    }
+}
+
 bool FunctionCalls::place_arguments(Function const& function, CallArguments const& arguments,
                                     std::vector<ast::Argument const*>& placed)
 {

@@ -7,7 +7,37 @@
 
 namespace janus::semantics {
 
+/// Returns the span of the last name in a callee such as `a.b.name[T]`, if there is one.
+static std::optional<Span> name_of_callee(ast::Expr const* callee)
+{
+    if (auto const* const index = ast::get_if<ast::Index>(callee)) {
+        callee = index->base;
+    }
+    switch (callee->kind) {
+    case ast::ExprKind::name:
+        return callee->span;
+    case ast::ExprKind::member:
+        return ast::as<ast::Member>(*callee).name.span;
+    case ast::ExprKind::enum_literal:
+        return ast::as<ast::Literal>(*callee).path[0].span;
+    default:
+        return std::nullopt;
+    }
+}
+
 Expr* Calls::call(ast::Call const& expression, TypeRef expected)
+{
+    if (CallSite* const site = record_call(environment_, expression.span, expression.arguments)) {
+        site->name = name_of_callee(expression.callee).value_or(site->name);
+    }
+    Expr* const made = call_by_kind(expression, expected);
+    if (CallSite* const site = record_call(environment_, expression.span, expression.arguments)) {
+        site->node = made;
+    }
+    return made;
+}
+
+Expr* Calls::call_by_kind(ast::Call const& expression, TypeRef expected)
 {
     ast::Expr const* callee = ast::without_parentheses(expression.callee);
     if (auto const* name = ast::get_if<ast::NameExpr>(callee)) {
@@ -22,7 +52,7 @@ Expr* Calls::call(ast::Call const& expression, TypeRef expected)
         if (!type) {
             return parts_.cases.enum_literal(literal, expected);
         }
-        Case const* case_ = parts_.cases.find_case(type, literal.path[0].text);
+        Case const* case_ = parts_.cases.named_case(type, literal.path[0]);
         return case_ ? parts_.cases.case_with_arguments(
                            type, *case_, {nullptr, expression.arguments, expression.span}, false)
                      : parts_.cases.unknown_case(type, literal.path[0]);
@@ -90,6 +120,7 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
         return made;
     }
     Symbol const symbol = body_.context.scope->find(name.text);
+    record_symbol(environment_, name.span, symbol);
     if (symbol.kind == SymbolKind::functions) {
         Function const* first = symbol.functions->front();
         // The module's own functions hide the library's only if they take such arguments.
@@ -131,7 +162,7 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
                                                     name.text);
     }
     if (TypeRef const wanted = parts_.cases.variants_of_expected(expected)) {
-        if (Case const* case_ = parts_.cases.find_case(wanted, name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
             return parts_.cases.case_with_arguments(wanted, *case_, arguments, false);
         }
     }

@@ -23,6 +23,7 @@ public:
     Expr* pipe(ast::Pipe const& expression, TypeRef expected);
 
 private:
+    Expr* call_by_kind(ast::Call const& expression, TypeRef expected);
     Expr* call_name(ast::Call const& expression, ast::Name name, TypeRef expected);
     Expr* method_as_function(ast::Call const& expression, ast::Name name, TypeRef expected);
 };

@@ -22,8 +22,9 @@ Expr* FunctionCalls::call_overloads(std::vector<Function*> const& overloads,
 TypeRef FunctionCalls::result_of(Function& function, Span span)
 {
     function.named = true;
+    note_use(environment_, function);
     if (!function.result) {
-        infer_result(environment_, function);
+        check_callee(environment_, function);
     }
     if (!function.result) {
         report(Diagnostic{
@@ -107,6 +108,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
                                    TypeRef expected, std::vector<TypeRef> const& type_arguments,
                                    TypeRef static_owner)
 {
+    record_callee(environment_, function, arguments);
     std::vector<ast::Argument const*> placed;
     std::size_t const skip = arguments.receiver ? 1 : 0;
     if (!place_arguments(function, arguments, placed)) {
@@ -181,8 +183,8 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
 
 static bool changes_receiver(Environment& environment, Function& function)
 {
-    if (function.owner && environment.function_syntax[&function].syntax) {
-        check_function(environment, function);
+    if (function.owner) {
+        check_callee(environment, function);
     }
     return function.mutates_self;
 }

@@ -66,4 +66,8 @@ private:
     TypeRef spread_to(TypeRef function, std::size_t parameters);
 };
 
+/// Records for an editor that a call is of `function`, and which parameters its arguments name.
+void record_callee(Environment& environment, Function const& function,
+                   CallArguments const& arguments);
+
 } // namespace janus::semantics

@@ -56,6 +56,7 @@ Expr* FunctionValues::function_reference(Function& function,
     auto* made = node<FunctionRef>(
         ExprKind::function_reference, span,
         environment_.types.composite(TypeKind::function, std::move(parts), function.async));
+    record_name(environment_, name_at_end(span, function.name), &function);
     made->function = &function;
     made->type_arguments = list(variables);
     body_.type_lists.push_back(made->type_arguments);

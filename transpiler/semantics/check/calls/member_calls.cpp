@@ -121,6 +121,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
     if (callee.optional) {
         return call_optional_member(callee, arguments);
     }
+    parts_.members.record_base(callee);
     if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected,
                                                          type_arguments)) {
         return made;
@@ -128,6 +129,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
     Symbol const base = parts_.lookup.path_symbol(callee.base, name.text);
     if (base.kind == SymbolKind::module) {
         Symbol const target = base.module->find_own(name.text);
+        record_symbol(environment_, name.span, target);
         if (report_hidden(environment_, *body_.context.scope, *base.module, target, name)) {
             return error_node(expression.span);
         }
@@ -177,7 +179,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
 Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Name name,
                            TypeRef expected)
 {
-    if (Case const* case_ = parts_.cases.find_case(type, name.text)) {
+    if (Case const* case_ = parts_.cases.named_case(type, name)) {
         return parts_.cases.case_with_arguments(type, *case_, arguments, false);
     }
     if (name.text == "ok") {

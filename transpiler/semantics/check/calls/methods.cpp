@@ -37,6 +37,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
                            TypeRef expected)
 {
     TypeRef const type = resolve(receiver->type);
+    record_receiver(environment_, name.span, MemberSite::Kind::value, type);
     if (type->kind == TypeKind::error) {
         check_for_errors_only(arguments);
         return error_node(arguments.span);
@@ -49,6 +50,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
                                                  parts_.members.field_type(type, field));
                 callee->base = receiver;
                 callee->field = &field;
+                record_name(environment_, name.span, &field, type);
                 return parts_.calls.call_value(callee,
                                                {nullptr, arguments.written, arguments.span});
             }

@@ -235,6 +235,7 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
     if (overloads.size() == 1) {
         return overloads.front();
     }
+    record_callee(environment_, *overloads.front(), arguments); // stays if no overload fits
     // The arguments are checked once for each candidate and again for the call. The choice is
     // cached, because nested calls would otherwise take exponential time.
     ChoicePlace const place{arguments.span.file, arguments.span.begin, arguments.span.end,

@@ -25,6 +25,49 @@ static ast::Stmt const* first_unreachable(std::vector<ast::Stmt const*> const& s
     return nullptr;
 }
 
+namespace {
+
+/// Records for an editor where the names of one block are visible.
+class BlockRecorder {
+public:
+    BlockRecorder(BodyState& body, Span span, std::vector<ast::Stmt const*> const& statements)
+        : body_(body), index_(recording(body.environment)), span_(span),
+          outer_locals_(body.recorded_locals),
+          has_open_end_(statements.empty() ? span.empty() : statements.back()->span.end == span.end)
+    {
+        if (index_) {
+            index_->regions.push_back(
+                {span, body.context.scope, body.environment.body->function, body.actor});
+            record_locals(span.begin);
+        }
+    }
+    BlockRecorder(BlockRecorder const&) = delete;
+    ~BlockRecorder() { body_.recorded_locals = outer_locals_; }
+
+    /// Records that the locals that have come into scope are visible from `offset` on.
+    void record_locals(std::uint32_t offset)
+    {
+        std::vector<Local*> const& locals = body_.scopes.all();
+        for (; index_ && body_.recorded_locals < locals.size(); ++body_.recorded_locals) {
+            index_->locals.push_back({{span_.file, offset, std::max(offset, span_.end)},
+                                      locals[body_.recorded_locals],
+                                      has_open_end_});
+        }
+        if (index_ && body_.acknowledgement && offset == span_.begin) {
+            index_->locals.push_back({span_, body_.acknowledgement, has_open_end_});
+        }
+    }
+
+private:
+    BodyState& body_;
+    FileIndex* const index_;
+    Span const span_;
+    std::size_t const outer_locals_;
+    bool const has_open_end_;
+};
+
+} // namespace
+
 Expr* Statements::block(ast::Block const& syntax, Want want, TypeRef expected)
 {
     return block_of({syntax.statements.begin(), syntax.statements.end()}, syntax.span, want,
@@ -40,6 +83,7 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
     }
     body_.scopes.push();
     ModuleScope* const around = parts_.nested_declarations.enter_declarations(statements);
+    BlockRecorder recorder{body_, span, statements};
     std::size_t const tested = body_.null_tests.mark();
     Contexts::Mark const known = parts_.contexts.mark();
     std::vector<Stmt*> made;
@@ -75,6 +119,7 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                 diverges = diverges || (!loop.condition && !loop.has_break);
             }
         }
+        recorder.record_locals(syntax.span.end + 1);
     }
     body_.scopes.pop();
     body_.context.scope = around;

@@ -55,7 +55,7 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
         Expr* closed = parts_.function_calls.call_function(
             *methods.front(), {resource, {}, syntax.name.span}, nullptr, {});
         body_.awaited.pop_back();
-        environment_.dropped_values.push_back({closed, DroppedValue::Place::closing});
+        environment_.body->found.dropped.push_back({closed, DroppedValue::Place::closing});
         auto* body = node<Block>(ExprKind::block, syntax.span, scalar(TypeKind::void_));
         body->statements = list(std::vector<Stmt*>{wrap(closed)});
         closing->body = body;

@@ -24,7 +24,7 @@ Expr* Statements::as_statement(ast::Expr const* syntax, Want want, DroppedValue:
     if (want == Want::outcome) {
         value = propagate_failure(value);
     }
-    environment_.dropped_values.push_back({value, place});
+    environment_.body->found.dropped.push_back({value, place});
     return value;
 }
 
@@ -50,7 +50,7 @@ Expr* Statements::propagate_failure(Expr* value)
 void Statements::drop_if_unused(Let const& binding)
 {
     if (binding.value && !binding.local->name.starts_with('_')) {
-        environment_.dropped_values.push_back(
+        environment_.body->found.dropped.push_back(
             {binding.value, DroppedValue::Place::binding, binding.local});
     }
 }

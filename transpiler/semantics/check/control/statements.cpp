@@ -65,6 +65,7 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
                                  "`return` the value, or send it through a channel");
         return nullptr;
     case Kind::error: // Declare its names, so that their uses are not reported as well.
+        environment_.body->found.is_broken = true;
         for (ast::Name const name : ast::as<ast::DamagedStmt>(syntax).names) {
             declare(name.text, name.span, environment_.error_type(), true)->used = true;
         }

@@ -61,7 +61,7 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
     bool const result = type->kind == TypeKind::result;
     bool const option = type->kind == TypeKind::option;
     if (result && !syntax.otherwise) {
-        environment_.dropped_values.push_back({made->value, DroppedValue::Place::with_step});
+        environment_.body->found.dropped.push_back({made->value, DroppedValue::Place::with_step});
     }
     TypeRef const inner = result || option ? type->arguments[0] : made->value->type;
     Pattern* wanted = step.pattern ? parts_.patterns.pattern(step.pattern, inner)

@@ -26,6 +26,16 @@ Case const* Cases::find_case(TypeRef type, std::string_view name) const
     return nullptr;
 }
 
+Case const* Cases::named_case(TypeRef type, ast::Name name)
+{
+    record_receiver(environment_, name.span, MemberSite::Kind::type, type);
+    Case const* const found = find_case(type, name.text);
+    if (found) {
+        record_name(environment_, name.span, found, type);
+    }
+    return found;
+}
+
 TypeRef Cases::variants_of_expected(TypeRef expected) const
 {
     if (!expected) {
@@ -117,6 +127,10 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
             check(field.value);
             continue;
         }
+        if (field.name || (word && word->name.text == case_.fields[at].name)) {
+            record_name(environment_, field.name ? field.name.span : word->span, &case_.fields[at],
+                        type);
+        }
         if (values[at]) {
             report(Diagnostic{Code::S0008, field.value->span,
                               fmt::format("field `{}` is given twice", case_.fields[at].name)});
@@ -165,6 +179,9 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
 Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments const& arguments,
                                  bool reply_is_optional)
 {
+    if (CallSite* const site = record_call(environment_, arguments.span, arguments.written)) {
+        site->case_ = &case_;
+    }
     std::vector<ast::FieldInit> fields;
     for (ast::Argument const& argument : arguments.written) {
         fields.push_back({argument.name, argument.value, false});
@@ -202,7 +219,7 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
         problem.suggest(fmt::format("qualify it with its type: `Type.{}`", name.text));
         return fail(std::move(problem));
     }
-    Case const* case_ = find_case(type, name.text);
+    Case const* case_ = named_case(type, name);
     if (!case_) {
         return unknown_case(type, name);
     }

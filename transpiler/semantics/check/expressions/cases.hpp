@@ -12,6 +12,8 @@ public:
     using BodyPart::BodyPart;
 
     Case const* find_case(TypeRef type, std::string_view name) const;
+    /// Finds a case as the source names it, and records the name for an editor.
+    Case const* named_case(TypeRef type, ast::Name name);
     /// Returns the variants type in `expected`, looking through options and results, or null.
     TypeRef variants_of_expected(TypeRef expected) const;
     /// Checks a case that is written without a payload. With `reply_is_optional` its `Reply` field

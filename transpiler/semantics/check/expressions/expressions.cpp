@@ -8,6 +8,15 @@ namespace janus::semantics {
 
 Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeRef expected)
 {
+    Expr* const made = by_kind(expression, want, expected);
+    if (FileIndex* const index = recording(environment_)) {
+        index->expressions.push_back({expression->span, made->type});
+    }
+    return made;
+}
+
+Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expected)
+{
     using Kind = ast::ExprKind;
     Span const span = expression->span;
     switch (expression->kind) {

@@ -16,6 +16,7 @@ public:
     Expr* check_time(ast::Expr const* expression, bool as_number = false);
 
 private:
+    Expr* by_kind(ast::Expr const* expression, Want want, TypeRef expected);
     Expr* comptime(ast::Wrapped const& expression, Want want, TypeRef expected);
 };
 

@@ -138,6 +138,7 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
             check(field.value);
             continue;
         }
+        record_name(environment_, name.span, &structure.fields[at], type);
         if (values[at]) {
             report(Diagnostic{Code::S0008, field.value->span,
                               fmt::format("field `{}` is given twice", structure.fields[at].name)});

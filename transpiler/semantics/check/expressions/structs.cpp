@@ -61,6 +61,7 @@ Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef>
     }
     Symbol const around = owner.path.size() == 1 ? body_.context.scope->find(owner.path[0].text)
                                                  : types().find_path(owner.path);
+    record_symbol(environment_, owner.path.back().span, around);
     owner.arguments = literal.type_arguments;
     TypeRef type = nullptr;
     if (around.kind == SymbolKind::variants && arguments.empty()) {
@@ -77,7 +78,7 @@ Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef>
         return error_node(literal.span);
     }
     if (type->kind == TypeKind::variants) {
-        if (Case const* case_ = parts_.cases.find_case(type, literal.path.back().text)) {
+        if (Case const* case_ = parts_.cases.named_case(type, literal.path.back())) {
             return parts_.cases.case_with_fields(type, *case_, literal.fields, literal.span, false);
         }
     }
@@ -100,7 +101,7 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
         }
         TypeRef const wanted = parts_.cases.variants_of_expected(expected);
         if (!symbol.is_type() && wanted) {
-            if (Case const* case_ = parts_.cases.find_case(wanted, name.text)) {
+            if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
                 return parts_.cases.case_with_fields(wanted, *case_, literal.fields, literal.span,
                                                      false);
             }

@@ -40,6 +40,7 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
     } else {
         return nullptr;
     }
+    record_receiver(environment_, name.span, MemberSite::Kind::type, type ? type : several);
     TypeRef found = nullptr;
     for (TypeRef part : several->arguments) {
         Variants const* const protocol = resolve(part)->variants;
@@ -111,7 +112,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
     }
     if (message->kind == ast::ExprKind::enum_literal) {
         auto const& literal = ast::as<ast::Literal>(*message);
-        Case const* case_ = parts_.cases.find_case(protocol, literal.path[0].text);
+        Case const* case_ = parts_.cases.named_case(protocol, literal.path[0]);
         if (!case_) {
             return parts_.cases.unknown_case(protocol, literal.path[0]);
         }
@@ -126,6 +127,10 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
         if (case_ && own &&
             !(literal.path.size() == 1 &&
               body_.context.scope->find(literal.path[0].text).is_type())) {
+            record_name(environment_, literal.path.back().span, case_, protocol);
+            if (literal.path.size() > 1) {
+                record_name(environment_, literal.path.last(2)[0].span, protocol->variants);
+            }
             return parts_.cases.case_with_fields(protocol, *case_, literal.fields, message->span,
                                                  reply_is_optional);
         }
@@ -140,20 +145,20 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
                inference_.unify(type, protocol);
     };
     if (member && names_protocol(member->base)) {
-        if (Case const* case_ = parts_.cases.find_case(protocol, member->name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(protocol, member->name)) {
             return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
                                                  reply_is_optional);
         }
     }
     if (callee && names_protocol(callee->base)) {
-        if (Case const* case_ = parts_.cases.find_case(protocol, callee->name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(protocol, callee->name)) {
             return parts_.cases.case_with_arguments(
                 protocol, *case_, {nullptr, call->arguments, message->span}, reply_is_optional);
         }
     }
     if (call && call->callee->kind == ast::ExprKind::enum_literal) {
         auto const& literal = ast::as<ast::Literal>(*call->callee);
-        Case const* case_ = parts_.cases.find_case(protocol, literal.path[0].text);
+        Case const* case_ = parts_.cases.named_case(protocol, literal.path[0]);
         return case_ ? parts_.cases.case_with_arguments(protocol, *case_,
                                                         {nullptr, call->arguments, message->span},
                                                         reply_is_optional)
@@ -164,6 +169,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
         name && !find_local(name->name.text)) {
         if (Case const* case_ = parts_.cases.find_case(protocol, name->name.text);
             case_ && !body_.context.scope->find(name->name.text)) {
+            record_name(environment_, name->span, case_, protocol);
             return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
                                                  reply_is_optional);
         }

@@ -115,7 +115,7 @@ Expr* Messages::post(Expr* target, CallArguments const& arguments)
                 .suggest(fmt::format("declare the reference as `GrainRef[{}]`",
                                      to_string(resolve(protocol)))));
     }
-    body_.actor->posts = true;
+    body_.actor->posts = environment_.body->found.posts = true;
     return intrinsic(Intrinsic::post, {grain, message}, scalar(TypeKind::void_), arguments.span);
 }
 

@@ -29,7 +29,7 @@ Expr* Lookup::name(ast::NameExpr const& expression, TypeRef expected)
         return symbol_value(symbol, name, expected);
     }
     if (TypeRef const wanted = parts_.cases.variants_of_expected(expected)) {
-        if (Case const* case_ = parts_.cases.find_case(wanted, name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
             return parts_.cases.bare_case(wanted, *case_, expression.span, false);
         }
     }
@@ -63,6 +63,7 @@ Expr* Lookup::named_local(Local* local, Span span)
 
 Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expected)
 {
+    record_symbol(environment_, name.span, symbol);
     switch (symbol.kind) {
     case SymbolKind::functions:
         return parts_.function_values.function_value(*symbol.functions, name.span, expected);
@@ -96,14 +97,19 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
 Symbol Lookup::path_symbol(ast::Expr const* expression, std::string_view following)
 {
     if (auto const* name = ast::get_if<ast::NameExpr>(expression)) {
-        return find_local(name->name.text)
-                   ? Symbol{}
-                   : body_.context.scope->find_before(name->name.text, following);
+        Symbol const found = find_local(name->name.text)
+                                 ? Symbol{}
+                                 : body_.context.scope->find_before(name->name.text, following);
+        record_symbol(environment_, name->span, found);
+        return found;
     }
     if (auto const* member = ast::get_if<ast::Member>(expression)) {
         Symbol const base = path_symbol(member->base, member->name.text);
+        record_qualifier(environment_, member->name.span, base);
         if (base.kind == SymbolKind::module) {
-            return base.module->find_own(member->name.text);
+            Symbol const found = base.module->find_own(member->name.text);
+            record_symbol(environment_, member->name.span, found);
+            return found;
         }
     }
     return {};

@@ -4,6 +4,7 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/environment/library.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
@@ -12,11 +13,37 @@
 
 namespace janus::semantics {
 
+void Members::record_base(ast::Member const& expression)
+{
+    FileIndex* const index = recording(environment_);
+    if (!index) {
+        return;
+    }
+    Span const name = expression.name.span;
+    auto const* const word = ast::get_if<ast::NameExpr>(expression.base);
+    Symbol const base = parts_.lookup.path_symbol(expression.base, expression.name.text);
+    std::string library = parts_.library_calls.library_named(expression.base);
+    if (word && !base && word->name.text == "cluster" && !find_local("cluster")) {
+        library = "cluster";
+    }
+    if (base) {
+        record_qualifier(environment_, name, base);
+    } else if (!library.empty()) {
+        ModuleScope const& scope = library_scope(environment_, environment_.keep(library));
+        record_qualifier(environment_, name, scope);
+        record_name(environment_, name_at_end(expression.base->span, library), &scope);
+    } else if (parts_.own_actor.is_self(expression.base)) {
+        index->members.push_back(
+            {name, MemberSite::Kind::own_actor, nullptr, nullptr, body_.actor});
+    }
+}
+
 Expr* Members::member(ast::Member const& expression, TypeRef expected)
 {
     if (expression.optional) {
         return parts_.errors.option_member(expression);
     }
+    record_base(expression);
     if (parts_.library_calls.names_open_error(expression.base)) {
         return parts_.library_calls.open_error(expression.name, {}, expression.span);
     }
@@ -43,7 +70,7 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
         if (type->kind == TypeKind::error) {
             return error_node(expression.span);
         }
-        if (Case const* case_ = parts_.cases.find_case(type, expression.name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(type, expression.name)) {
             return parts_.cases.bare_case(type, *case_, expression.span, false);
         }
         if (is_integer(type) && (expression.name.text == "MAX" || expression.name.text == "MIN")) {
@@ -93,6 +120,7 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
 Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
 {
     TypeRef const type = resolve(base->type);
+    record_receiver(environment_, name.span, MemberSite::Kind::value, type);
     if (type->kind == TypeKind::error) {
         return error_node(span);
     }
@@ -105,6 +133,7 @@ Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
                 auto* made = node<FieldAccess>(ExprKind::field, span, field_type(type, field));
                 made->base = base;
                 made->field = &field;
+                record_name(environment_, name.span, &field, type);
                 return made;
             }
         }
@@ -165,15 +194,6 @@ Expr* Members::element_of(Expr* base, ast::TupleIndex const& expression)
     return made;
 }
 
-/// Returns whether any actor has a state field with this name.
-static bool is_state(Program const& program, std::string_view name)
-{
-    return std::any_of(program.actors.begin(), program.actors.end(), [name](Actor const& actor) {
-        return std::any_of(actor.state.begin(), actor.state.end(),
-                           [name](Field const& field) { return field.name == name; });
-    });
-}
-
 Expr* Members::no_member(Expr* base, ast::Name name)
 {
     TypeRef const type = inference_.shown(resolve(base->type));
@@ -227,7 +247,7 @@ Expr* Members::no_member(Expr* base, ast::Name name)
         problem.suggest(name.text == "call" ? "write `ask`" : "write `send`");
     } else if (!near && name.text == "await") {
         problem.suggest("write `await` before the call");
-    } else if (!near && actor && is_state(environment_.program, name.text)) {
+    } else if (!near && actor && environment_.state_names.contains(name.text)) {
         problem.suggest("the state of an actor is private; ask for it with a message");
     }
     parts_.narrowing.explain_null(problem, base);

@@ -10,6 +10,8 @@ public:
     using BodyPart::BodyPart;
 
     Expr* member(ast::Member const& expression, TypeRef expected);
+    /// Records for an editor which module or actor precedes the dot, if one does.
+    void record_base(ast::Member const& expression);
     Expr* member_of_value(Expr* base, ast::Name name, Span span);
     /// Returns the type of a field, with the type arguments of `owner` substituted.
     TypeRef field_type(TypeRef owner, Field const& field);

@@ -90,7 +90,7 @@ void Places::record_receiver_use(Function const& method, Expr* receiver)
             : nullptr;
     if (local) {
         environment_.receiver_uses.push_back(
-            {&method, local, method_owning_self(*local), receiver->span});
+            {&method, local, method_owning_self(*local), receiver->span, environment_.body});
     }
 }
 

@@ -107,9 +107,30 @@ static bool has_case(Inference const& inference, TypeRef type, std::string_view 
            });
 }
 
+/// Records what an editor can offer after the last dot of a pattern for the type `scrutinee`.
+static void record_pattern_dot(Environment& environment, ModuleScope const& scope, ast::Path path,
+                               TypeRef scrutinee)
+{
+    std::string_view const qualifier = path.size() > 1 ? path.last(2)[0].text : "";
+    if (Symbol const module = scope.find_own(qualifier); module.kind == SymbolKind::module) {
+        return record_qualifier(environment, path.back().span, module);
+    }
+    for (TypeRef const part : scrutinee->arguments) {
+        if (scrutinee->kind == TypeKind::one_of && part->variants->name == qualifier) {
+            return record_receiver(environment, path.back().span, MemberSite::Kind::type, part);
+        }
+    }
+    if (scrutinee->kind == TypeKind::one_of) {
+        record_receiver(environment, path.back().span, MemberSite::Kind::type, scrutinee);
+    }
+}
+
 Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type,
                                     bool mutable_bindings)
 {
+    if (recording(environment_)) {
+        record_pattern_dot(environment_, *body_.context.scope, syntax.path, resolve(type));
+    }
     TypeRef const scrutinee = resolve(type);
     ast::Name const last = syntax.path.back();
     bool const bare = syntax.path.size() == 1 && !syntax.leading_dot;
@@ -125,7 +146,7 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
         return made;
     }
     if (scrutinee->kind == TypeKind::variants) {
-        if (Case const* case_ = parts_.cases.find_case(scrutinee, last.text)) {
+        if (Case const* case_ = parts_.cases.named_case(scrutinee, last)) {
             if (syntax.path.size() > 1 &&
                 !check_names_type(syntax.path.first(syntax.path.size() - 1), type, "a case")) {
                 return path_pattern(syntax, environment_.error_type(), mutable_bindings);

@@ -66,7 +66,7 @@ void Channels::finish_select(Select& made, Want want, TypeRef expected, bool fal
         for (Expr** branch : branches) {
             if (resolve((*branch)->type)->kind != TypeKind::never) {
                 Expr* const value = as<Block>(**branch).value;
-                environment_.dropped_values.push_back({value ? value : *branch});
+                environment_.body->found.dropped.push_back({value ? value : *branch});
                 *branch = convert(Conversion::forget, *branch, scalar(TypeKind::void_));
             }
         }

@@ -1,0 +1,133 @@
+#include "semantics/environment/recording.hpp"
+
+namespace janus::semantics {
+
+namespace {
+
+std::optional<Target> target_of(Symbol const& symbol)
+{
+    switch (symbol.kind) {
+    case SymbolKind::local:
+        return symbol.local;
+    case SymbolKind::functions:
+        return symbol.functions->front();
+    case SymbolKind::global:
+        return symbol.global;
+    case SymbolKind::structure:
+        return symbol.structure;
+    case SymbolKind::variants:
+        return symbol.variants;
+    case SymbolKind::trait:
+        return symbol.trait;
+    case SymbolKind::actor:
+        return symbol.actor;
+    case SymbolKind::supervisor:
+        return symbol.supervisor;
+    case SymbolKind::alias:
+        return symbol.alias;
+    case SymbolKind::extern_type:
+        return symbol.extern_type;
+    case SymbolKind::module:
+        return symbol.module;
+    case SymbolKind::none:
+        break;
+    }
+    return std::nullopt;
+}
+
+void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
+{
+    if (pattern.kind == PatternKind::case_) {
+        cases.push_back(as<CasePattern>(pattern).case_);
+    } else if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
+        add_named_cases(*as<BindingPattern>(pattern).inner, cases);
+    } else if (pattern.kind == PatternKind::either) {
+        for (Pattern const* const one : as<ManyPattern>(pattern).elements) {
+            add_named_cases(*one, cases);
+        }
+    }
+}
+
+} // namespace
+
+void record_name(Environment& environment, Span span, Target target, TypeRef owner)
+{
+    if (FileIndex* const index = recording(environment); index && !span.empty()) {
+        index->references.push_back({span, target, false, owner});
+    }
+}
+
+void record_symbol(Environment& environment, Span span, Symbol const& symbol)
+{
+    if (environment.options.index && symbol) {
+        record_name(environment, span, *target_of(symbol));
+    }
+}
+
+void record_type_parameter(Environment& environment, Span span, TypeRef type)
+{
+    if (FileIndex* const index = recording(environment)) {
+        index->references.push_back({span, type, true, nullptr});
+        environment.type_parameter_names.emplace(type, span);
+    }
+}
+
+void record_qualifier(Environment& environment, Span name, Symbol const& qualifier)
+{
+    FileIndex* const index = recording(environment);
+    if (qualifier.kind == SymbolKind::module) {
+        record_qualifier(environment, name, *qualifier.module);
+    } else if (index && (qualifier.actor || qualifier.supervisor)) {
+        index->members.push_back({name, MemberSite::Kind::actor, nullptr, nullptr, qualifier.actor,
+                                  qualifier.supervisor});
+    }
+}
+
+void record_qualifier(Environment& environment, Span name, ModuleScope const& module)
+{
+    if (FileIndex* const index = recording(environment)) {
+        index->members.push_back({name, MemberSite::Kind::module, nullptr, &module});
+    }
+}
+
+void record_receiver(Environment& environment, Span name, MemberSite::Kind kind, TypeRef type)
+{
+    if (FileIndex* const index = recording(environment); index && type) {
+        index->members.push_back({name, kind, type});
+    }
+}
+
+CallSite* record_call(Environment& environment, Span span, ast::List<ast::Argument> arguments)
+{
+    FileIndex* const index = recording(environment);
+    if (!index) {
+        return nullptr;
+    }
+    // Only the calls inside this one can have been recorded after it.
+    for (auto site = index->calls.rbegin(); site != index->calls.rend(); ++site) {
+        if (site->span == span) {
+            return &*site;
+        }
+        if (site->span.file == span.file && site->span.end <= span.begin) {
+            break;
+        }
+    }
+    CallSite& site = index->calls.emplace_back();
+    site.span = span;
+    site.name = {span.file, span.begin, span.begin};
+    for (ast::Argument const& argument : arguments) {
+        Span const value = argument.value ? argument.value->span : argument.type->span;
+        site.arguments.push_back(argument.name ? source::join(argument.name.span, value) : value);
+    }
+    return &site;
+}
+
+void record_arm(Environment& environment, Actor const& actor, Pattern const& pattern)
+{
+    if (FileIndex* const index = recording(environment)) {
+        index->arms.push_back({pattern.span, &actor, {}});
+        add_named_cases(pattern, index->arms.back().cases);
+    }
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,301 @@
+#include "semantics/incremental/linking.hpp"
+
+#include "semantics/declare/annotation_places.hpp"
+#include "semantics/declare/columns.hpp"
+#include "semantics/environment/library.hpp"
+#include "semantics/environment/profile.hpp"
+#include "semantics/environment/recording.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Returns the scope that an import names, or null if it names C++ code or was not found.
+ModuleScope* imported_scope(Environment& environment, ResolvedImport const& import)
+{
+    if (import.module >= 0) {
+        return &environment.scopes[static_cast<std::size_t>(import.module)];
+    }
+    return import.library.empty() ? nullptr : &library_scope(environment, import.library);
+}
+
+bool is_foreign(ast::Import const& import)
+{
+    return import.kind == ast::Import::Kind::use_foreign || import.kind == ast::Import::Kind::graft;
+}
+
+class Linker {
+public:
+    Linker(Environment& environment, std::vector<ModuleInput> const& inputs)
+        : inputs_(inputs), environment_(environment), program_(environment.program)
+    {}
+
+    Declarations run() &&;
+
+private:
+    void make_modules();
+    void link(ModuleScope& scope, ModuleInput const& input);
+    void select_names(ModuleScope& scope, ModuleInput const& input);
+    void select(ModuleScope& scope, ast::Import const& import, ModuleScope& target);
+    void index_siblings();
+    void warn_of_equal_overloads();
+    void order_modules();
+    void note_state_names();
+
+    std::vector<ModuleInput> const& inputs_;
+    Environment& environment_;
+    Program& program_;
+    Declarations declarations_;
+};
+
+void Linker::make_modules()
+{
+    for (ModuleInput const& input : inputs_) {
+        Module& module = program_.module_storage.emplace_back();
+        module.path = input.path;
+        module.file = input.syntax->file;
+        module.syntax = input.syntax;
+        module.to_emit = input.to_emit;
+        module.entry = input.entry;
+        ModuleScope& scope = environment_.scopes.emplace_back();
+        scope.module = &module;
+        scope.prelude = &environment_.prelude;
+        scope.lost = &input.syntax->lost_names;
+        if (input.sibling) {
+            program_.siblings.push_back(&module);
+            module.siblings = &program_.siblings;
+            environment_.siblings.scopes.push_back(&scope);
+            scope.siblings = &environment_.siblings;
+        }
+    }
+}
+
+/// Imports the names of `use m.{a, b}`. If `m` exports any name, only exported names are allowed.
+void Linker::select(ModuleScope& scope, ast::Import const& import, ModuleScope& target)
+{
+    for (ast::Name const& name : import.names) {
+        Symbol const symbol = target.find_own(name.text);
+        if (!symbol) {
+            std::vector<std::string_view> names;
+            target.collect_names(names);
+            scope.poisoned_names.insert(name.text);
+            Diagnostic problem{
+                Code::S0001, name.span,
+                fmt::format("module `{}` has no `{}`", module_name(target), name.text)};
+            suggest_nearest(problem, name.text, names);
+            environment_.report(std::move(problem));
+            continue;
+        }
+        record_symbol(environment_, name.span, symbol);
+        scope.selected[name.text] = symbol;
+        if (!symbol.visible && target.uses_visibility) {
+            environment_.report(Diagnostic{
+                Code::S4004, name.span,
+                fmt::format("`{}` is not exported by `{}`", name.text, target.module->path)}
+                                    .at(symbol.span, "declared here, without `pub`"));
+        }
+    }
+}
+
+void Linker::select_names(ModuleScope& scope, ModuleInput const& input)
+{
+    for (ResolvedImport const& import : input.imports) {
+        if (ModuleScope* const target = imported_scope(environment_, import)) {
+            select(scope, *import.syntax, *target);
+        }
+    }
+}
+
+void Linker::link(ModuleScope& scope, ModuleInput const& input)
+{
+    for (ResolvedImport const& import : input.imports) {
+        ast::Import const& syntax = *import.syntax;
+        if (syntax.kind == ast::Import::Kind::use_foreign && syntax.language == "cpp") {
+            scope.module->cpp_includes.push_back(syntax.text);
+            continue;
+        }
+        ModuleScope* const target = imported_scope(environment_, import);
+        if (!target) {
+            scope.lacks_import = scope.lacks_import || !is_foreign(syntax);
+            continue;
+        }
+        if (target->module) {
+            scope.module->imports.push_back(target->module);
+        }
+        ast::Name const last = syntax.path.empty() ? ast::Name{} : syntax.path.back();
+        record_name(environment_, last.span, target);
+        record_name(environment_, syntax.alias.span, target);
+        if (!syntax.names.empty()) {
+            continue; // `select_names` imports these once all modules have declared their names.
+        }
+        Symbol symbol;
+        symbol.kind = SymbolKind::module;
+        symbol.module = target;
+        symbol.span = syntax.span;
+        scope.names.emplace(syntax.alias ? syntax.alias.text : last.text, symbol);
+        scope.open_imports.push_back(target);
+    }
+}
+
+/// Fills in `Siblings::by_name`. Reports the names that two sibling modules both declare, because
+/// their uses would be ambiguous.
+void Linker::index_siblings()
+{
+    std::unordered_map<std::string_view, Span> first_declared;
+    for (ModuleScope* const scope : environment_.siblings.scopes) {
+        auto const add = [&](std::string_view name, Symbol const& symbol) {
+            environment_.siblings.by_name[name].push_back(scope);
+            if (symbol.kind == SymbolKind::module || name == "main") {
+                return;
+            }
+            if (auto const [first, is_new] = first_declared.emplace(name, symbol.span); !is_new) {
+                environment_.report(
+                    Diagnostic{Code::S0008, symbol.span,
+                               fmt::format("`{}` is declared in two files of one program", name)}
+                        .at(first->second, "also declared here"));
+            }
+        };
+        for (auto const& [name, symbol] : scope->names) {
+            add(name, symbol);
+        }
+        for (auto const& [name, overloads] : scope->functions) {
+            if (!scope->names.contains(name)) {
+                add(name, scope->find_own(name));
+            }
+        }
+    }
+}
+
+/// Sorts the modules so that imports precede their importers. Siblings import each other, so their
+/// order follows from the order of the input.
+void Linker::order_modules()
+{
+    std::unordered_set<Module const*> seen;
+    std::size_t next_sibling = 0;
+    auto visit = [&](Module* module, auto const& self) -> void {
+        if (!seen.insert(module).second) {
+            return;
+        }
+        for (Module* import : module->imports) {
+            self(import, self);
+        }
+        while (module->siblings && next_sibling < program_.siblings.size()) {
+            self(program_.siblings[next_sibling++], self);
+        }
+        program_.modules.push_back(module);
+    };
+    for (Module& module : program_.module_storage) {
+        visit(&module, visit);
+    }
+}
+
+void Linker::warn_of_equal_overloads()
+{
+    auto const takes_the_same = [](Function const* a, Function const* b) {
+        auto const same = [](Local const* x, Local const* y) { return x->type == y->type; };
+        return std::equal(a->parameters.begin(), a->parameters.end(), b->parameters.begin(),
+                          b->parameters.end(), same);
+    };
+    for (ModuleScope const& scope : environment_.scopes) {
+        for (auto const& [name, overloads] : scope.functions) {
+            for (std::size_t at = 1; at < overloads.size(); ++at) {
+                for (std::size_t earlier = 0; earlier < at; ++earlier) {
+                    if (name == "main") {
+                        environment_.report(
+                            Diagnostic{Code::S0008, overloads[at]->span, "`main` is declared twice"}
+                                .at(overloads[earlier]->span, "first declared here"));
+                        break;
+                    } else if (takes_the_same(overloads[at], overloads[earlier])) {
+                        environment_.report(
+                            Diagnostic{Code::W0010, overloads[at]->span,
+                                       fmt::format("another `{}` takes the same types", name)}
+                                .note("a call of either is ambiguous")
+                                .at(overloads[earlier]->span,
+                                    "the other overload is declared here"));
+                        break;
+                    }
+                }
+            }
+        }
+    }
+}
+
+void Linker::note_state_names()
+{
+    for (auto const& declared : declarations_.actors) {
+        for (ast::ActorMember const& member : declared.syntax->members) {
+            ast::Stmt const* const field = member.state ? member.state->statement : nullptr;
+            if (auto const* const var = ast::get_if<ast::Var>(field)) {
+                environment_.state_names.insert(var->name.text);
+            } else if (auto const* const let = ast::get_if<ast::Let>(field)) {
+                environment_.state_names.insert(ast::single_name(let->pattern).text);
+            }
+        }
+    }
+}
+
+Declarations Linker::run() &&
+{
+    Declarations of_prelude;
+    declare_prelude(environment_, of_prelude);
+    environment_.body->found.index = {};
+    make_modules();
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
+        link(environment_.scopes[at], inputs_[at]);
+    }
+    AnalyzeOptions const& options = environment_.options;
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
+        check_profile(environment_, environment_.scopes[at], *inputs_[at].syntax);
+        check_annotation_places(environment_, *inputs_[at].syntax);
+        bool const named = inputs_[at].entry || inputs_[at].sibling;
+        declare_module(environment_, declarations_, environment_.scopes[at], *inputs_[at].syntax,
+                       inputs_[at].entry, options.tests && (named || options.tests_of_imports));
+    }
+    for (auto const& declared : declarations_.actors) {
+        declare_row(environment_, *declared.entity, *declared.syntax, *declared.scope);
+    }
+    for (std::size_t at = 0; at < inputs_.size(); ++at) {
+        select_names(environment_.scopes[at], inputs_[at]);
+    }
+    index_siblings();
+    resolve_signatures(environment_, declarations_);
+    warn_of_equal_overloads();
+    order_modules();
+    note_state_names();
+    return std::move(declarations_);
+}
+
+} // namespace
+
+Declarations declare_program(Environment& environment, std::vector<ModuleInput> const& inputs)
+{
+    return Linker{environment, inputs}.run();
+}
+
+void warn_of_unused_imports(Environment& environment, ModuleInput const& input,
+                            ModuleScope const& scope, std::unordered_set<void const*> const& used)
+{
+    for (ResolvedImport const& import : input.imports) {
+        ModuleScope const* const target = imported_scope(environment, import);
+        if (!target) {
+            continue;
+        }
+        if (import.syntax->names.empty() && !used.contains(target)) {
+            environment.report(Code::W0002, import.syntax->span,
+                               fmt::format("the import of `{}` is not used", module_name(*target)));
+        }
+        for (ast::Name const& name : import.syntax->names) {
+            if (auto const found = scope.selected.find(name.text);
+                found != scope.selected.end() && !used.contains(&found->second)) {
+                environment.report(Code::W0002, name.span,
+                                   fmt::format("`{}` is not used", name.text));
+            }
+        }
+    }
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,19 @@
+//! Declares all modules of a program, connects them through their imports, and resolves their
+//! signatures. No body is looked at.
+#pragma once
+
+#include "semantics/analyze.hpp"
+#include "semantics/declare/declarations.hpp"
+
+namespace janus::semantics {
+
+/// Declares the prelude and the modules. The first scopes of `environment` are then those of
+/// `inputs`, in the same order.
+Declarations declare_program(Environment& environment, std::vector<ModuleInput> const& inputs);
+
+/// Reports W0002 for the imports of one module that are not in `used`; see
+/// `ModuleScope::used_imports`.
+void warn_of_unused_imports(Environment& environment, ModuleInput const& input,
+                            ModuleScope const& scope, std::unordered_set<void const*> const& used);
+
+} // namespace janus::semantics
