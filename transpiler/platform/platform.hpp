@@ -33,7 +33,7 @@ void terminate_with_parent();
 /// Returns whether a signal came from the terminal rather than from a process.
 [[nodiscard]] bool is_from_terminal(siginfo_t const& signal);
 
-/// Advises malloc to fetch memory in large steps, and to keep it until the process ends.
+/// Advises malloc to fetch memory in large steps, and to return it only in large steps.
 void grow_heap_in_large_steps();
 
 /// Asks for huge pages from `block`, which malloc has returned, to the end of the heap.

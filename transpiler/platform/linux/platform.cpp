@@ -52,9 +52,9 @@ bool is_from_terminal(siginfo_t const& signal)
 
 void grow_heap_in_large_steps()
 {
-    ::mallopt(M_TOP_PAD, 64 << 20);
-    ::mallopt(M_TRIM_THRESHOLD, 1 << 30);
-    ::mallopt(M_MMAP_THRESHOLD, 1 << 30);
+    ::mallopt(M_TOP_PAD, 16 << 20);
+    ::mallopt(M_TRIM_THRESHOLD, 64 << 20);
+    ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
 }
 
 // A page of 2 MiB costs one page fault and one entry of the translation buffer instead of 512.
@@ -64,7 +64,7 @@ void prefer_huge_pages(void* block)
     thread_local std::uintptr_t advised_end = 0;
     auto const first = reinterpret_cast<std::uintptr_t>(block);
     auto const end = reinterpret_cast<std::uintptr_t>(::sbrk(0));
-    if (end <= advised_end || first >= end) {
+    if (end == advised_end || first >= end) {
         return;
     }
     advised_end = end;
