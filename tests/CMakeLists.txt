@@ -67,6 +67,11 @@ endfunction()
 if(TARGET janus_compiler)
   janus_add_test_folder(unit <semantics/analyze.hpp> janus_compiler fmt::fmt taocpp::pegtl)
 endif()
+if(TARGET unit_tests AND JANUS_TEST_ALL AND NOT JANUS_SANITIZE_TRANSPILER)
+  add_test(NAME "${JANUS_TEST_PREFIX}unit/all_edits" COMMAND unit_tests "workspace: random*")
+  set_tests_properties("${JANUS_TEST_PREFIX}unit/all_edits" PROPERTIES LABELS unit TIMEOUT 1800
+    ENVIRONMENT JANUS_EDITS=10000)
+endif()
 if(TARGET janus_runtime)
   janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite3::SQLite3
     OpenSSL::SSL absl::time_zone)

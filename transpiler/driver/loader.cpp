@@ -28,8 +28,9 @@ std::string normal(std::string const& path)
 class Loader {
 public:
     Loader(source::FileSystem const& files, LoadOptions const& options, Loaded& loaded,
-           diagnostics::Diagnostics& diagnostics)
-        : files_(files), options_(options), loaded_(loaded), diagnostics_(diagnostics)
+           diagnostics::Diagnostics& diagnostics, ParseFile const& parse)
+        : files_(files), options_(options), loaded_(loaded), diagnostics_(diagnostics),
+          parse_(parse)
     {}
 
     void run()
@@ -113,10 +114,11 @@ private:
         std::string dotted = path;
         std::replace(dotted.begin(), dotted.end(), '/', '.');
         source::SourceFile const& source = loaded_.sources.add(file, dotted, std::move(text));
-        loaded_.syntax.push_back(syntax::parse(source, diagnostics_));
+
         semantics::ModuleInput module;
         module.path = path;
-        module.syntax = &loaded_.syntax.back();
+        module.syntax = parse_ ? &parse_(source)
+                               : &loaded_.syntax.emplace_back(syntax::parse(source, diagnostics_));
         by_file_.emplace(absolute(file), static_cast<int>(loaded_.modules.size()));
         loaded_.modules.push_back(std::move(module));
         loaded_.read_files.push_back(file);
@@ -248,11 +250,7 @@ private:
 
     [[nodiscard]] std::string absolute(std::string const& path) const
     {
-        std::string text = normal((fs::path{options_.working_folder} / path).string());
-        while (text.size() > 1 && text.back() == '/') {
-            text.pop_back();
-        }
-        return text;
+        return absolute_path(options_, path);
     }
 
     [[nodiscard]] std::optional<int> find(std::string const& file) const
@@ -265,6 +263,7 @@ private:
     LoadOptions const& options_;
     Loaded& loaded_;
     diagnostics::Diagnostics& diagnostics_;
+    ParseFile const& parse_;
     std::map<std::string, int> by_file_; // by absolute path
     std::vector<std::string> roots_;     // the module root of each module
 };
@@ -272,9 +271,18 @@ private:
 } // namespace
 
 void load(source::FileSystem const& files, LoadOptions const& options, Loaded& loaded,
-          diagnostics::Diagnostics& diagnostics)
+          diagnostics::Diagnostics& diagnostics, ParseFile const& parse)
 {
-    Loader{files, options, loaded, diagnostics}.run();
+    Loader{files, options, loaded, diagnostics, parse}.run();
+}
+
+std::string absolute_path(LoadOptions const& options, std::string const& path)
+{
+    std::string text = normal((fs::path{options.working_folder} / path).string());
+    while (text.size() > 1 && text.back() == '/') {
+        text.pop_back();
+    }
+    return text;
 }
 
 } // namespace janus::driver

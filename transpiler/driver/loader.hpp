@@ -8,6 +8,7 @@
 #include "source/source_file.hpp"
 
 #include <deque>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -34,9 +35,16 @@ struct Loaded {
     bool acyclic = true;                   // false if the imports form a cycle
 };
 
+/// Parses a file, and returns a tree that outlives the result of `load`.
+using ParseFile = std::function<ast::Module const&(source::SourceFile const&)>;
+
 /// Fills `loaded`. Problems in the sources go to `diagnostics`, and problems with reading the files
-/// on the command line go to `Loaded::unreadable`.
+/// on the command line go to `Loaded::unreadable`. With `parse`, the caller keeps the trees and the
+/// syntax errors.
 void load(source::FileSystem const& files, LoadOptions const& options, Loaded& loaded,
-          diagnostics::Diagnostics& diagnostics);
+          diagnostics::Diagnostics& diagnostics, ParseFile const& parse = {});
+
+/// Returns the form of a path by which the loader recognises a file.
+[[nodiscard]] std::string absolute_path(LoadOptions const& options, std::string const& path);
 
 } // namespace janus::driver
