@@ -1,5 +1,6 @@
 #include "semantics/analyze.hpp"
 
+#include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/shared_variables.hpp"
 #include "semantics/analyse/stored_objects.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
@@ -16,6 +17,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     std::unique_ptr<Program> program = std::move(analysis).take_program();
     // These passes report nothing. Only lowering needs their results.
     if (!diagnostics.has_errors()) {
+        mask_logged_secrets(*program);
         find_stored_objects(*program);
         find_unchanged_state(*program);
         find_shared_variables(*program);

@@ -54,6 +54,9 @@ public:
         made.kind = cpp::DataKind::structure;
         made.has_custom_equality = has_custom_equality(declared.methods);
         made.is_row = declared.is_row;
+        if (declared.current) {
+            made.settings = settings(declared);
+        }
         module_.hidden = field_names(module_, declared.fields);
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, module_.hidden));
@@ -145,6 +148,21 @@ private:
         return made;
     }
 
+    std::vector<cpp::Setting> settings(Struct const& declared) const
+    {
+        std::vector<cpp::Setting> made;
+        std::uint32_t from = declared.span.end;
+        for (Field const& one : declared.fields) {
+            cpp::Lines help = module_.comments.doc(from, one.span.begin);
+            for (std::string& line : help) {
+                line.erase(0, line.find_first_not_of(' ', std::string_view("///").size()));
+            }
+            made.push_back({help, !one.initial && one.type->kind != TypeKind::option});
+            from = one.span.end;
+        }
+        return made;
+    }
+
     /// Returns the comments above a field or case, and the comment at the end of its line.
     cpp::Lines comments_of(Span member)
     {
@@ -173,6 +191,7 @@ private:
         lower_default(module_, declared, siblings, made);
         made.has_default = declared.initial != nullptr;
         made.json_name = std::string(declared.json_name);
+        made.is_secret = declared.is_secret;
         return made;
     }
 

@@ -3,6 +3,7 @@
 #include "semantics/analyse/c_functions.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/recursive_types.hpp"
+#include "semantics/check/settings_uses.hpp"
 #include "semantics/incremental/bodies.hpp"
 #include "semantics/incremental/linking.hpp"
 
@@ -80,6 +81,7 @@ Analysis::Analysis(std::vector<ModuleInput> inputs, AnalyzeOptions options)
     find_recursive_types(*program_, recorder_);
     bool const has_finite_types = !recorder_.has_errors();
     check_c_functions(*program_, recorder_);
+    refuse_early_settings(environment_);
     std::ranges::move(recorder_.take(),
                       std::back_inserter(environment_.bodies.front().found.problems));
     if (has_finite_types) {

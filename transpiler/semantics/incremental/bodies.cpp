@@ -7,6 +7,7 @@
 #include "semantics/check/globals.hpp"
 #include "semantics/check/receivers.hpp"
 #include "semantics/check/script_globals.hpp"
+#include "semantics/check/settings_uses.hpp"
 #include "semantics/check/supervisors.hpp"
 #include "semantics/declare/returns_value.hpp"
 #include "semantics/generics/changing_calls.hpp"
@@ -132,6 +133,7 @@ void check_all_bodies(Environment& environment, Declarations const& declarations
         check_test(environment, add_function_body(environment, *declared.entity, *declared.scope,
                                                   declared.syntax->body->span));
     }
+    check_test_settings(environment, declarations);
     if (declarations.script_main) {
         check_script(environment, declarations);
     }

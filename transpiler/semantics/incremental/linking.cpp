@@ -2,6 +2,7 @@
 
 #include "semantics/declare/annotation_places.hpp"
 #include "semantics/declare/columns.hpp"
+#include "semantics/declare/settings.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/environment/recording.hpp"
@@ -263,6 +264,7 @@ Declarations Linker::run() &&
     }
     index_siblings();
     resolve_signatures(environment_, declarations_);
+    declare_settings(environment_, declarations_);
     warn_of_equal_overloads();
     order_modules();
     note_state_names();

@@ -49,6 +49,8 @@ struct Local {
     bool is_disturbed = false;
     /// The local is a parameter, and a function that is passed for it may outlive the call.
     bool is_kept = false;
+    /// The local is marked `@secret`, or is bound to a secret value.
+    bool is_secret = false;
 };
 
 enum class ExprKind : std::uint8_t {
@@ -159,6 +161,7 @@ struct TupleElement : Expr {
 struct Index : Expr {
     Expr* base = nullptr; // list, array, map, string, bytes
     Expr* index = nullptr;
+    bool hides_key = false; // the key of a map is secret, so a panic must not show it
 };
 struct Slice : Expr {
     Expr* base = nullptr;
