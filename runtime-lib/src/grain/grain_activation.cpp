@@ -16,6 +16,7 @@
 #include "grain/posts/grain_posts.hpp"
 #include "grain/posts/post_alarm.hpp"
 #include "message/call_chain.hpp"
+#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 
@@ -170,6 +171,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get());
     RequestShare(first_request(cell())).give_to(cell());
     cell().body = type().make_body(cell(), *this, key());
+    begin_activation_span(cell());
     cell().phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = effects();
     runtime().metrics.grains.add(1, type().name);
@@ -204,7 +206,18 @@ bool GrainActivation::hibernate()
 
 GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
+    if (wait == Wait::message) {
+        turn_metrics_.on_receive(*this);
+    }
     return incarnation_->before_wait(wait, !listeners.is_empty());
+}
+
+// A grain that has hibernated first runs to its receive, without taking a message.
+void GrainActivation::begin_message() noexcept
+{
+    if (!has_yet_to_run(cell())) {
+        turn_metrics_.begin(*this);
+    }
 }
 
 bool GrainActivation::begin_interleaved() noexcept
@@ -215,6 +228,7 @@ bool GrainActivation::begin_interleaved() noexcept
 void GrainActivation::end_interleaved(bool untouched) noexcept
 {
     incarnation_->state().is_untouched = untouched;
+    GrainTurnMetrics::count_interleaved(*this);
 }
 
 CommitQueue* GrainActivation::commits() const
@@ -254,12 +268,14 @@ ExitReason GrainActivation::exit_reason() const
 
 Behaviour GrainActivation::fire_reminder()
 {
+    turn_metrics_.begin(*this);
     return reminders.fire(incarnation_->state());
 }
 
 // A grain that has hibernated must first run to its receive, and then gets this step again.
 Behaviour GrainActivation::begin_post()
 {
+    begin_message();
     return has_yet_to_run(cell()) ? Behaviour() : incarnation_->posts()->begin_turn();
 }
 
@@ -292,6 +308,7 @@ EffectBuffer* GrainActivation::effects()
 
 void GrainActivation::ended(Phase phase, ExitReason const& reason)
 {
+    turn_metrics_.on_exit(*this, reason);
     if (route() != nullptr) {
         route()->ended(reason);
     }

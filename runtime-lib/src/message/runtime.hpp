@@ -20,6 +20,7 @@
 #include <janus/string.hpp>
 
 #include "message/mailbox_admission.hpp"
+#include "message/metric_handles.hpp"
 #include "message/node_variables.hpp"
 #include "message/overload_report.hpp"
 #include "observe/metrics.hpp"
@@ -41,12 +42,15 @@ class NodeNetwork;
 class Observer;
 class RemoteActors;
 class RootSupervisors;
+class SpanRecorder;
 class TurnSamples;
+struct SpanSettings;
 
 class Runtime final : public Scheduler, public ReplyListener {
 public:
     struct Settings : Scheduler::Settings {
-        bool observe = false; // count what actors do
+        bool observe = false;                // count what actors do
+        SpanSettings const* spans = nullptr; // null turns tracing off
     };
 
     Runtime(Settings const& settings, ActorLife& life);
@@ -134,7 +138,8 @@ public:
     bool logs_json = false;
     List<String> trusted_proxies; // this field and the next are copied from `Options`
     bool uses_forwarded_header = false;
-    Metrics metrics;
+    Metrics metrics{&warn_about_metric};
+    std::shared_ptr<SpanRecorder> spans; // null unless the node is tracing
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
     std::atomic<TurnSamples*> turn_samples{nullptr};
 

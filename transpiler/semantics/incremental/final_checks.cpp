@@ -230,6 +230,7 @@ void FinalChecks::check_flow_of(OwnerResults& results)
     warn_of_unread_results(environment_, owner, dropped_by(results));
     check_sent_values(owner, diagnostics);
     check_posted_messages(owner, diagnostics);
+    results.metrics = check_metric_calls(owner, diagnostics);
     check_outside_actors(owner, diagnostics);
     check_imported_methods(owner, diagnostics);
     reject_lost_writes(owner, diagnostics);
@@ -268,10 +269,12 @@ void FinalChecks::check_program()
 {
     AtomicCalls atomic_calls;
     std::vector<Expr*> tasks;
+    std::vector<MetricName> metrics;
     Changes global_changes;
     for (OwnerResults const& results : owners_) {
         std::ranges::copy(results.atomic_calls, std::back_inserter(atomic_calls));
         std::ranges::copy(results.tasks, std::back_inserter(tasks));
+        std::ranges::copy(results.metrics, std::back_inserter(metrics));
         if (!results.global_changes.places.empty() || !results.global_changes.waiting.empty()) {
             global_changes.merge(results.global_changes);
         }
@@ -282,6 +285,7 @@ void FinalChecks::check_program()
     order_globals(environment_);
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_backfilled_fields(program, diagnostics);
+    check_metric_names(metrics, diagnostics);
     warn_of_shared_globals(program, tasks, diagnostics);
     warn_of_lost_global_updates(global_changes, diagnostics);
     program_problems_ = diagnostics.take();

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "semantics/analyse/atomic_turns.hpp"
+#include "semantics/analyse/metric_calls.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/generics/instances.hpp"
 #include "semantics/incremental/inference.hpp"
@@ -43,6 +44,7 @@ private:
         std::vector<Diagnostic> flow_problems = {};
         AtomicCalls atomic_calls = {};
         std::vector<Expr*> tasks = {};
+        std::vector<MetricName> metrics = {};
         Changes global_changes = {};
         /// `flow_problems` depends on results that any body can change.
         bool depends_on_program = false;
