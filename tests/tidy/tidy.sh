@@ -142,7 +142,8 @@ syntax: source diagnostics
 semantics: source diagnostics syntax
 semantics/program: source diagnostics syntax
 semantics/exhaustiveness: source diagnostics syntax semantics/program
-semantics/environment: source diagnostics syntax semantics/program
+semantics/index: source diagnostics syntax semantics/program
+semantics/environment: source diagnostics syntax semantics/program semantics/index
 semantics/advice: source diagnostics syntax semantics/program semantics/environment
 semantics/declare: source diagnostics syntax semantics/program semantics/environment
 semantics/declare: semantics/advice

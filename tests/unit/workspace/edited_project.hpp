@@ -31,6 +31,7 @@ public:
         driver::Options made;
         made.load.files = {"main.jan"};
         made.analyze.tests = true;
+        made.policy.enabled = {diagnostics::Code::W0002};
         return made;
     }
 

@@ -12,7 +12,7 @@ using janus::test::EditedProject;
 
 /// Each of these lines changes what some function does, in a way that other code can notice.
 constexpr std::string_view statements[] = {
-    "sleep(1)",
+    "cluster.idle()",
     "pause(2)",
     "visit()",
     "visits += pause(1)",

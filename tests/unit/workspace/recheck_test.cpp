@@ -52,12 +52,12 @@ TEST_CASE("workspace: a function that begins to wait has only its users checked 
 {
     EditedProject project;
     UpdateCounts const counts =
-        project.replace("bank.jan", "return count > 100", "sleep(1)\nreturn true");
+        project.replace("bank.jan", "return count > 100", "slow_rate()\nreturn true");
     CHECK_FALSE(counts.is_full_check);
     CHECK(counts.checked_bodies <= 3);
     CHECK(project.codes() == "S0012"); // The guard that calls the function cannot wait.
     CHECK(project.report() == project.fresh_report());
-    project.replace("bank.jan", "sleep(1)\nreturn true", "return true");
+    project.replace("bank.jan", "slow_rate()\nreturn true", "return true");
     CHECK(project.codes().empty());
 }
 

@@ -297,7 +297,10 @@ void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnos
     finder.find_kept();
     for (Function const* const function : selection.selected_functions()) {
         for (Local* const parameter : function->parameters) {
-            parameter->is_kept = finder.is_kept(parameter);
+            bool const takes_functions =
+                parameter->type && (parameter->type->kind == TypeKind::function ||
+                                    parameter->type->kind == TypeKind::parameter);
+            parameter->is_kept = takes_functions && finder.is_kept(parameter);
         }
     }
     finder.borrow_self();

@@ -1,7 +1,55 @@
-// Reads expressions that denote types, such as the first part of `Map[String, i64].new()`.
+// Resolves qualified names, and reads expressions that denote types, such as the first part of
+// `Map[String, i64].new()`.
 #include "semantics/declare/type_reader.hpp"
+#include "semantics/environment/library.hpp"
+#include "semantics/environment/recording.hpp"
 
 namespace janus::semantics {
+
+Symbol TypeReader::find_path(ast::Path path, bool use)
+{
+    if (!context_.scope->find(path[0].text)) {
+        Symbol const found = find_in_library(path);
+        record_symbol(environment_, path.back().span, found);
+        return found;
+    }
+    ModuleScope* scope = context_.scope;
+    for (std::size_t at = 0; at + 1 < path.size(); ++at) {
+        Symbol const part = scope->find_before(path[at].text, path[at + 1].text);
+        record_symbol(environment_, path[at].span, part);
+        record_qualifier(environment_, path[at + 1].span, part);
+        if (part.kind != SymbolKind::module) {
+            return {};
+        }
+        scope = part.module;
+    }
+    Symbol const found =
+        path.size() == 1 ? scope->find(path[0].text) : scope->find_own(path.back().text);
+    record_symbol(environment_, path.back().span, found);
+    if (use) {
+        report_hidden(environment_, *context_.scope, *scope, found, path.back());
+    }
+    return found;
+}
+
+/// Finds a type such as `json.JsonValue` or `std.json.JsonValue`, which needs no import.
+Symbol TypeReader::find_in_library(ast::Path path)
+{
+    std::string module;
+    for (ast::Name const& part : path.first(path.size() - 1)) {
+        module += (module.empty() ? "" : "/") + std::string(part.text);
+    }
+    if (module == "cluster") { // `cluster` is built in, and is not a library module.
+        return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
+    }
+    std::string_view const library = library_of(module);
+    if (library.empty()) {
+        return {};
+    }
+    ModuleScope const& scope = library_scope(environment_, library);
+    record_qualifier(environment_, path.back().span, scope);
+    return scope.find_own(path.back().text);
+}
 
 /// Returns the symbol that an expression such as `module.Name` refers to.
 Symbol TypeReader::symbol_of(ast::Expr const* expression)

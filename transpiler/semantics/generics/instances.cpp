@@ -278,15 +278,16 @@ void check_definition(Environment& environment, Definition& definition)
 
 std::size_t hash_requirements(Definition const& definition, bool only_generic)
 {
-    std::size_t hash = 0;
+    std::vector<std::size_t> hashes;
     for (Requirement const& requirement : definition.requirements) {
         if (!only_generic || has_type_parameters(requirement)) {
-            boost::hash_combine(hash, requirement.need.index());
+            std::size_t& hash = hashes.emplace_back(requirement.need.index());
             boost::hash_combine(hash, hash_of_need(requirement.need));
             boost::hash_range(hash, requirement.types.begin(), requirement.types.end());
         }
     }
-    return hash;
+    std::ranges::sort(hashes);
+    return boost::hash_range(hashes.begin(), std::ranges::unique(hashes).begin());
 }
 
 Instances check_instances(Environment& environment, ChangingCalls const& changing,
