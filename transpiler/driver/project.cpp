@@ -32,19 +32,19 @@ std::string name_in(toml::node const& node)
     return name;
 }
 
-std::string entry_in(toml::node const& node)
+std::string entry_in(toml::node const& node, std::filesystem::path const& folder)
 {
     std::string const entry = path_in(node);
     if (!entry.ends_with(".jan")) {
         refuse(node, "'entry' must name a Janus file, such as \"src/main.jan\"");
     }
-    if (!Disk{}.exists(entry)) {
+    if (!Disk{}.exists((folder / entry).string())) {
         refuse(node, "the file that 'entry' names does not exist");
     }
     return entry;
 }
 
-std::vector<std::string> imports_in(toml::node const& node)
+std::vector<std::string> imports_in(toml::node const& node, std::filesystem::path const& folder)
 {
     if (!node.is_array()) {
         refuse(node, "'imports' must be an array of folders, such as [\"lib\"]");
@@ -52,7 +52,7 @@ std::vector<std::string> imports_in(toml::node const& node)
     std::vector<std::string> folders;
     for (toml::node const& element : *node.as_array()) {
         folders.push_back(path_in(element));
-        if (!Disk{}.is_directory(folders.back())) {
+        if (folders.back().empty() || !Disk{}.is_directory((folder / folders.back()).string())) {
             refuse(element, fmt::format("element {} of 'imports' does not name an existing folder",
                                         folders.size()));
         }
@@ -60,7 +60,7 @@ std::vector<std::string> imports_in(toml::node const& node)
     return folders;
 }
 
-Project project_in(toml::node const& table)
+Project project_in(toml::node const& table, std::filesystem::path const& folder)
 {
     if (!table.is_table()) {
         refuse(table, "'project' must be a table; write [project] on a line of its own");
@@ -70,9 +70,9 @@ Project project_in(toml::node const& table)
         if (key == "name") {
             project.name = name_in(node);
         } else if (key == "entry") {
-            project.entry = entry_in(node);
+            project.entry = entry_in(node, folder);
         } else if (key == "imports") {
-            project.imports = imports_in(node);
+            project.imports = imports_in(node, folder);
         } else {
             refuse(node, "[project] takes only 'name', 'entry' and 'imports'; options of the "
                          "program belong above it");
@@ -86,12 +86,13 @@ Project project_in(toml::node const& table)
 
 } // namespace
 
-std::optional<Project> read_project()
+std::optional<Project> read_project(std::filesystem::path const& folder)
 {
-    if (!Disk{}.exists(project_file)) {
+    std::string const path = (folder / project_file).string();
+    if (!Disk{}.exists(path)) {
         return std::nullopt;
     }
-    std::optional<std::string> const text = Disk{}.read(project_file);
+    std::optional<std::string> const text = Disk{}.read(path);
     if (!text) {
         throw ProjectError(fmt::format("cannot read '{}'; it is not a regular file, or its "
                                        "permissions forbid it",
@@ -100,7 +101,7 @@ std::optional<Project> read_project()
     try {
         toml::table const file = toml::parse(*text);
         toml::node const* const table = file.get("project");
-        return table ? std::optional{project_in(*table)} : std::nullopt;
+        return table ? std::optional{project_in(*table, folder)} : std::nullopt;
     } catch (toml::parse_error const& error) {
         throw ProjectError(fmt::format("{}:{}:{}: this is not valid TOML ({})", project_file,
                                        error.source().begin.line, error.source().begin.column,

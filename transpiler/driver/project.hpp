@@ -2,6 +2,7 @@
 //! of that file are options of the running program, and are not looked at here. Driver only.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -22,8 +23,8 @@ struct ProjectError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-/// Reads janus.toml in the working folder. Returns nothing if there is no such file or it has no
-/// `[project]` table. Throws ProjectError.
-[[nodiscard]] std::optional<Project> read_project();
+/// Reads janus.toml in a folder, by default the working folder. Returns nothing if there is no such
+/// file or it has no `[project]` table. Throws ProjectError.
+[[nodiscard]] std::optional<Project> read_project(std::filesystem::path const& folder = {});
 
 } // namespace janus::driver
