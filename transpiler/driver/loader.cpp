@@ -195,6 +195,10 @@ private:
             problem.note("the standard library has no such module");
             if (!near.empty()) {
                 problem.suggest(fmt::format("did you mean `{}`?", near));
+                if (!import.path.empty() && import.text.empty()) {
+                    problem.edits = {
+                        {join(import.path.front().span, import.path.back().span), near}};
+                }
             }
         } else {
             Place const place = places(importer).front();

@@ -101,6 +101,9 @@ std::optional<std::size_t> AnnotationReader::choose(ast::Expr const* value, Span
                        fmt::format("this must be {}", option_choices(words, "."))};
     if (std::string const near{nearest_name(word, words)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `.{}`?", near));
+        if (value && value->kind != ast::ExprKind::call) {
+            problem.edits = {{value->span, "." + near}};
+        }
     }
     environment_.report(std::move(problem));
     return std::nullopt;
@@ -390,6 +393,7 @@ void unknown_annotation(Environment& environment, ast::Annotation const& annotat
                        fmt::format("`@{}` is not a valid annotation here", name)};
     if (std::string const near{nearest_name(name, known)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `@{}`?", near));
+        problem.edits = {{annotation.name.span, near}};
     }
     environment.report(std::move(problem));
 }

@@ -74,6 +74,7 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
                            fmt::format("{} has no case `{}`", show(several), name.text)};
         if (std::string const near{nearest_name(name.text, names)}; !near.empty()) {
             problem.suggest(fmt::format("did you mean `{}`?", near));
+            problem.edits = {{name.span, near}};
         }
         report(std::move(problem));
     }

@@ -85,6 +85,7 @@ Expr* SupervisorCalls::supervisor_child(Expr* receiver, CallArguments const& arg
         fmt::format("supervisor `{}` has no child `{}`", supervisor.name, as<Text>(*id).value)};
     if (std::string const near{nearest_name(as<Text>(*id).value, names)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near));
+        problem.edits = {{id->span, fmt::format("\"{}\"", near)}};
     }
     return fail(std::move(problem));
 }

@@ -245,6 +245,7 @@ Expr* Members::no_member(Expr* base, ast::Name name)
             name.text));
     } else if (actor && (name.text == "call" || name.text == "cast" || name.text == "tell")) {
         problem.suggest(name.text == "call" ? "write `ask`" : "write `send`");
+        problem.edits = {{name.span, name.text == "call" ? "ask" : "send"}};
     } else if (!near && name.text == "await") {
         problem.suggest("write `await` before the call");
     } else if (!near && actor && environment_.state_names.contains(name.text)) {

@@ -82,6 +82,7 @@ Expr* Places::reference_argument(ast::Expr const* written, TypeRef type, std::st
         fmt::format("{} is a `&mut` parameter", parameter.empty() ? "this" : quoted(parameter))};
     if (name) {
         problem.suggest(fmt::format("borrow the variable: `&mut {}`", name->name.text));
+        problem.edits = {{name->span, fmt::format("&mut {}", name->name.text)}};
     } else {
         problem.suggest("put the value into a `var`, and pass that variable with `&mut`");
     }

@@ -103,6 +103,9 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     if (is_member(environment_, body_.context.self, name.text)) {
         std::string_view const also =
             body_.scopes.find("self") ? "" : ", with `self` as the first parameter";
+        if (also.empty()) {
+            problem.edits = {{name.span, fmt::format("self.{}", name.text)}};
+        }
         return fail(problem.suggest(fmt::format("write `self.{}`{}", name.text, also)));
     }
     if (is_rebound(*body_.context.scope, name.text, problem)) {
@@ -125,6 +128,7 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     } else if (role == Role::target) {
         problem.suggest(fmt::format("declare it: `let {} = …`{}", name.text,
                                     body_.actor ? ", or as a `var` of the actor" : ""));
+        problem.edits = {{name.span, fmt::format("let {}", name.text)}};
     }
     return fail(std::move(problem));
 }

@@ -31,9 +31,11 @@ void Tasks::require_await(Function const& function, Span call)
         return;
     }
     std::string const name{function.name};
-    report(Diagnostic{Code::S0005, call, fmt::format("missing `await`: `{}` is async", name)}
-               .suggest(fmt::format("write `await {0}(…)`, or `spawn {0}(…)` in a nursery", name))
-               .at(function.span, fmt::format("`{}` is declared async", name)));
+    Diagnostic problem{Code::S0005, call, fmt::format("missing `await`: `{}` is async", name)};
+    problem.edits = {{{call.file, call.begin, call.begin}, "await "}};
+    report(
+        problem.suggest(fmt::format("write `await {0}(…)`, or `spawn {0}(…)` in a nursery", name))
+            .at(function.span, fmt::format("`{}` is declared async", name)));
 }
 
 /// Sets `nursery` to the innermost nursery, or to null if there is none. Returns false for a
