@@ -1,4 +1,4 @@
-# cmake -DTEMPLATES=<folder> -DHEADER=<layer/file.hpp> -DOUTPUT=<file.cpp> \
+# cmake -DTEMPLATES=<folder> -DPATTERN=<glob> -DHEADER=<layer/file.hpp> -DOUTPUT=<file.cpp> \
 #   -P EmbedTemplates.cmake
 #
 # Turns the files of a folder into string literals, so that janusc needs no data files and is
@@ -30,7 +30,7 @@ function(spell_text result text)
 endfunction()
 
 cmake_path(GET HEADER PARENT_PATH layer)
-file(GLOB_RECURSE paths LIST_DIRECTORIES false "${TEMPLATES}/*.in")
+file(GLOB_RECURSE paths LIST_DIRECTORIES false "${TEMPLATES}/${PATTERN}")
 list(SORT paths)
 set(count 0)
 set(names "")
@@ -48,7 +48,7 @@ foreach(path IN LISTS paths)
   math(EXPR count "${count} + 1")
 endforeach()
 
-file(WRITE "${OUTPUT}" "// Written by cmake/EmbedTemplates.cmake from templates/.
+file(WRITE "${OUTPUT}" "// Written by cmake/EmbedTemplates.cmake.
 #include \"${HEADER}\"
 
 #include <array>

@@ -22,21 +22,25 @@ endif()
 add_library(janus_compiler STATIC ${sources})
 
 # Embeds a folder of templates/ in the program. `header` declares the functions that read it.
+# An optional third argument is the pattern of the files, which is *.in by default.
 function(janus_embed_templates folder header)
+  set(pattern *.in ${ARGN})
+  list(GET pattern -1 pattern)
   set(templates "${PROJECT_SOURCE_DIR}/templates/${folder}")
   cmake_path(GET header STEM name)
   set(embedded "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
   set(embed_script "${PROJECT_SOURCE_DIR}/cmake/EmbedTemplates.cmake")
-  file(GLOB_RECURSE template_files CONFIGURE_DEPENDS "${templates}/*.in")
+  file(GLOB_RECURSE template_files CONFIGURE_DEPENDS "${templates}/${pattern}")
   add_custom_command(
     OUTPUT "${embedded}"
     COMMAND ${CMAKE_COMMAND} "-DTEMPLATES=${templates}" "-DHEADER=${header}" "-DOUTPUT=${embedded}"
-            -P "${embed_script}"
+            "-DPATTERN=${pattern}" -P "${embed_script}"
     DEPENDS ${template_files} "${embed_script}"
     COMMENT "Embedding templates/${folder}"
     VERBATIM)
   target_sources(janus_compiler PRIVATE "${embedded}")
 endfunction()
+janus_embed_templates(../docs/reference/library ide/library_pages.hpp *.md)
 janus_embed_templates(cpp emit/embedded_templates.hpp)
 janus_embed_templates(project driver/project_templates.hpp)
 
@@ -48,7 +52,9 @@ janus_compile_as_one(semantics semantics)
 janus_compile_as_one(check semantics/check)
 janus_compile_as_one(lowering lowering emit)
 janus_compile_as_one(driver driver)
-# This file compiles Boost.JSON only to escape strings. Optimising it would waste build time.
+janus_compile_as_one(ide ide)
+janus_compile_as_one(lsp lsp)
+# This file compiles Boost.JSON, which handles little text here, so optimising it would waste time.
 set_source_files_properties("${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/json_string.cpp" PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Og)
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")

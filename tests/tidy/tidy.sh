@@ -153,7 +153,10 @@ semantics/analyse: source diagnostics syntax semantics/program semantics/environ
 semantics/generics: source diagnostics syntax semantics/program semantics/environment
 lowering: source diagnostics syntax semantics
 emit: source lowering
-driver: platform source diagnostics syntax semantics lowering emit'
+driver: platform source diagnostics syntax semantics lowering emit
+driver/main: driver lsp
+ide: source diagnostics syntax semantics driver
+lsp: platform source diagnostics syntax semantics driver ide'
 
 runtime_layers='
 values:

@@ -1,0 +1,310 @@
+#include "ide/completion/completion.hpp"
+
+#include "ide/completion/members.hpp"
+#include "ide/completion/names.hpp"
+#include "ide/navigation/outline.hpp"
+#include "semantics/environment/library.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <set>
+
+namespace janus::ide {
+
+using namespace semantics;
+
+namespace {
+
+// Nobody reads a longer list, and each item costs time to describe, send and filter.
+constexpr std::size_t max_completions = 200;
+
+/// Finds the candidates for the word that is, or will be, the token `word`.
+class Completer {
+public:
+    Completer(Cursor const& at, Tokens const& tokens, std::uint32_t word)
+        : at_(at), tokens_(tokens), word_(word), line_(tokens.first_on_line(word)),
+          opener_(tokens.enclosing(word))
+    {}
+
+    bool is_in_import() const
+    {
+        return line_ < word_ && (tokens_.kind(line_) == TokenKind::keyword_import ||
+                                 tokens_.kind(line_) == TokenKind::word_use);
+    }
+
+    /// Returns the path that an import has before the word, such as `std/net/`.
+    std::string import_folder() const
+    {
+        std::string path;
+        for (std::uint32_t at = line_ + 1; at < word_; ++at) {
+            path += tokens_.is_dot(at) ? "/" : tokens_.text(at);
+        }
+        return path;
+    }
+
+    Candidates candidates(std::string_view query) const
+    {
+        Candidates found;
+        if (tokens_.is_dot(word_ - 1)) {
+            return members_after(at_, tokens_, word_ - 1);
+        }
+        if (tokens_.kind(word_ - 1) == TokenKind::at) {
+            for (AnnotationWords const& annotation : annotations()) {
+                add_words(annotation.name, Kind::keyword, found);
+            }
+        } else if (!is_declaring() && !add_fields(found) && !add_messages(found)) {
+            found = names_in_scope(at_, query);
+            add_argument_names(found);
+        }
+        return found;
+    }
+
+    Completion describe(Candidate const& candidate) const
+    {
+        Completion made{candidate.name,
+                        candidate.kind,
+                        candidate.signature(at_.program).text(),
+                        candidate.documentation(at_.program),
+                        candidate.name,
+                        {}};
+        if (candidate.as<Field>() && !tokens_.is_dot(word_ - 1) && !is_in_pattern()) {
+            made.text += ": ";
+        }
+        std::uint32_t const next = word_ + (tokens_.is_word(word_) ? 1 : 0);
+        if (tokens_.kind(next) == TokenKind::paren_open ||
+            tokens_.kind(next) == TokenKind::brace_open) {
+            return made;
+        }
+        if (candidate.is_called()) {
+            made.snippet = candidate.name + "($0)";
+            if (candidate.signature(at_.program).parameters.size() <=
+                (candidate.takes_receiver ? 1U : 0U)) {
+                made.snippet = candidate.name + "()";
+            }
+        } else if (auto const* const case_ = candidate.as<Case>()) {
+            made.snippet = case_snippet(*case_);
+        }
+        return made;
+    }
+
+private:
+    /// Returns whether the word is the name of a new declaration, which nothing can predict.
+    bool is_declaring() const
+    {
+        switch (tokens_.kind(word_ - 1)) {
+        case TokenKind::keyword_var:
+        case TokenKind::keyword_const:
+        case TokenKind::keyword_func:
+        case TokenKind::keyword_struct:
+        case TokenKind::keyword_enum:
+        case TokenKind::keyword_union:
+        case TokenKind::keyword_trait:
+            return true;
+        case TokenKind::keyword_let:
+        case TokenKind::word_actor:
+        case TokenKind::word_grain:
+        case TokenKind::word_message:
+            return word_ - 1 == line_;
+        default:
+            return false;
+        }
+    }
+
+    /// Returns whether the word is in the pattern of an arm.
+    bool is_in_pattern() const
+    {
+        for (std::uint32_t at = line_; at < word_; ++at) {
+            if (tokens_.kind(at) == TokenKind::fat_arrow ||
+                tokens_.kind(at) == TokenKind::keyword_when) {
+                return false;
+            }
+        }
+        std::uint32_t const head = tokens_.first_on_line(tokens_.enclosing(line_));
+        for (std::uint32_t at = head; at < line_ && tokens_.kind(at) != TokenKind::newline; ++at) {
+            if (tokens_.kind(at) == TokenKind::keyword_match ||
+                tokens_.kind(at) == TokenKind::word_receive) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    bool begins_list_element() const
+    {
+        TokenKind const before = tokens_.kind(word_ - 1);
+        return word_ - 1 == opener_ || before == TokenKind::comma || before == TokenKind::newline;
+    }
+
+    /// Returns whether the list around the word has an element that begins with this name.
+    bool is_given(std::string_view name) const
+    {
+        for (std::uint32_t at = opener_ + 1; at < word_; ++at) {
+            if (tokens_.text(at) == name && tokens_.kind(at - 1) != TokenKind::colon &&
+                !tokens_.is_dot(at - 1)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Adds the missing fields, if the word begins a field in the braces of a literal or a pattern.
+    bool add_fields(Candidates& found) const
+    {
+        if (tokens_.kind(opener_) != TokenKind::brace_open || !begins_list_element()) {
+            return false;
+        }
+        Reference const* const name = at_.index().reference_at(tokens_.span(opener_ - 1).begin);
+        if (name && name->is_definition) {
+            return false;
+        }
+        Candidates types = meanings_of(at_, tokens_, opener_ - 1);
+        if (types.empty() && is_in_pattern()) {
+            add_protocol_cases(types);
+            std::erase_if(types, [&](Candidate const& case_) {
+                return case_.name != tokens_.text(opener_ - 1);
+            });
+        }
+        auto const add = [&](auto const& fields) {
+            for (Field const& field : fields) {
+                if (!is_given(field.name)) {
+                    found.push_back(candidate_for(&field, types.front().owner));
+                }
+            }
+            return true;
+        };
+        if (types.empty() || is_block_after_type()) {
+            return false;
+        }
+        return types.front().as<Struct>() ? add(types.front().as<Struct>()->fields)
+               : types.front().as<Case>() ? add(types.front().as<Case>()->fields)
+                                          : false;
+    }
+
+    /// Returns whether the brace opens a body, as in `impl Point {` or `-> Point {`.
+    bool is_block_after_type() const
+    {
+        return tokens_.kind(opener_ - 2) == TokenKind::arrow ||
+               tokens_.kind(tokens_.first_on_line(opener_)) == TokenKind::keyword_impl;
+    }
+
+    void add_protocol_cases(Candidates& found) const
+    {
+        if (Actor const* const actor = at_.index().names_at(at_.offset).region.actor) {
+            for (TypeRef const protocol : actor->protocols) {
+                add_cases(protocol, found);
+            }
+        }
+    }
+
+    /// Adds the cases of the actor's protocols, if the word begins an arm of a `receive`.
+    bool add_messages(Candidates& found) const
+    {
+        if (tokens_.kind(opener_ - 1) == TokenKind::word_receive && is_in_pattern() &&
+            tokens_.kind(word_ - 1) == TokenKind::bar) {
+            add_protocol_cases(found);
+        }
+        return !found.empty();
+    }
+
+    /// Adds `name: ` for the parameters of the surrounding call that have a default value.
+    void add_argument_names(Candidates& found) const
+    {
+        if (tokens_.kind(opener_) != TokenKind::paren_open || !begins_list_element()) {
+            return;
+        }
+        Candidates names;
+        for (Candidate const& callee : meanings_of(at_, tokens_, opener_ - 1)) {
+            for (std::string const& parameter : callee.signature(at_.program).parameters) {
+                std::string_view const name = parameter_name(parameter);
+                if (parameter.find(" = ") != parameter.npos && !is_given(name)) {
+                    names.push_back({fmt::format("{}: ", name), Kind::parameter});
+                }
+            }
+        }
+        found.insert(found.begin(), names.begin(), names.end());
+    }
+
+    /// Returns the case with its fields. Outside of a pattern, `ask` will fill in the reply.
+    std::string case_snippet(Case const& case_) const
+    {
+        bool const is_pattern = is_in_pattern();
+        std::vector<std::string> fields;
+        for (Field const& field : case_.fields) {
+            std::size_t const number = fields.size() + 1;
+            if (!is_pattern && &field - case_.fields.data() == case_.reply_field) {
+                continue;
+            }
+            fields.push_back(case_.tuple  ? fmt::format("${}", number)
+                             : is_pattern ? std::string(field.name)
+                                          : fmt::format("{}: ${}", field.name, number));
+        }
+        if (fields.empty()) {
+            return {};
+        }
+        return case_.tuple ? fmt::format("{}({})", case_.name, fmt::join(fields, ", "))
+                           : fmt::format("{} {{ {} }}", case_.name, fmt::join(fields, ", "));
+    }
+
+    Cursor const& at_;
+    Tokens const& tokens_;
+    std::uint32_t word_;
+    std::uint32_t line_;   // the first token of the word's line
+    std::uint32_t opener_; // the bracket or `do` around the word
+};
+
+/// Returns the next parts of the module paths that begin with `folder`.
+Candidates module_names(std::string const& folder, std::vector<std::string> const& files)
+{
+    Candidates found;
+    for (std::string const& name : files) {
+        found.push_back({name, Kind::module});
+    }
+    for (std::string_view path : library_paths()) {
+        if (path.starts_with(folder)) {
+            path.remove_prefix(folder.size());
+            add_words(path.substr(0, path.find('/')), Kind::module, found);
+        }
+    }
+    return found;
+}
+
+} // namespace
+
+Completions complete(
+    Cursor const& at,
+    std::function<std::vector<std::string>(std::string const& folder)> const& neighbours)
+{
+    Tokens const tokens{at.source()};
+    Completions result{{at.file, at.offset, at.offset}, {}, false};
+    if (tokens.is_in_comment_or_literal(at.offset)) {
+        return result;
+    }
+    std::uint32_t word = tokens.first_from(at.offset);
+    if (tokens.is_word(word - 1) && tokens.span(word - 1).end >= at.offset) {
+        result.replaced.begin = tokens.span(--word).begin;
+    } else if (tokens.kind(word - 1) == TokenKind::dot_dot) {
+        return result; // The editor asks after every dot, but this one begins no member.
+    }
+    std::string_view const query = at.source().text(result.replaced);
+    Completer const completer{at, tokens, word};
+    Candidates found =
+        completer.is_in_import()
+            ? module_names(completer.import_folder(), neighbours(completer.import_folder()))
+            : completer.candidates(query);
+    std::ranges::stable_partition(
+        found, [&](Candidate const& candidate) { return candidate.name.starts_with(query); });
+    std::set<std::string_view> seen;
+    for (Candidate const& candidate : found) {
+        if (!matches_query(candidate.name, query) || !seen.insert(candidate.name).second) {
+            continue;
+        }
+        if (result.items.size() == max_completions) {
+            result.is_cut = true;
+            break;
+        }
+        result.items.push_back(completer.describe(candidate));
+    }
+    return result;
+}
+
+} // namespace janus::ide
