@@ -1,5 +1,5 @@
-// The only file of the transpiler that includes Boost.JSON. It also compiles that library, so it is
-// kept out of the unity build; see transpiler/CMakeLists.txt.
+// This file also compiles Boost.JSON for the language server, so it is kept out of the unity build;
+// see transpiler/CMakeLists.txt.
 
 #include "diagnostics/render.hpp"
 #include "source/utf8.hpp"

@@ -25,6 +25,7 @@ enum class Command {
     cache,
     state,
     schema,
+    lsp,
     new_project,
     doctor
 };

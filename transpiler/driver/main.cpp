@@ -2,6 +2,7 @@
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
 #include "driver/project.hpp"
+#include "lsp/server.hpp"
 
 #include <algorithm>
 #include <array>
@@ -63,6 +64,8 @@ static int run(CommandLine& line)
         return schema_command(line);
     case Command::cache:
         return cache_command(line);
+    case Command::lsp:
+        return janus::lsp::serve();
     case Command::new_project:
         return new_command(line);
     case Command::doctor:

@@ -121,6 +121,14 @@ void add_doctor(CLI::App& app, CommandLine& line)
         ->footer("Exit codes: 0 programs can be built, 1 something required is missing.");
 }
 
+void add_lsp(CLI::App& app, CommandLine& line)
+{
+    std::string const stdio = "Use standard input and output, which is the default";
+    app.add_subcommand("lsp", "Run the language server for an editor")
+        ->callback([&line] { line.command = Command::lsp; })
+        ->add_flag("--stdio", stdio);
+}
+
 void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command =
@@ -143,6 +151,7 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 
 void add_tools(CLI::App& app, CommandLine& line, std::string& format)
 {
+    add_lsp(app, line);
     add_new(app, line);
     add_doctor(app, line);
     add_state(app, line, format);

@@ -1,0 +1,67 @@
+//! The files as the user sees them: the texts that are open in the editor, and otherwise the disk.
+#pragma once
+
+#include "driver/disk.hpp"
+#include "lsp/disk_watch.hpp"
+
+#include <map>
+
+namespace janus::lsp {
+
+/// A text that is open in the editor.
+struct Document {
+    std::string uri;  ///< As the editor has written it.
+    std::string path; ///< Absolute. Only its last part may be a symbolic link.
+    std::string text;
+    std::int64_t version = 0; ///< The editor's number, which may have gaps and start again.
+};
+
+/// Returns an absolute path without symbolic links, which identifies a file however it was reached.
+/// The file need not exist.
+[[nodiscard]] std::string real_path(std::string_view path);
+
+/// Watches every path that it is asked about. Unlike other file systems, it serves one thread only.
+class Documents final : public source::FileSystem {
+public:
+    /// Opens a document, or replaces the open document of the same file.
+    Document& open(std::string_view uri, std::string text);
+    void close(Document const& document);
+    /// Returns the open document that a URI names, in any spelling, or null.
+    [[nodiscard]] Document* find(std::string_view uri);
+    /// Returns the open document of a file, or null.
+    [[nodiscard]] Document const* find_path(std::string_view path) const;
+    /// Returns the open documents by their real paths.
+    [[nodiscard]] std::map<std::string, Document> const& all() const { return open_; }
+
+    /// Adds a folder of the editor's workspace. Ignores a URI that is not a local path.
+    void add_folder(std::string_view uri);
+    void remove_folder(std::string_view uri);
+    /// Returns the real paths of the workspace's folders.
+    [[nodiscard]] std::vector<std::string> const& folders() const { return folders_; }
+
+    /// Returns the URI of a file, with the symbolic links through which the editor reaches it.
+    [[nodiscard]] std::string uri_of(std::string_view path) const;
+
+    [[nodiscard]] std::optional<std::string> read(std::string_view path) const override;
+    [[nodiscard]] bool exists(std::string_view path) const override;
+    [[nodiscard]] bool is_directory(std::string_view path) const override;
+    /// Returns the Janus files directly in a folder, in alphabetical order.
+    [[nodiscard]] std::vector<std::string> sources_in(std::string const& folder) const;
+    /// Returns the Janus files in a folder and its subfolders, except for hidden and generated
+    /// ones.
+    [[nodiscard]] std::vector<std::string> sources_below(std::string const& folder) const;
+
+    /// Returns the paths that have changed on disk since they were read, listed or looked for.
+    [[nodiscard]] std::vector<std::string> take_disk_changes() { return watch_.take_changes(); }
+
+private:
+    void remember_links(std::string const& folder);
+
+    driver::Disk disk_;
+    mutable DiskWatch watch_;
+    std::map<std::string, Document> open_;
+    std::vector<std::string> folders_;
+    std::map<std::string, std::string> linked_folders_; // the editor's path for a real path
+};
+
+} // namespace janus::lsp
