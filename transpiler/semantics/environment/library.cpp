@@ -90,7 +90,7 @@ ModuleScope& library_scope(Environment& environment, std::string_view library)
         }
     }
     ModuleScope& scope = environment.libraries.emplace_back();
-    scope.library = library;
+    scope.library = environment.keep(library);
     for (auto const& [name, overloads] : environment.prelude.functions) {
         if (name.size() > library.size() && name.starts_with(library) &&
             name[library.size()] == '.') {

@@ -29,7 +29,7 @@ void Members::record_base(ast::Member const& expression)
     if (base) {
         record_qualifier(environment_, name, base);
     } else if (!library.empty()) {
-        ModuleScope const& scope = library_scope(environment_, environment_.keep(library));
+        ModuleScope const& scope = library_scope(environment_, library);
         record_qualifier(environment_, name, scope);
         record_name(environment_, name_at_end(expression.base->span, library), &scope);
     } else if (parts_.own_actor.is_self(expression.base)) {
