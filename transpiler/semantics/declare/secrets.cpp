@@ -102,9 +102,13 @@ void read_secrets(Environment& environment, Declarations const& declarations)
         mark_secret_fields(environment, declared.entity->fields, declared.syntax->fields);
     }
     for (auto const& declared : declarations.variants) {
-        for (std::size_t at = 0; at < declared.syntax->variants.size(); ++at) {
-            mark_secret_fields(environment, declared.entity->cases[at].fields,
-                               declared.syntax->variants[at].fields);
+        // A duplicate case appears in the syntax but not in the entity, so it is skipped by name.
+        auto syntax = declared.syntax->variants.begin();
+        for (Case& case_ : declared.entity->cases) {
+            while (syntax->name.text != case_.name) {
+                ++syntax;
+            }
+            mark_secret_fields(environment, case_.fields, syntax->fields);
         }
     }
     for (auto const& declared : declarations.actors) {
