@@ -167,7 +167,10 @@ std::optional<Diagnostic> find_bad_bucket(NodeList<Expr*> bounds)
 std::optional<Diagnostic> find_wrong_label_count(Call const& update)
 {
     Call const* const declaration = as_metric_declaration(initial_value_of(update.arguments[0]));
-    auto const labels = declaration ? known_elements(declaration->arguments[2]) : std::nullopt;
+    if (!declaration) {
+        return std::nullopt;
+    }
+    auto const labels = known_elements(declaration->arguments[2]);
     auto const values = known_elements(update.arguments.back());
     if (!labels || !values || labels->size() == values->size()) {
         return std::nullopt;
