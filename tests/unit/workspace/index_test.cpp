@@ -107,3 +107,16 @@ TEST_CASE("index: an unfinished call knows its callee, and a lone dot its type")
     project.replace("main.jan", "counter.send(.Add", "counter.try_send(.Add");
     CHECK(type_after("main.jan", "counter.send(.") == "CounterMsg");
 }
+
+TEST_CASE("index: a missing `end` costs neither its function nor the next one")
+{
+    EditedProject project;
+    auto const counts = project.replace("main.jan", "    return pause(doubled)",
+                                        "    if n > 0 do\n    return pause(doubled)");
+    CHECK(counts.checked_bodies == 1);
+    CHECK(project.codes() == "P0008");
+    CHECK(defined_at(project, "main.jan", project.offset_of("main.jan", "doubled)"))
+              .starts_with("main.jan: doubled = twice"));
+    CHECK(defined_at(project, "main.jan", project.offset_of("main.jan", "visit()\n")) ==
+          "main.jan: visit() do");
+}

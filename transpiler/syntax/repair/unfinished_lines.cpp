@@ -32,7 +32,8 @@ bool is_list_opener(T kind)
 bool begins_head(T kind)
 {
     return is_among(kind, {T::keyword_if, T::keyword_while, T::keyword_for, T::keyword_match,
-                           T::keyword_using, T::keyword_func});
+                           T::keyword_using, T::keyword_func, T::keyword_impl, T::word_actor,
+                           T::word_grain, T::word_supervisor});
 }
 
 bool is_any_closer(T kind)
@@ -138,6 +139,13 @@ private:
         }
     }
 
+    /// Returns whether the token closes a bracket that a completed line would have opened later on.
+    [[nodiscard]] bool has_lost_its_opener(std::uint32_t token) const
+    {
+        return !result_.lines.empty() && is_among(kind(token), {T::paren_close, T::square_close}) &&
+               in_.partner(token) == no_token;
+    }
+
     void line();
     void track(std::uint32_t token);
     void pop_through(T closer);
@@ -171,7 +179,9 @@ void LineCompleter::line()
         open_.clear();
     }
     for (std::uint32_t token = first_; token < last_; ++token) {
-        copy(token);
+        if (!has_lost_its_opener(token)) {
+            copy(token);
+        }
         track(token);
         if (token + 1 < last_ && lacks_member(token)) {
             add({T::identifier});
@@ -220,9 +230,11 @@ void LineCompleter::track(std::uint32_t token)
     } else if (one == T::word_then) {
         shares_end = true; // `then` is an ordinary name here.
     }
+    bool const is_head =
+        begins_head(one) && (is_keyword(one) || grammar::declaration_at(in_, token));
     if (is_any_closer(one)) {
         pop_through(one);
-    } else if (is_list_opener(one) || begins_head(one) || (opens && !shares_end)) {
+    } else if (is_list_opener(one) || is_head || (opens && !shares_end)) {
         open_.push_back(token);
     }
 }
