@@ -21,6 +21,8 @@ TEST_CASE("workspace: editing a body parses one file and checks only that body")
              BodyEdit{"shapes.jan", "self.x * self.y", "self.y * self.x"},      // in an impl
              BodyEdit{"tools.jan", "$\"{value}\"", "$\"[{value}]\""},           // generic
              BodyEdit{"bank.jan", "record(amount)\n", "record(amount + 1)\n"},  // an arm
+             BodyEdit{"bank.jan", "println(shown(", "if count >\n            println(shown("},
+             BodyEdit{"bank.jan", "if count >\n            println(", "println("},
              BodyEdit{"bank.jan", "reply.send(count)", "reply.send(count."},
              BodyEdit{"bank.jan", "record(rate())", "record(rate() - 1)"}, // a hook
              BodyEdit{"bank.jan", "count > 100", "count > 1000"},          // of an actor

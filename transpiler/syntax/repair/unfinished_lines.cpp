@@ -152,6 +152,7 @@ private:
     [[nodiscard]] bool lacks_member(std::uint32_t dot) const;
     [[nodiscard]] bool is_unpaired(std::uint32_t opener) const;
     [[nodiscard]] bool lacks_arrow() const;
+    [[nodiscard]] bool head_takes_next_line() const;
     [[nodiscard]] bool is_unfinished() const;
     [[nodiscard]] bool ends_here(std::uint32_t opener, bool is_line_unfinished) const;
     [[nodiscard]] T closer_of_indented_lines(std::uint32_t head) const;
@@ -197,7 +198,8 @@ void LineCompleter::line()
                                      !open_.empty() && kind(open_.back()) == T::paren_open;
         bool const is_keyword_member =
             last_ - first_ > 1 && is_word(kind(last_ - 1)) && is_dot_token(kind(last_ - 2));
-        if (expects_element || (needs_operand(kind(last_ - 1)) && !is_keyword_member)) {
+        if (expects_element || head_takes_next_line() ||
+            (needs_operand(kind(last_ - 1)) && !is_keyword_member)) {
             add({T::identifier});
         }
         close(true);
@@ -291,12 +293,29 @@ bool LineCompleter::lacks_arrow() const
            !is_among(kind(first_), {T::at, T::word_after, T::word_case});
 }
 
+/// Returns whether a head such as `if n >` takes the next statement for its missing operand.
+bool LineCompleter::head_takes_next_line() const
+{
+    T const last = kind(last_ - 1);
+    auto const error = error_tokens_.upper_bound(last_);
+    if (open_.empty() || !begins_head(kind(open_.back())) || error == error_tokens_.end() ||
+        (!needs_operand(last) && last != T::greater) || indent(last_ + 1) > indent(first_)) {
+        return false;
+    }
+    std::uint32_t next_break = last_ + 1;
+    while (next_break < *error && kind(next_break) != T::newline) {
+        ++next_break;
+    }
+    return next_break == *error;
+}
+
 bool LineCompleter::is_unfinished() const
 {
     T const last = kind(last_ - 1);
     auto const error = error_tokens_.lower_bound(lacks_arrow() ? first_ : last_);
     std::uint32_t const last_blamed = needs_operand(last) ? last_ + 1 : last_;
-    if (is_dot_token(last) || (error != error_tokens_.end() && *error <= last_blamed)) {
+    if (is_dot_token(last) || (error != error_tokens_.end() && *error <= last_blamed) ||
+        head_takes_next_line()) {
         return true;
     }
     for (auto opener = open_.rbegin(); opener != open_.rend() && *opener >= first_; ++opener) {
