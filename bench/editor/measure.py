@@ -20,7 +20,7 @@ from pathlib import Path
 
 import projects
 
-FULL_CHECK_ROUNDS = 10
+EDITS_PER_FULL_CHECK = 500
 
 
 class Server:
@@ -164,7 +164,7 @@ def measure(title, root, project, serve, check, edits):
     # The full checks are spread over the run, so that they see the same machine as the keystrokes.
     snippet_count = 0
     while len(typist.keystrokes) < edits:
-        if len(full) * edits <= len(typist.keystrokes) * FULL_CHECK_ROUNDS:
+        if len(full) * EDITS_PER_FULL_CHECK <= len(typist.keystrokes):
             timed(full, subprocess.run, check, cwd=root, check=True, stdout=subprocess.DEVNULL)
         typist.type_snippet(project.snippets[snippet_count % len(project.snippets)])
         snippet_count += 1

@@ -84,7 +84,7 @@ JANUS_SNIPPETS = [
     Snippet("return sum - percent", ["sum += self.lines.len() as i64 * self.id"]),
     Snippet("if total > limit", ["let rest# = clamp_to(limit - order.total(), 0, limit)"]),
     Snippet("let items = order", ['log.info($"order {order.id} is {size}")']),
-    Snippet("return counts", ["for order in orders do", "    counts.set("all", #)", "end"]),
+    Snippet("return counts", ["for order in orders do", '    counts.set("all", #)', "end"]),
     Snippet("reply.send(enough)", ["if order.discount > # do", "    moved += order.id", "end"]),
     Snippet("if not taken", ['let left# = stock.ask(.Count { item: order.customer }) ?? 0']),
     Snippet("return order", ['order.add("nut", order.lines.map(|line| line.count).sum())']),
