@@ -144,7 +144,7 @@ Case SignatureResolver::make_case(Variants const& owner, ast::Variant const& syn
                                         .at(earlier.span, "first declared here"));
             }
         }
-        made.fields.push_back({name, field.span, type});
+        made.fields.push_back({name, field.name ? field.name.span : field.span, type});
         made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
         if (owner.kind == VariantsKind::message && type->kind == TypeKind::structure &&
             type->structure == environment_.builtins.reply) {

@@ -154,6 +154,9 @@ std::vector<Expr*> Spawning::constructor_arguments(std::vector<Local*> const& pa
             while (at < parameters.size() && parameters[at]->name != argument.name.text) {
                 ++at;
             }
+            if (at < parameters.size()) {
+                record_name(environment_, argument.name.span, parameters[at]);
+            }
         } else {
             ++next;
         }
