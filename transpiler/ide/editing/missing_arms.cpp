@@ -2,11 +2,9 @@
 
 #include "ide/targets.hpp"
 #include "ide/tokens.hpp"
-#include "semantics/exhaustiveness/exhaustiveness.hpp"
-#include "semantics/program/walk.hpp"
+#include "semantics/exhaustiveness/missing_patterns.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 namespace janus::ide {
 
@@ -15,29 +13,12 @@ using namespace semantics;
 namespace {
 
 constexpr std::string_view indentation_step = "    ";
+constexpr std::string_view arm_body = " => todo()";
 
 std::string indentation_at(source::SourceFile const& file, std::uint32_t offset)
 {
     std::string_view const line = file.line_text(file.position(offset).line);
     return std::string(line.substr(0, line.find_first_not_of(" \t")));
-}
-
-/// Returns the pattern that matches a whole case and binds its fields.
-std::string whole_case_pattern(Case const& case_, std::string_view qualifier)
-{
-    std::vector<std::string> names;
-    for (Field const& field : case_.fields) {
-        bool const is_reply = std::ssize(names) == case_.reply_field;
-        names.push_back(!case_.tuple               ? std::string(field.name)
-                        : is_reply                 ? "reply"
-                        : case_.fields.size() == 1 ? "value"
-                                                   : fmt::format("value{}", names.size() + 1));
-    }
-    std::string const name =
-        fmt::format("{}{}{}", qualifier, qualifier.empty() ? "" : ".", case_.name);
-    return names.empty() ? name
-           : case_.tuple ? fmt::format("{}({})", name, fmt::join(names, ", "))
-                         : fmt::format("{} {{ {} }}", name, fmt::join(names, ", "));
 }
 
 /// Returns a fix that puts an arm for each pattern on its own line after the token `last`.
@@ -51,7 +32,7 @@ Fix insert_arms(source::SourceFile const& file, Tokens const& tokens, std::uint3
         file.text().substr(line_end).starts_with('\r') ? "\r\n" : "\n";
     Edit edit{{file.id(), line_end, line_end}, {}};
     for (std::string const& pattern : patterns) {
-        edit.text += fmt::format("{}{}{} => todo()", line_break, prefix, pattern);
+        edit.text += fmt::format("{}{}{}{}", line_break, prefix, pattern, arm_body);
     }
     if (tokens.kind(last + 1) != TokenKind::newline) {
         // The block ends on the same line, so its closer moves to a line of its own.
@@ -79,8 +60,9 @@ std::vector<std::string> unhandled_messages(Actor const& actor, FileIndex const&
     for (TypeRef const protocol : actor.protocols) {
         for (Case const& case_ : protocol->variants->cases) {
             if (!is_handled(case_)) {
-                patterns.push_back(
-                    whole_case_pattern(case_, is_ambiguous(case_) ? protocol->variants->name : ""));
+                std::string const qualifier = fmt::format("{}.", protocol->variants->name);
+                patterns.push_back((is_ambiguous(case_) ? qualifier : "") +
+                                   whole_case_pattern(case_));
             }
         }
     }
@@ -144,56 +126,6 @@ std::optional<Fix> add_handlers_in(Cursor const& at, ast::List<ast::Item> items)
     return std::nullopt;
 }
 
-struct MatchFinder final : Visitor {
-    MatchFinder(driver::Workspace& workspace, Span span) : program(workspace), wanted(span) {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::match && program.locate(slot->span) == wanted) {
-            found = &as<Match>(*slot);
-        }
-        Visitor::visit(slot);
-    }
-
-    driver::Workspace& program;
-    Span wanted;
-    Match const* found = nullptr;
-};
-
-std::vector<std::string> unmatched_values(Match const& match)
-{
-    TypeRef const type = match.value->type;
-    std::vector<ArmPattern> rows;
-    for (MatchArm const& arm : match.arms) {
-        rows.push_back({arm.pattern, arm.guard != nullptr});
-    }
-    std::vector<std::string> patterns;
-    if (!type->variants || is_flags(type)) {
-        patterns = check_coverage(type, rows).missing;
-        std::ranges::replace(patterns, std::string("…"), std::string("_"));
-        if (auto const rest = std::ranges::find(patterns, "_"); rest != patterns.end()) {
-            patterns.erase(rest + 1, patterns.end());
-        }
-        return patterns;
-    }
-    // `Coverage::missing` is cut off after a few values, so each case is tried as a last arm.
-    for (Case const& case_ : type->variants->cases) {
-        std::vector<Pattern*> ignored(case_.fields.size(), nullptr);
-        CasePattern whole;
-        whole.kind = PatternKind::case_;
-        whole.type = type;
-        whole.case_ = &case_;
-        whole.elements = ignored;
-        rows.push_back({&whole, false});
-        if (std::ranges::count(check_coverage(type, rows).unreachable, rows.size() - 1) == 0) {
-            patterns.push_back(whole_case_pattern(case_, ""));
-        }
-        rows.pop_back();
-    }
-    return patterns;
-}
-
 } // namespace
 
 std::optional<Fix> add_missing_handlers(Cursor const& at)
@@ -201,15 +133,18 @@ std::optional<Fix> add_missing_handlers(Cursor const& at)
     return add_handlers_in(at, at.program.syntax(at.file).items);
 }
 
-std::optional<Fix> add_missing_arms(driver::Workspace& program, Span match)
+Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
 {
-    MatchFinder finder{program, match};
-    for_each_root(program.environment()->program, finder);
-    std::vector<std::string> const patterns =
-        finder.found ? unmatched_values(*finder.found) : std::vector<std::string>{};
-    if (patterns.empty()) {
-        return std::nullopt;
+    // The checker knows the patterns but not the layout of the text, so its lines are laid out
+    // here.
+    std::string_view rest = problem.edits.front().text;
+    std::vector<std::string> patterns;
+    for (std::size_t end = rest.find(arm_body); end != rest.npos; end = rest.find(arm_body)) {
+        std::size_t const begin = rest.rfind('\n', end) + 1;
+        patterns.emplace_back(rest.substr(begin, end - begin));
+        rest.remove_prefix(end + arm_body.size());
     }
+    Span const match = problem.span;
     source::SourceFile const& file = program.sources()[match.file];
     Tokens const tokens{file};
     std::uint32_t last = tokens.first_from(match.end) - 2; // the token before `end` or `}`

@@ -10,7 +10,8 @@ namespace janus::ide {
 /// cursor.
 [[nodiscard]] std::optional<Fix> add_missing_handlers(Cursor const& at);
 
-/// Returns the fix for the `match` with exactly this span, if some value matches none of its arms.
-[[nodiscard]] std::optional<Fix> add_missing_arms(driver::Workspace& program, Span match);
+/// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
+[[nodiscard]] Fix add_missing_arms(driver::Workspace& program,
+                                   diagnostics::Diagnostic const& problem);
 
 } // namespace janus::ide

@@ -40,6 +40,12 @@ std::vector<Fix> handle_ignored_error(driver::Workspace& program, Span value)
         tokens.kind(tokens.first_from(value.end) - 1) != TokenKind::paren_close) {
         return {};
     }
+    // The warning also exists for a result inside an option, and for one that a callee drops.
+    auto const& expressions = program.index(value.file).expressions;
+    auto const typed = std::ranges::find(expressions, value, &TypedExpression::span);
+    if (typed == expressions.end() || !typed->type || typed->type->kind != TypeKind::result) {
+        return {};
+    }
     std::vector<Fix> fixes;
     Region const around = program.index(value.file).names_at(value.begin).region;
     if (!around.function ||
@@ -52,11 +58,19 @@ std::vector<Fix> handle_ignored_error(driver::Workspace& program, Span value)
     return fixes;
 }
 
-std::optional<Fix> follow_hint(Diagnostic const& problem)
+std::optional<Fix> follow_hint(driver::Workspace& program, Diagnostic const& problem)
 {
     Fix fix{problem.help, problem.edits};
     if (fix.edits.empty() && !problem.replacement.empty()) {
-        fix.edits.push_back({problem.span, problem.replacement});
+        // A word that replaces a mark, as `do` replaces `:`, must not join the word before it.
+        std::string_view const text = program.sources()[problem.span.file].text();
+        auto const is_letter = [](char c) {
+            return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+        };
+        bool const needs_space = problem.span.begin > 0 &&
+                                 is_letter(text[problem.span.begin - 1]) &&
+                                 is_letter(problem.replacement.front());
+        fix.edits.push_back({problem.span, (needs_space ? " " : "") + problem.replacement});
     }
     if (fix.edits.empty() || fix.title.empty()) {
         return std::nullopt;
@@ -69,15 +83,14 @@ std::optional<Fix> follow_hint(Diagnostic const& problem)
 
 std::vector<Fix> quick_fixes(driver::Workspace& program, Diagnostic const& problem)
 {
-    std::optional<Fix> fix = follow_hint(problem);
+    if ((problem.code == Code::S5001 || problem.code == Code::W0007) && !problem.edits.empty()) {
+        return {add_missing_arms(program, problem)};
+    }
+    std::optional<Fix> fix = follow_hint(program, problem);
     if (!fix && program.environment()) {
         switch (problem.code) {
         case Code::S0004:
             fix = declare_with_var(program, problem);
-            break;
-        case Code::S5001:
-        case Code::W0007:
-            fix = add_missing_arms(program, problem.span);
             break;
         case Code::W0006:
             fix = add_missing_handlers({program, problem.span.file, problem.span.begin});

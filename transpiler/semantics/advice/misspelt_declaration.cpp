@@ -33,8 +33,9 @@ std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, Modul
         return Diagnostic{Code::P0018, first->span, fmt::format("`{}` is not Janus", word)}.suggest(
             fmt::format("write `{}`", foreign), foreign);
     }
-    return Diagnostic{Code::P0010, statement.span, "this statement is outside any function"}
-        .suggest(fmt::format("did you mean `{}`?", near), near);
+    Diagnostic problem{Code::P0010, statement.span, "this statement is outside any function"};
+    problem.edits = {{first->span, near}};
+    return problem.suggest(fmt::format("did you mean `{}`?", near), near);
 }
 
 } // namespace janus::semantics

@@ -1,7 +1,7 @@
 #include "semantics/check/control/branches.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/exhaustiveness/exhaustiveness.hpp"
+#include "semantics/exhaustiveness/missing_patterns.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -162,6 +162,24 @@ bool has_closed_set(TypeRef type)
     }
 }
 
+/// Adds the edit that appends the missing arms, each on a line of its own.
+static Diagnostic with_missing_arms(Diagnostic problem, Match const& match,
+                                    std::vector<ArmPattern> const& rows)
+{
+    std::string arms;
+    for (std::string const& pattern : missing_patterns(match.value->type, rows)) {
+        arms += fmt::format("\n{} => todo()", pattern);
+    }
+    if (match.arms.empty()) {
+        Span const block{match.span.file, match.value->span.end, match.span.end};
+        problem.edits = {{block, fmt::format(" do{}\nend", arms)}};
+    } else {
+        std::uint32_t const end = match.arms.back().span.end;
+        problem.edits = {{{match.span.file, end, end}, arms}};
+    }
+    return problem;
+}
+
 void Branches::check_exhaustive(Match& match, Want want)
 {
     if (match.value->type->kind == TypeKind::error || match.exhaustive) {
@@ -191,17 +209,21 @@ void Branches::check_exhaustive(Match& match, Want want)
     bool const guarded = !match.arms.empty() && match.arms.back().guard &&
                          match.arms.back().pattern->kind == PatternKind::wildcard;
     if (guarded || (want == Want::nothing && !has_closed_set(match.value->type))) {
-        report(Diagnostic{Code::W0007, match.span,
-                          guarded ? "the last arm has a guard, so a value may match no arm"
-                                  : "this `match` ignores values that match no arm"}
-                   .suggest("add `_ => …`"));
+        report(with_missing_arms(
+            Diagnostic{Code::W0007, match.span,
+                       guarded ? "the last arm has a guard, so a value may match no arm"
+                               : "this `match` ignores values that match no arm"}
+                .suggest("add `_ => …`"),
+            match, rows));
         return;
     }
-    report(Diagnostic{Code::S5001, match.span,
-                      fmt::format("non-exhaustive match: missing {}{}",
-                                  match.value->type->kind == TypeKind::variants ? "variant " : "",
-                                  missing)}
-               .suggest("add an arm for it, or `_ => …`"));
+    report(with_missing_arms(
+        Diagnostic{Code::S5001, match.span,
+                   fmt::format("non-exhaustive match: missing {}{}",
+                               match.value->type->kind == TypeKind::variants ? "variant " : "",
+                               missing)}
+            .suggest("add an arm for it, or `_ => …`"),
+        match, rows));
 }
 
 } // namespace janus::semantics

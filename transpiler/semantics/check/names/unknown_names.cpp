@@ -128,7 +128,9 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     } else if (role == Role::target) {
         problem.suggest(fmt::format("declare it: `let {} = …`{}", name.text,
                                     body_.actor ? ", or as a `var` of the actor" : ""));
-        problem.edits = {{name.span, fmt::format("let {}", name.text)}};
+        if (!body_.actor) {
+            problem.edits = {{name.span, fmt::format("let {}", name.text)}};
+        }
     }
     return fail(std::move(problem));
 }
