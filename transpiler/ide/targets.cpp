@@ -155,7 +155,11 @@ Kind kind_of(Target const& target, TypeRef owner)
 
 std::optional<Location> declaration_of(driver::Workspace& program, Target const& target)
 {
-    if (std::optional<Span> const span = program.definition(target)) {
+    if (std::optional<Span> span = program.definition(target)) {
+        // The field of a query's row has only the start of the grain's field that declares it.
+        if (auto const* const field = target_as<Field>(target); field && span->empty()) {
+            span->end += static_cast<std::uint32_t>(field->name.size());
+        }
         return Location{&program.sources()[span->file], *span, false};
     }
     std::optional<Span> const span = declared_at(*program.environment(), target);

@@ -187,9 +187,24 @@ private:
                tokens_.kind(tokens_.first_on_line(opener_)) == TokenKind::keyword_impl;
     }
 
+    /// Finds the actor among the tokens, because the checker sees nothing of an unfinished pattern.
+    Actor const* enclosing_actor() const
+    {
+        for (std::uint32_t at = word_; at-- > 0;) {
+            if (tokens_.kind(at) == TokenKind::word_actor ||
+                tokens_.kind(at) == TokenKind::word_grain) {
+                Reference const* const name = at_.index().reference_at(tokens_.span(at + 1).begin);
+                if (name && name->is_definition && target_as<Actor>(name->target)) {
+                    return target_as<Actor>(name->target);
+                }
+            }
+        }
+        return nullptr;
+    }
+
     void add_protocol_cases(Candidates& found) const
     {
-        if (Actor const* const actor = at_.index().names_at(at_.offset).region.actor) {
+        if (Actor const* const actor = enclosing_actor()) {
             for (TypeRef const protocol : actor->protocols) {
                 add_cases(protocol, found);
             }

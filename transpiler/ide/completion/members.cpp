@@ -11,18 +11,32 @@ using namespace semantics;
 
 namespace {
 
+std::string_view memory_tag_after(std::string_view word)
+{
+    return word == "Session"    ? "Replicated"
+           : word == "Volatile" ? "Ephemeral"
+           : word == "Local"    ? "Exclusive"
+                                : "";
+}
+
 class MemberList {
 public:
     MemberList(Cursor const& at, Tokens const& tokens, std::uint32_t dot)
-        : environment_(*at.program.environment()), tokens_(tokens), dot_(dot),
+        : at_(at), environment_(*at.program.environment()), tokens_(tokens), dot_(dot),
           site_(at.index().member_at(tokens.span(dot).end)),
           visible_(at.index().names_at(tokens.span(dot).begin))
     {}
 
     Candidates collect() &&
     {
-        if (!add_annotation_words() && !add_for_qualifier() && site_) {
+        if (add_annotation_words() || add_for_qualifier()) {
+            return std::move(found_);
+        }
+        if (site_) {
             add_for_site(*site_);
+        }
+        if (found_.empty()) {
+            add_for_unchecked_code();
         }
         return std::move(found_);
     }
@@ -40,10 +54,62 @@ private:
             add_module_members(*site.module);
         } else if (site.type && site.kind == MemberSite::Kind::value) {
             add_value_members(site.type);
+            add_channel_result(site.type);
         } else if (site.type) {
             add_cases(site.type, found_);
             if (follows_name()) {
                 add_static_members(site.type);
+            }
+        }
+    }
+
+    /// `channel.recv()` yields the plain value, unless a method of its result follows.
+    void add_channel_result(TypeRef value)
+    {
+        Builtins const& known = environment_.builtins;
+        CallSite const* const call = at_.index().call_at(tokens_.span(dot_ - 1).begin);
+        Function const* const callee = call ? call->callee : nullptr;
+        if (callee && call->span.end == tokens_.span(dot_).begin && callee->owner &&
+            callee->owner->structure == known.channel && callee->result->kind == TypeKind::result) {
+            add_value_members(
+                environment_.result(value, environment_.types.variants(known.channel_error)));
+        }
+    }
+
+    /// Handles a dot that the checker has not reached because of an error around it. The type is
+    /// still known after the name of a variable or a type, and in a named argument.
+    void add_for_unchecked_code()
+    {
+        if (tokens_.text(dot_ - 1) == "self" && visible_.region.actor) {
+            add_own_members(*visible_.region.actor);
+        } else if (follows_name() && !tokens_.is_dot(dot_ - 2)) {
+            for (Candidate const& before : meanings_of(at_, tokens_, dot_ - 1)) {
+                if (Local const* const local = before.as<Local>(); local && local->type) {
+                    return add_value_members(local->type);
+                }
+                if (Variants const* const type = before.as<Variants>()) {
+                    return add_declared_cases(*type);
+                }
+            }
+        } else if (tokens_.kind(dot_ - 1) == TokenKind::colon) {
+            for (Candidate const& callee : meanings_of(at_, tokens_, tokens_.enclosing(dot_) - 1)) {
+                add_cases_of_parameter(callee.as<Function>(), tokens_.text(dot_ - 2));
+            }
+        }
+    }
+
+    void add_declared_cases(Variants const& type)
+    {
+        for (Case const& case_ : type.cases) {
+            found_.push_back(candidate_for(&case_));
+        }
+    }
+
+    void add_cases_of_parameter(Function const* function, std::string_view name)
+    {
+        for (std::size_t at = 0; function && at < function->parameters.size(); ++at) {
+            if (Local const& parameter = *function->parameters[at]; parameter.name == name) {
+                add_cases(parameter.type, found_);
             }
         }
     }
@@ -93,6 +159,8 @@ private:
             add_library(word);
         } else if (word == "Error") {
             add_open_errors();
+        } else if (std::string_view const tag = memory_tag_after(word); !tag.empty()) {
+            add_words(tag, Kind::type, found_);
         } else {
             add_library(library_of(word));
         }
@@ -244,9 +312,12 @@ private:
     void add_undeclared_methods(TypeRef type)
     {
         Builtins const& known = environment_.builtins;
+        // `Account(key)` has the type `ActorRef`, but becomes a `GrainRef` where one is needed.
+        bool const may_post = type->structure == known.actor_ref && visible_.region.actor &&
+                              visible_.region.actor->grain;
         for (auto const& [applies, after] : {
                  std::pair{type->structure == known.actor_ref, After::actor_ref},
-                 {type->structure == known.grain_ref, After::grain_ref},
+                 {type->structure == known.grain_ref || may_post, After::grain_ref},
                  {type->structure == known.reply, After::reply},
                  {type->structure == known.nursery, After::nursery},
                  {type->kind == TypeKind::supervisor_ref, After::supervisor_ref},
@@ -297,6 +368,7 @@ private:
         }
     }
 
+    Cursor const& at_;
     Environment& environment_;
     Tokens const& tokens_;
     std::uint32_t dot_;
