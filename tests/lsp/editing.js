@@ -1,0 +1,229 @@
+// Quick fixes, renaming and formatting. Each test applies the edits and looks at the result.
+const fs = require("node:fs");
+const { assert, editorTest, protocol } = require("./editor.js");
+const bank = require("./bank.js");
+
+const main = "src/main.jan";
+const account = "src/account.jan";
+
+const actionsAt = (editor, file, range) =>
+    editor.request("codeAction", file, undefined, { range, context: { diagnostics: [] } });
+
+// Applies the first fix of the first diagnostic, and returns the new text, which must be correct.
+async function fixed(editor, text) {
+    editor.open("fix.jan", text);
+    const [problem] = await editor.diagnostics("fix.jan");
+    assert.ok(problem, `no diagnostic for ${text}`);
+    const [action] = await actionsAt(editor, "fix.jan", problem.range);
+    assert.ok(action, `no fix for ${problem.message}`);
+    editor.apply(action.edit);
+    assert.deepEqual(await editor.diagnostics("fix.jan"), [], editor.text("fix.jan"));
+    return editor.text("fix.jan");
+}
+
+const inMain = (body) => `func main() -> !void do\n    ${body}\nend\n`;
+
+editorTest("hints become quick fixes", {}, async (editor) => {
+    const point = "struct P { size: i64 }\n";
+    const counter = (body) =>
+        `message M { Add }\nactor A implements M do\n    receive do\n        | Add => println(1)\n    end\nend\n${inMain(body)}`;
+    for (const [source, wrong, right] of [
+        [inMain("let total = 1\n    println(@)"), "totl", "total"],
+        [point + inMain("println(P { size: 1 }.@)"), "sise", "size"],
+        [inMain("@ n = 1\n    n += 1\n    println(n)"), "let", "var"],
+        [inMain("@n = 1\n    println(n)"), "", "let "],
+        [inMain('fs.read("a")@\n    println(1)'), "", "?"],
+        [`${point}impl P { func f(self) -> i64 do @size end }\n`, "", "self."],
+        [`func f(n: &mut i64) do n += 1 end\n${inMain("var n = 1\n    f(@n)")}`, "", "&mut "],
+        [`async func f() -> i64 do 1 end\n${inMain("println(@f())")}`, "", "await "],
+        [counter("(spawn A).@(.Add)"), "cast", "send"],
+        [counter("(spawn A).send(.@)"), "Addd", "Add"],
+        ["grain G do\n    @ var n: i64\nend\n", "@transeint", "@transient"],
+        ["@ Line { x: i64 }\n", "strct", "struct"],
+        ["import std.@\n", "mth", "math"],
+    ]) {
+        assert.equal(await fixed(editor, source.replace("@", wrong)), source.replace("@", right));
+    }
+});
+
+editorTest("missing arms are added to a receive", {}, async (editor) => {
+    const actor = (arms) => `message M { A, B { x: i64, y: i64 }, C(i64, Reply[i64]) }
+actor Worker implements M do
+    receive do
+        | A => println(1)  // first
+${arms}    end
+end
+`;
+    const added = "        | B { x, y } => todo()\n        | C(value1, reply) => todo()\n";
+    assert.equal(await fixed(editor, actor("")), actor(added));
+
+    // The action is also offered without a warning, and keeps the last arm last.
+    const rest = "        | _ => println(2)\n";
+    editor.open("fix.jan", actor(rest));
+    const start = editor.position("fix.jan", "‸receive");
+    editor.apply((await actionsAt(editor, "fix.jan", { start, end: start }))[0].edit);
+    assert.equal(editor.text("fix.jan"), actor(added + rest));
+    assert.deepEqual(await actionsAt(editor, "fix.jan", { start, end: start }), []);
+
+    editor.open("fix.jan", actor("").replace(/ *\| A.*\n/, ""));
+    editor.apply((await actionsAt(editor, "fix.jan", { start, end: start }))[0].edit);
+    assert.equal(editor.text("fix.jan"), actor(added).replace(/println.*/, "todo()"));
+});
+
+editorTest("missing arms are added to a match", {}, async (editor) => {
+    const days = (arms) => `enum Day { Mo, Tu, We, Th, Fr, Sa, Su }
+func f(day: Day) -> i64 do
+    match day do
+        Mo => 1
+${arms}    end
+end
+`;
+    const added = ["Tu", "We", "Th", "Fr", "Sa", "Su"].map((day) => `        ${day} => todo()\n`);
+    assert.equal(await fixed(editor, days("")), days(added.join("")));
+    const empty = days("").replace("        Mo => 1\n", "").replace(" -> i64", "");
+    assert.match(await fixed(editor, empty), /day do\n {8}Mo => todo[^]*Su => todo\(\)\n {4}end/);
+    assert.match(
+        await fixed(editor, inMain("match args().first() { Some(a) => println(a) }")),
+        /None => todo/,
+    );
+    assert.match(
+        await fixed(editor, days("").replaceAll("\n", "\r\n")),
+        /1\r\n +Tu => todo\(\)\r\n/,
+    );
+});
+
+// Renames, checks that the program is still correct, and returns the lines that have changed.
+async function renamed(editor, file, place, newName) {
+    const before = [main, account].flatMap((name) => editor.text(name).split("\n"));
+    const files = editor.apply(await editor.request("rename", file, place, { newName }));
+    for (const name of files) {
+        // The diagnostics of one more version include the edits of all files.
+        editor.change(name, editor.text(name));
+        assert.deepEqual(await editor.diagnostics(name), []);
+    }
+    const lines = files.flatMap((name) => editor.text(name).split("\n"));
+    return lines.filter((line) => !before.includes(line)).map((line) => line.trim());
+}
+
+editorTest("a rename reaches every use, and expands shorthands", bank, async (editor) => {
+    assert.equal((await renamed(editor, main, "‸balance_of", "funds")).length, 3);
+    assert.equal((await renamed(editor, main, "‸timeout: 50", "limit")).length, 3);
+    assert.equal((await renamed(editor, main, "p.‸area", "size")).length, 3);
+    assert.equal((await renamed(editor, main, "struct ‸Point", "Dot")).length, 5);
+    assert.deepEqual(await renamed(editor, account, "+= ‸amount", "sum"), [
+        "| Deposit { amount: sum, note } => do",
+        "balance += sum",
+        "entries.push(Entry { amount: sum, note: note })",
+    ]);
+    assert.deepEqual(await renamed(editor, main, "5, ‸note", "text"), [
+        'ann.send(.Deposit { amount: 5, text: "gift" })',
+        'Deposit { amount: i64, @was("note") text: String },',
+        "| Deposit { amount: sum, text: note } => do",
+        '| Close => Account("bank").post(.Deposit { amount: balance, text: owner })',
+    ]);
+});
+
+editorTest("renaming what is stored or sent loses no data", bank, async (editor) => {
+    fs.writeFileSync(editor.path("old.json"), editor.janusc("schema", "show", main).stdout);
+    const first = async (...rename) => (await renamed(editor, account, ...rename))[0];
+    assert.equal(await first("var ‸balance", "cash"), '@was("balance") var cash: i64');
+    assert.equal(await first("var ‸cash", "money"), '@was("balance") var money: i64');
+    assert.equal(await first("‸Close,", "Shut"), '@was("Close") Shut,');
+    assert.equal(
+        await first("{ ‸amount", "sum"),
+        'struct Entry { @was("amount") sum: i64, note: String }',
+    );
+    assert.equal(await first("message ‸AccountMsg", "Order"), '@was("account.AccountMsg")');
+    assert.deepEqual(await renamed(editor, main, "row.‸city", "town"), [
+        'for row in Account.by_town("Oslo")? do println(row.town) end',
+        '@was("city") @index var town: String',
+    ]);
+    for (const file of [main, account]) fs.writeFileSync(editor.path(file), editor.text(file));
+    const diff = editor.janusc("schema", "diff", "old.json", main);
+    // The comparison needs the runtime's tool, which a build of janusc alone lacks.
+    assert.ok(diff.status === 0 || diff.stderr.includes("janus-state"), diff.stdout + diff.stderr);
+
+    assert.equal(await first("var ‸money", "balance"), "var balance: i64");
+    assert.equal(await first("var ‸visits", "calls"), "@transient var calls: i64");
+    assert.deepEqual(
+        (await renamed(editor, main, "Point { ‸x", "left")).filter((line) => /@was/.test(line)),
+        [],
+    );
+});
+
+const team = {
+    [account]: "",
+    [main]: `grain Box do
+    var size: i64
+end
+actor Worker(size: i64) do
+    on_start do println(size) end
+end
+supervisor Team do
+    child Worker(size: 1)
+end
+func main() do
+    println(Team.start().child("Worker").is_alive())
+end
+`,
+};
+editorTest("a grain keeps its stored name, and a child its id", team, async (editor) => {
+    assert.deepEqual(await renamed(editor, main, "‸Box", "Case"), [
+        '@was("main.Box")',
+        "grain Case do",
+    ]);
+    assert.deepEqual(await renamed(editor, main, "‸Case", "Box"), [
+        '@was("main.Case")',
+        "grain Box do",
+    ]);
+    assert.match((await renamed(editor, main, "‸Worker", "Hand")).join(), /child\("Hand"\)/);
+    assert.equal((await renamed(editor, main, "Hand(‸size: 1", "count")).length, 3);
+});
+
+editorTest("a rename that would break the program is refused", bank, async (editor) => {
+    const refusal = (message) => ({ code: protocol.LSPErrorCodes.RequestFailed, message });
+    editor.open(
+        main,
+        bank[main] +
+            "extern func labs(n: i64) -> i64\nfunc f(a: i64) -> i64 do\n    let b = 1\n    a + b\nend\n",
+    );
+    for (const [place, newName, reason] of [
+        ["let ‸total", "while", /is a keyword/],
+        ["let ‸total", "2x", /not a valid name/],
+        ["let ‸total", "a b", /not a valid name/],
+        ["let ‸total", "", /not a valid name/],
+        ["Point { ‸x", "y", /would cause an error at main.jan:3/],
+        ["struct ‸Point", "Shape", /declared twice/],
+        ["let ‸b =", "a", /would refer to another declaration|declared twice/],
+        ["func ‸doubled", "balance_of", /would cause an error|would refer/],
+    ]) {
+        await assert.rejects(
+            editor.request("rename", main, place, { newName }),
+            refusal(reason),
+            newName,
+        );
+    }
+    for (const [place, reason] of [
+        [".‸map", /the language defines it/],
+        ["func ‸main", /the program starts there/],
+        ["import ‸account", /rename its file/],
+        ["‸labs", /name in C\+\+/],
+        ["‸return", /not on a name/],
+    ]) {
+        await assert.rejects(editor.request("prepareRename", main, place), refusal(reason), place);
+    }
+    editor.change(main, bank[main].replace("    let p =", "    ) ) doubled\n    let p ="));
+    await assert.rejects(
+        editor.request("rename", main, "func ‸doubled", { newName: "twice" }),
+        refusal(/an error hides what `doubled`/),
+    );
+});
+
+editorTest("formatting equals janusc fmt, and leaves broken code alone", bank, async (editor) => {
+    editor.open(main, bank[main].replaceAll("    ", "\t ").replace(" * ", "*"));
+    editor.apply({ changes: { [editor.uri(main)]: await editor.request("formatting", main) } });
+    assert.equal(editor.text(main), bank[main]);
+    assert.deepEqual(await editor.request("formatting", main), []);
+    editor.change(main, "func   main( do\n");
+    assert.deepEqual(await editor.request("formatting", main), []);
+});

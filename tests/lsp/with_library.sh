@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# with_library.sh JANUSC PACKAGES SCRIPT: runs a test script with Microsoft's library for the
+# Language Server Protocol, which npm installs into the folder PACKAGES on first use.
+set -euo pipefail
+export JANUSC=$1 NODE_PATH=$2/node_modules
+library=vscode-languageserver-protocol
+
+mkdir -p "$2"
+(
+    flock 9
+    [[ -d $NODE_PATH/$library ]] || npm install --silent --ignore-scripts --prefix "$2" \
+        $library@3.17.5 vscode-languageserver-textdocument@1.0.12
+) 9>"$2/lock" || { echo "skipped: needs nodejs, and npm to install $library" && exit 77; }
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" && JANUS_CACHE_DIR=$work/cache node "$3"
