@@ -72,6 +72,15 @@ TEST_CASE("workspace: a new signature has everything checked, but only its file 
     CHECK(project.report() == project.fresh_report());
 }
 
+TEST_CASE("workspace: the first literal of an undeclared struct gets the warning")
+{
+    EditedProject project;
+    project.replace("main.jan", "    visit()\n", "    println(Extra { n: 1 }.n)\n");
+    project.replace("main.jan", "return n * n", "return Extra { n: n }.n");
+    CHECK(project.codes() == "W0004");
+    CHECK(project.report() == project.fresh_report());
+}
+
 TEST_CASE("workspace: an import is found once its file exists")
 {
     EditedProject project;

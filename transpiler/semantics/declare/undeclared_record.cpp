@@ -42,6 +42,7 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
         may_mean_another(environment, scope, name.text)) {
         return nullptr;
     }
+    environment.needs_full_check = true; // Only the bodies that are checked later see the struct.
     Struct& made = environment.program.structs.emplace_back();
     made.name = name.text;
     made.span = name.span;
