@@ -143,7 +143,7 @@ private:
     [[nodiscard]] bool has_lost_its_opener(std::uint32_t token) const
     {
         return !result_.lines.empty() && is_among(kind(token), {T::paren_close, T::square_close}) &&
-               in_.partner(token) == no_token;
+               in_.partner(token) == no_token && !needs_operand(kind(token - 1));
     }
 
     void line();
