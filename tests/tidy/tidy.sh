@@ -142,7 +142,8 @@ syntax: source diagnostics
 semantics: source diagnostics syntax
 semantics/program: source diagnostics syntax
 semantics/exhaustiveness: source diagnostics syntax semantics/program
-semantics/environment: source diagnostics syntax semantics/program
+semantics/index: source diagnostics syntax semantics/program
+semantics/environment: source diagnostics syntax semantics/program semantics/index
 semantics/advice: source diagnostics syntax semantics/program semantics/environment
 semantics/declare: source diagnostics syntax semantics/program semantics/environment
 semantics/declare: semantics/advice
@@ -153,7 +154,10 @@ semantics/analyse: source diagnostics syntax semantics/program semantics/environ
 semantics/generics: source diagnostics syntax semantics/program semantics/environment
 lowering: source diagnostics syntax semantics
 emit: source lowering
-driver: platform source diagnostics syntax semantics lowering emit'
+driver: platform source diagnostics syntax semantics lowering emit
+driver/main: driver lsp
+ide: source diagnostics syntax semantics driver
+lsp: platform source diagnostics syntax semantics driver ide'
 
 runtime_layers='
 values:

@@ -167,7 +167,7 @@ std::optional<Diagnostic> find_bad_bucket(NodeList<Expr*> bounds)
 std::optional<Diagnostic> find_wrong_label_count(Call const& update)
 {
     Call const* const declaration = as_metric_declaration(initial_value_of(update.arguments[0]));
-    if (declaration == nullptr) {
+    if (!declaration) {
         return std::nullopt;
     }
     auto const labels = known_elements(declaration->arguments[2]);
@@ -200,6 +200,8 @@ public:
         }
         for_each_child(*slot, *this);
     }
+
+    std::vector<MetricName> declared;
 
 private:
     void check(Call const& call)
@@ -243,14 +245,7 @@ private:
         if (auto problem = find_bad_metric_name(name, family, is_counter, span)) {
             return report(std::move(problem));
         }
-        // The same call is visited again in each copy of its function.
-        Span const first = declared_.emplace(family, span).first->second;
-        if (first.file != span.file || first.begin != span.begin) {
-            report(Diagnostic{Code::S0008, span,
-                              fmt::format("the metric `{}` is declared twice", family)}
-                       .at(first, "it is also declared here")
-                       .suggest("declare it once, and make that constant `pub` to share it"));
-        }
+        declared.push_back({family, span});
     }
 
     void report(std::optional<Diagnostic> problem)
@@ -261,15 +256,30 @@ private:
     }
 
     diagnostics::Diagnostics& diagnostics_;
-    std::map<std::string_view, Span> declared_; // by name, without the `_total` of a counter
 };
 
 } // namespace
 
-void check_metric_calls(Program& program, diagnostics::Diagnostics& diagnostics)
+std::vector<MetricName> check_metric_calls(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
     MetricCallChecker checker(diagnostics);
-    for_each_root(program, checker);
+    for_each_root(owner, checker);
+    return std::move(checker.declared);
+}
+
+void check_metric_names(std::vector<MetricName> const& names, diagnostics::Diagnostics& diagnostics)
+{
+    std::map<std::string_view, Span> declared;
+    for (auto const& [family, span] : names) {
+        // The same call appears again in each copy of its function.
+        if (Span const first = declared.emplace(family, span).first->second; first != span) {
+            diagnostics.add(
+                Diagnostic{Code::S0008, span,
+                           fmt::format("the metric `{}` is declared twice", family)}
+                    .at(first, "it is also declared here")
+                    .suggest("declare it once, and make that constant `pub` to share it"));
+        }
+    }
 }
 
 } // namespace janus::semantics

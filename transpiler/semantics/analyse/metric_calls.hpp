@@ -4,12 +4,21 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "semantics/program/program.hpp"
+#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
-/// Reports P0010 for an invalid or reserved name, label or bucket, S0008 for a name that is
-/// declared twice, and S2001 for an update with the wrong number of label values.
-void check_metric_calls(Program& program, diagnostics::Diagnostics& diagnostics);
+struct MetricName {
+    std::string_view family; ///< The name without the `_total` of a counter.
+    Span span;
+};
+
+/// Reports P0010 for an invalid or reserved name, label or bucket, and S2001 for an update with the
+/// wrong number of label values. Returns the valid names that `owner` declares.
+std::vector<MetricName> check_metric_calls(Owner owner, diagnostics::Diagnostics& diagnostics);
+
+/// Reports S0008 for each name that is declared twice. `names` are those of the whole program.
+void check_metric_names(std::vector<MetricName> const& names,
+                        diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -4,6 +4,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
+#include "semantics/environment/recording.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
@@ -220,58 +221,30 @@ bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScop
     return true;
 }
 
-Symbol TypeReader::find_path(ast::Path path, bool use)
-{
-    if (!context_.scope->find(path[0].text)) {
-        return find_in_library(path);
-    }
-    ModuleScope* scope = context_.scope;
-    for (std::size_t at = 0; at + 1 < path.size(); ++at) {
-        Symbol const part = scope->find_before(path[at].text, path[at + 1].text);
-        if (part.kind != SymbolKind::module) {
-            return {};
-        }
-        scope = part.module;
-    }
-    Symbol const found =
-        path.size() == 1 ? scope->find(path[0].text) : scope->find_own(path.back().text);
-    if (use) {
-        report_hidden(environment_, *context_.scope, *scope, found, path.back());
-    }
-    return found;
-}
-
-/// Finds a type such as `json.JsonValue` or `std.json.JsonValue`, which needs no import.
-Symbol TypeReader::find_in_library(ast::Path path)
-{
-    std::string module;
-    for (ast::Name const& part : path.first(path.size() - 1)) {
-        module += (module.empty() ? "" : "/") + std::string(part.text);
-    }
-    if (module == "cluster") { // `cluster` is built in, and is not a library module.
-        return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
-    }
-    std::string_view const library = library_of(module);
-    return library.empty() ? Symbol{}
-                           : library_scope(environment_, library).find_own(path.back().text);
-}
-
 TypeRef TypeReader::find_named(std::string_view name, std::vector<TypeRef> const& arguments,
                                Span span)
 {
     if (name == "Self" && context_.self) {
         return context_.self;
     }
+    Span const written{span.file, span.begin,
+                       std::min(span.end, span.begin + static_cast<std::uint32_t>(name.size()))};
     for (TypeParameter const& parameter : context_.generics) {
         if (parameter.name == name) {
+            record_name(environment_, written, parameter.type);
             return parameter.type;
         }
     }
     Symbol const symbol = context_.scope->find(name);
     if (symbol.is_type()) {
+        record_symbol(environment_, written, symbol);
         return apply(symbol, arguments, span);
     }
-    return builtin(name, arguments, span);
+    TypeRef const type = builtin(name, arguments, span);
+    if (type && type->kind != TypeKind::error) {
+        record_name(environment_, written, type->structure ? Target{type->structure} : type);
+    }
+    return type;
 }
 
 TypeRef TypeReader::builtin(std::string_view name, std::vector<TypeRef> const& arguments, Span span)

@@ -40,6 +40,7 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
     } else {
         return nullptr;
     }
+    record_receiver(environment_, name.span, MemberSite::Kind::type, type ? type : several);
     TypeRef found = nullptr;
     for (TypeRef part : several->arguments) {
         Variants const* const protocol = resolve(part)->variants;
@@ -73,6 +74,7 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
                            fmt::format("{} has no case `{}`", show(several), name.text)};
         if (std::string const near{nearest_name(name.text, names)}; !near.empty()) {
             problem.suggest(fmt::format("did you mean `{}`?", near));
+            problem.edits = {{name.span, near}};
         }
         report(std::move(problem));
     }
@@ -111,7 +113,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
     }
     if (message->kind == ast::ExprKind::enum_literal) {
         auto const& literal = ast::as<ast::Literal>(*message);
-        Case const* case_ = parts_.cases.find_case(protocol, literal.path[0].text);
+        Case const* case_ = parts_.cases.named_case(protocol, literal.path[0]);
         if (!case_) {
             return parts_.cases.unknown_case(protocol, literal.path[0]);
         }
@@ -126,6 +128,10 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
         if (case_ && own &&
             !(literal.path.size() == 1 &&
               body_.context.scope->find(literal.path[0].text).is_type())) {
+            record_name(environment_, literal.path.back().span, case_, protocol);
+            if (literal.path.size() > 1) {
+                record_name(environment_, literal.path.last(2)[0].span, protocol->variants);
+            }
             return parts_.cases.case_with_fields(protocol, *case_, literal.fields, message->span,
                                                  reply_is_optional);
         }
@@ -140,20 +146,20 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
                inference_.unify(type, protocol);
     };
     if (member && names_protocol(member->base)) {
-        if (Case const* case_ = parts_.cases.find_case(protocol, member->name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(protocol, member->name)) {
             return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
                                                  reply_is_optional);
         }
     }
     if (callee && names_protocol(callee->base)) {
-        if (Case const* case_ = parts_.cases.find_case(protocol, callee->name.text)) {
+        if (Case const* case_ = parts_.cases.named_case(protocol, callee->name)) {
             return parts_.cases.case_with_arguments(
                 protocol, *case_, {nullptr, call->arguments, message->span}, reply_is_optional);
         }
     }
     if (call && call->callee->kind == ast::ExprKind::enum_literal) {
         auto const& literal = ast::as<ast::Literal>(*call->callee);
-        Case const* case_ = parts_.cases.find_case(protocol, literal.path[0].text);
+        Case const* case_ = parts_.cases.named_case(protocol, literal.path[0]);
         return case_ ? parts_.cases.case_with_arguments(protocol, *case_,
                                                         {nullptr, call->arguments, message->span},
                                                         reply_is_optional)
@@ -164,6 +170,7 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
         name && !find_local(name->name.text)) {
         if (Case const* case_ = parts_.cases.find_case(protocol, name->name.text);
             case_ && !body_.context.scope->find(name->name.text)) {
+            record_name(environment_, name->span, case_, protocol);
             return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
                                                  reply_is_optional);
         }
