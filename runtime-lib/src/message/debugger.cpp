@@ -8,6 +8,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/reply_slot.hpp>
+#include <janus/values/panic.hpp>
 
 #include "message/runtime.hpp"
 #include "platform/gdb_scripts.hpp"
@@ -23,8 +24,9 @@ constinit Lock shown_lock;
 
 // The scripts read this variable by name. It is never destroyed, because a runtime may be static.
 constinit std::vector<Runtime const*>* shown_runtimes = nullptr;
-// This variable exists only to put its type into the debug information.
+// These variables exist only to put their types into the debug information.
 [[gnu::used]] constinit ReplySlot* shown_reply_slot = nullptr;
+[[gnu::used]] constinit Panic* shown_panic = nullptr;
 
 void show_to_debugger(Runtime const& runtime)
 {

@@ -10,6 +10,11 @@ asm(".pushsection \".debug_gdb_scripts\", \"MS\", %progbits, 1\n"
     ".ascii \"gdb.inlined-janus\\n\"\n"
     ".incbin \"" JANUS_GDB_FOLDER "/printers.py\"\n"
     ".incbin \"" JANUS_GDB_FOLDER "/actors.py\"\n"
+    ".incbin \"" JANUS_GDB_FOLDER "/summaries.py\"\n"
+    ".incbin \"" JANUS_GDB_FOLDER "/lines.py\"\n"
+    ".incbin \"" JANUS_GDB_FOLDER "/calls.py\"\n"
+    ".incbin \"" JANUS_GDB_FOLDER "/expressions.py\"\n"
+    ".incbin \"" JANUS_GDB_FOLDER "/stepping.py\"\n"
     ".byte 0\n"
     ".popsection");
 #endif
