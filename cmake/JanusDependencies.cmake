@@ -33,6 +33,7 @@ janus_require(fmt 9 CONFIG PACKAGES libfmt-dev fmt-devel fmt)
 janus_require(CLI11 2.1 CONFIG PACKAGES libcli11-dev cli11-devel cli11)
 janus_require(tomlplusplus 3.3 CONFIG
   PACKAGES libtomlplusplus-dev tomlplusplus-devel tomlplusplus)
+janus_require(cmark MODULE PACKAGES libcmark-dev cmark-devel cmark)
 # Asking for 3.2 would refuse PEGTL 4, because the package accepts only its own major version.
 janus_require(pegtl CONFIG PACKAGES tao-pegtl-dev PEGTL-devel pegtl)
 if(pegtl_VERSION VERSION_LESS 3.2)

@@ -22,15 +22,17 @@ create_environment() {
         --override-channels --channel conda-forge "$@" && echo "$*" >"$folder.packages"
 }
 
-# Copies the headers of libpq and the system's PEGTL into the prefix TOOLS/headers. Their own
-# include folders cannot be used, because these also hold the headers of an older OpenSSL.
+# Copies the headers of libpq, and the system's PEGTL and cmark, into the prefix TOOLS/headers.
+# Their own include folders cannot be used, because these also hold the headers of an older OpenSSL.
 collect_headers() { # TOOLS
     local prefix="$1/headers" package
     package="$(find /usr/share /usr/lib* -maxdepth 4 -name pegtl-config.cmake -printf %h -quit \
         2>/dev/null)"
     [[ -n "$package" ]] ||
         fail "test newest: PEGTL is not installed (Debian and Ubuntu: tao-pegtl-dev)" 2
-    mkdir -p "$prefix/include" "$prefix${package#/usr}" &&
+    mkdir -p "$prefix/include" "$prefix/lib" "$prefix${package#/usr}" &&
+        cp -p /usr/include/cmark*.h "$prefix/include" &&
+        cp -p "$(g++ -print-file-name=libcmark.a)" "$prefix/lib" &&
         cp -p "$package"/*.cmake "$prefix${package#/usr}" &&
         cp -pR /usr/include/tao "$1"/programs/include/{libpq-fe,postgres_ext,pg_config}.h \
             "$prefix/include"

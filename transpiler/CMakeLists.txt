@@ -39,6 +39,7 @@ function(janus_embed_templates folder header)
 endfunction()
 janus_embed_templates(cpp emit/embedded_templates.hpp)
 janus_embed_templates(project driver/project_templates.hpp)
+janus_embed_templates(documentation documentation/embedded_style.hpp)
 
 janus_own_target(janus_compiler)
 janus_exempt_from_sanitizers(janus_compiler)
@@ -59,7 +60,7 @@ target_compile_definitions(janus_compiler PRIVATE
   JANUS_VERSION="${PROJECT_VERSION}"
   JANUS_TOOLCHAIN_FILE="${toolchain_file}")
 target_link_libraries(janus_compiler PRIVATE
-  taocpp::pegtl CLI11::CLI11 Boost::headers ${CMAKE_DL_LIBS})
+  taocpp::pegtl CLI11::CLI11 cmark::cmark Boost::headers ${CMAKE_DL_LIBS})
 janus_contain_fmt(janus_compiler)
 janus_contain_toml(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/driver/project.cpp")
 

@@ -153,6 +153,8 @@ semantics/analyse: source diagnostics syntax semantics/program semantics/environ
 semantics/generics: source diagnostics syntax semantics/program semantics/environment
 lowering: source diagnostics syntax semantics
 emit: source lowering
+documentation: source diagnostics syntax
+driver: documentation
 driver: platform source diagnostics syntax semantics lowering emit'
 
 runtime_layers='
