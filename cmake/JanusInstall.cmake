@@ -39,6 +39,8 @@ if(TARGET janus_runtime)
     DESTINATION "${package_dir}" COMPONENT Runtime)
   install(FILES "${CMAKE_CURRENT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"
     DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" RENAME toolchain.txt COMPONENT Runtime)
+  install(FILES runtime-lib/gdb/debug_adapter.py
+    DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" COMPONENT Runtime)
 endif()
 
 # A precompiled header is valid only where it was built, so it is created during installation.

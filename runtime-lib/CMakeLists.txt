@@ -40,11 +40,12 @@ endif()
 # they read.
 set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/message/debugger.cpp")
 set(gdb_scripts "${CMAKE_CURRENT_SOURCE_DIR}/gdb")
+file(GLOB embedded_scripts "${gdb_scripts}/*.py")
 set_source_files_properties("${debugger}" PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS "JANUS_GDB_FOLDER=\"${gdb_scripts}\""
   COMPILE_OPTIONS "-g;$<IF:$<CXX_COMPILER_ID:GNU>,-femit-class-debug-always,-fstandalone-debug>"
-  OBJECT_DEPENDS "${gdb_scripts}/printers.py;${gdb_scripts}/actors.py")
+  OBJECT_DEPENDS "${embedded_scripts}")
 # The initial-exec model accesses thread-local variables without a function call. It is safe because
 # the library is linked into the program and is never loaded with dlopen.
 target_compile_options(janus_runtime PRIVATE -ftls-model=initial-exec
@@ -73,6 +74,9 @@ if(JANUS_BACKTRACE_LIBRARY)
   target_compile_definitions(janus_runtime PRIVATE JANUS_HAS_LIBBACKTRACE=1)
 endif()
 janus_write_toolchains(janus_runtime ${libraries})
+# `janusc dap` finds its script next to toolchain.txt.
+file(GENERATE OUTPUT "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus/debug_adapter.py"
+  INPUT "${gdb_scripts}/debug_adapter.py")
 
 # janus-state implements `janusc state` and `janusc schema diff`.
 janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")

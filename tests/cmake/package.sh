@@ -26,7 +26,7 @@ completions() { # WORD...
     _janusc janusc
     echo "${COMPREPLY[*]}"
 }
-expect "commands" "dump doctor" "$(completions d)"
+expect "commands" "doc doctor" "$(completions do)"
 expect "options" "--static --strict --strict-receive" "$(completions build --st)"
 expect "option with a short form" "--output" "$(completions build --o)"
 expect "actions" "rm restore" "$(completions state r)"

@@ -80,6 +80,7 @@ end
 func main() do
     let stock = spawn Stock
     let shop = spawn Shop(stock)
+    sleep(1)
     shop.send(.Deliver { item: Item { name: "lamp", price: 12 }, size: .Large })
     shop.send(.Deliver { item: Item { name: "cup", price: 3 }, size: .Small })
     shop.send(.Order { customer: "Bob", wanted: ["lamp", "cup"] })
@@ -157,5 +158,25 @@ gdb -nx -batch -iex "add-auto-load-safe-path $work" -x commands "$program" core 
 called="gdb with the core file"
 expect_lines "at $work/shop.jan:$crash" 'a reply from Shop <3>' 'a message' 'ShopMsg.Order' 'Stock'
 [ "$(grep -c ShopMsg.Order output)" = 1 ] || fail "info actors Stock lists the shop"
+
+# Step across a wait, and stop by a Janus expression. `janusc dap` is built on both.
+cat >commands <<TEXT
+break shop.jan:$(line_of 'last = item') if \$janus("size == .Small and item.name != \"lamp\"")
+break shop.jan:$(line_of 'sleep(1)')
+run
+janus next
+continue
+print \$janus("items[1].price * prices.len()")
+kill
+TEXT
+run run --gdb shop.jan <commands
+expect_lines "main at $work/shop.jan:$(line_of 'name: "lamp"')" '$1 = 6'
+
+printf '#!/bin/sh\necho gdb-version=13.1\n' >old-gdb
+chmod +x old-gdb
+JANUS_GDB=$work/old-gdb run dap
+expect_code 2 "is version 13" "install gdb 14"
+JANUS_GDB=no-gdb run dap
+expect_code 2 "'no-gdb' cannot be started"
 
 finish

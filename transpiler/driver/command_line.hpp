@@ -20,6 +20,8 @@ enum class Command {
     test,
     build,
     fmt,
+    doc,
+    dap,
     explain,
     dump,
     cache,
@@ -32,12 +34,14 @@ enum class Command {
 struct CommandLine {
     Command command{};
     Options options;
-    bool json = false;         // --diagnostics=json
-    bool side_by_side = false; // emit
-    bool check_only = false;   // fmt --check
-    bool uses_cmake = false;   // new --cmake
-    std::string out_folder;    // compile --out-dir
-    std::string executable;    // build -o
+    bool json = false;             // --diagnostics=json
+    bool side_by_side = false;     // emit
+    bool check_only = false;       // fmt --check
+    bool uses_cmake = false;       // new --cmake
+    std::string out_folder;        // compile --out-dir
+    std::string executable;        // build -o
+    bool includes_private = false; // doc --private
+    bool only_builds = false;      // run and test: --no-run
     std::string depfile;
     std::string depfile_target;
     std::string store;                          // run and test: --store

@@ -12,6 +12,10 @@ int check_command(CommandLine const& line);
 int emit_command(CommandLine const& line);
 /// Formats the files in place. With --check, only lists the files that would change.
 int fmt_command(CommandLine const& line);
+/// Writes the pages of a program's `///` comments. Replaces only files that it wrote itself.
+int doc_command(CommandLine const& line);
+/// Replaces the process with gdb's debug adapter. Returns only if that fails.
+int dap_command(CommandLine const& line);
 int explain_command(CommandLine const& line);
 int dump_command(CommandLine const& line);
 /// These two commands replace the process with `janus-state`, except for `schema show`.

@@ -2,6 +2,7 @@
 #include "driver/building/jobs.hpp"
 #include "driver/building/process.hpp"
 #include "driver/commands.hpp"
+#include "driver/gdb.hpp"
 #include "platform/platform.hpp"
 
 #include <dlfcn.h>
@@ -126,7 +127,9 @@ int doctor_command(CommandLine const& line)
     Checkup::recommend(
         "libpq for PostgreSQL stores",
         ::dlopen(platform::libpq_name, RTLD_LAZY) ? "" : "install it (Debian and Ubuntu: libpq5)");
-    Checkup::recommend("gdb for `--gdb`", find_programs("gdb").empty() ? "install gdb" : "");
+    Checkup::recommend("gdb for `--gdb`",
+                       find_programs(gdb_program()).empty() ? "install gdb" : "");
+    Checkup::recommend("gdb for `janusc dap`", debug_adapter_problem());
     Checkup::recommend("CMake for mixed projects",
                        find_programs("cmake").empty() ? "install cmake" : "");
     fmt::print("{}\n", checkup.can_build() ? "This machine can build Janus programs."

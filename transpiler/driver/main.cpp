@@ -14,8 +14,8 @@ using namespace janus::driver;
 /// `compile` is left out, because a build system must know everything that it depends on.
 static bool uses_project(Command command)
 {
-    constexpr std::array commands{Command::run,   Command::test, Command::build,
-                                  Command::check, Command::emit, Command::dump};
+    constexpr std::array commands{Command::run,  Command::test, Command::build, Command::check,
+                                  Command::emit, Command::dump, Command::doc};
     return std::ranges::find(commands, command) != commands.end();
 }
 
@@ -53,6 +53,10 @@ static int run(CommandLine& line)
         return emit_command(line);
     case Command::fmt:
         return fmt_command(line);
+    case Command::doc:
+        return doc_command(line);
+    case Command::dap:
+        return dap_command(line);
     case Command::explain:
         return explain_command(line);
     case Command::dump:

@@ -1,9 +1,12 @@
 #include "driver/commands.hpp"
+#include "driver/gdb.hpp"
 #include "driver/prepare_program.hpp"
 #include "driver/watch.hpp"
+#include "platform/platform.hpp"
 
 #include <cstdlib>
 #include <filesystem>
+#include <iostream>
 
 namespace janus::driver {
 
@@ -37,7 +40,7 @@ int debug(fs::path const& program, std::vector<std::string> const& arguments)
                                    "--args",
                                    file};
     words.insert(words.end(), arguments.begin(), arguments.end());
-    return fail(exec_program("gdb", words));
+    return fail(exec_program(gdb_program(), words));
 }
 
 int start(CommandLine const& line, Executable const& program)
@@ -69,6 +72,15 @@ int run_command(CommandLine const& line)
                      [&](Executable const& program) { return start(line, program); });
     }
     PreparedProgram const program = prepare_program(line);
+    if (program.executable && line.only_builds) {
+        fs::path const file = program.executable->path();
+        // Without a cache, the executable was removed together with its temporary folder.
+        if (file.parent_path() == platform::path_of_descriptor(0).parent_path()) {
+            return fail("--no-run needs the build cache; name a folder for it in JANUS_CACHE_DIR");
+        }
+        std::cout << fs::absolute(file).string() << std::endl;
+        return 0;
+    }
     return program.executable ? start(line, *program.executable) : program.exit_code;
 }
 

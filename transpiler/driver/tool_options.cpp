@@ -114,6 +114,40 @@ void add_new(CLI::App& app, CommandLine& line)
     command.add_flag("--cmake", line.uses_cmake, "Create a CMake project that mixes C++ and Janus");
 }
 
+void add_doc(CLI::App& app, CommandLine& line)
+{
+    CLI::App& command = *app.add_subcommand("doc", "Turn the /// comments into web pages");
+    command.callback([&line] { line.command = Command::doc; });
+    LoadOptions& load = line.options.load;
+    command
+        .add_option("FILE", load.files,
+                    "The Janus sources of one program (default: from janus.toml)")
+        ->type_name("");
+    command.add_option("-o,--out-dir", line.out_folder, "The folder for the pages (default: doc)")
+        ->type_name("DIR");
+    command.add_flag("--private", line.includes_private,
+                     "Also show the declarations that other modules cannot see");
+    command.add_option("--module-root", load.module_root, "As for compile")->type_name("DIR");
+    command.add_option("-I", load.include_folders, "As for compile")
+        ->allow_extra_args(false)
+        ->type_name("DIR");
+}
+
+/// Adds `dap`, and the option with which the debug adapter builds a program.
+void add_debug_adapter(CLI::App& app, CommandLine& line)
+{
+    app.add_subcommand("dap", "Serve an editor as a debug adapter; needs gdb 14 or later")
+        ->callback([&line] { line.command = Command::dap; })
+        ->footer("The editor starts this command, and talks to it on the standard streams.\n"
+                 "JANUS_GDB names the gdb to use.");
+    for (char const* const name : {"run", "test"}) {
+        app.get_subcommand(name)
+            ->add_flag("--no-run", line.only_builds, "Only build the program, and print its path")
+            ->group("Program")
+            ->excludes("--watch");
+    }
+}
+
 void add_doctor(CLI::App& app, CommandLine& line)
 {
     app.add_subcommand("doctor", "Report what this machine lacks to build programs")
@@ -144,6 +178,8 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 void add_tools(CLI::App& app, CommandLine& line, std::string& format)
 {
     add_new(app, line);
+    add_doc(app, line);
+    add_debug_adapter(app, line);
     add_doctor(app, line);
     add_state(app, line, format);
     add_schema(app, line, format);
