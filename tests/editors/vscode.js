@@ -1,0 +1,135 @@
+// Installs janus.vsix into code-server, which is VS Code in a browser, and uses it through
+// Chromium with keys and clicks.
+const { execFileSync, spawn } = require('node:child_process');
+const fs = require('node:fs');
+const os = require('node:os');
+
+const tools = process.env.JANUS_EDITOR_TOOLS;
+const work = fs.mkdtempSync(`${os.tmpdir()}/janus-`);
+const started = [];
+process.on('exit', () => {
+  started.forEach(child => process.kill(-child.pid, 'SIGKILL'));
+  fs.rmSync(work, { recursive: true, force: true, maxRetries: 5 });
+});
+process.on('SIGTERM', () => process.exit(1));
+
+function start(program, args, stdio) {
+  started.push(spawn(program, args, { stdio, detached: true }));
+  return started.at(-1);
+}
+
+function configure(settings) {
+  fs.mkdirSync(`${work}/data/User`, { recursive: true });
+  fs.writeFileSync(`${work}/data/User/settings.json`, JSON.stringify({
+    'workbench.startupEditor': 'none',
+    'chat.disableAIFeatures': true,
+    'terminal.integrated.gpuAcceleration': 'off', // The text of the terminal is then in the page.
+    ...settings,
+  }));
+}
+
+// Returns the URL of the server.
+async function startServer() {
+  const folders = ['--user-data-dir', `${work}/data`, '--config', `${work}/config.yaml`];
+  const extension = `${process.env.JANUS_EDITORS}/janus.vsix`;
+  execFileSync('code-server', [...folders, '--install-extension', extension]);
+  const server = start('code-server', [
+    ...folders, '--auth', 'none', '--bind-addr', '127.0.0.1:0', '--disable-telemetry',
+    '--disable-update-check', '--disable-workspace-trust',
+  ], ['ignore', 'pipe', 'inherit']);
+  return new Promise(resolve => server.stdout.on('data', text => {
+    const url = /http:\/\/127\S+/.exec(text);
+    if (url) {
+      resolve(url[0]);
+    }
+  }));
+}
+
+// Returns a function that calls a method of the DevTools protocol for a new page.
+async function openPage(url) {
+  const browser = start('chromium', [
+    '--headless', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage',
+    '--remote-debugging-pipe', `--user-data-dir=${work}/profile`, '--window-size=1400,1600',
+    '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+  ], ['ignore', 'ignore', 'ignore', 'pipe', 'pipe']);
+  const waiting = [null];
+  let unread = '';
+  browser.stdio[4].setEncoding('utf8').on('data', text => {
+    const messages = (unread + text).split('\0');
+    unread = messages.pop();
+    messages.map(each => JSON.parse(each)).forEach(({ id, result }) => waiting[id]?.(result));
+  });
+  const call = (method, params, sessionId) => new Promise(resolve => browser.stdio[3].write(
+    `${JSON.stringify({ id: waiting.push(resolve) - 1, method, params, sessionId })}\0`));
+  const { targetId } = await call('Target.createTarget', { url });
+  const { sessionId } = await call('Target.attachToTarget', { targetId, flatten: true });
+  return (method, params) => call(method, params, sessionId);
+}
+
+async function main() {
+  fs.cpSync(`${__dirname}/bank`, `${work}/bank`, { recursive: true });
+  configure({ 'janus.januscPath': '/no/janusc', 'janus.gdbPath': '/no/gdb' });
+  const file = JSON.stringify([['openFile', `vscode-remote://${work}/bank/main.jan`]]);
+  const page = await openPage(`${await startServer()}?folder=${work}/bank&payload=${file}`);
+
+  // Waits for the last element that has the text, and returns its position.
+  async function find(selector, text) {
+    console.log(`waiting for ${text}`);
+    const expression = `new Promise(resolve => requestAnimationFrame(() => resolve(
+      [...document.querySelectorAll('${selector}')].findLast(each =>
+        each.innerText.replace(/\\s+/g, ' ').includes(${JSON.stringify(text)}))
+      ?.getBoundingClientRect().toJSON())))`;
+    for (;;) {
+      const options = { returnByValue: true, awaitPromise: true };
+      const found = await page('Runtime.evaluate', { expression, ...options });
+      if (found?.result.value) {
+        return found.result.value;
+      }
+    }
+  }
+  async function click(selector, text) {
+    const { x, y, width, height } = await find(selector, text);
+    for (const type of ['mousePressed', 'mouseReleased']) {
+      const position = { x: x + width / 2, y: y + height / 2 };
+      await page('Input.dispatchMouseEvent', { type, ...position, button: 'left', clickCount: 1 });
+    }
+  }
+  async function press(number, modifiers = 0) {
+    const key = { key: `F${number}`, code: `F${number}`, windowsVirtualKeyCode: 111 + number };
+    for (const type of ['keyDown', 'keyUp']) {
+      await page('Input.dispatchKeyEvent', { type, ...key, modifiers });
+    }
+  }
+  const shift = 8;
+
+  await find('.notification-toast', "Janus cannot start '/no/janusc'");
+  configure({ 'janus.gdbPath': '/no/gdb' });
+  await find('.codelens-decoration a', 'Run test');
+  await click('.view-line span span', '(sleep)');
+  await press(9);
+  await press(5);
+  await find('.notification-toast', "'/no/gdb' cannot be started");
+
+  configure({ 'janus.gdbPath': `${tools}/native/bin/gdb`, 'editor.lineNumbers': 'off' });
+  await find('.monaco-editor:not(:has(.line-numbers)) .view-lines', 'settle');
+  await press(5);
+  await find('.debug-variables', 'note = "rent"');
+  await press(10);
+  await find('.debug-call-stack', 'Account.Slowly (waiting)');
+  if (process.env.JANUS_SCREENSHOT) {
+    const { data } = await page('Page.captureScreenshot');
+    fs.writeFileSync(process.env.JANUS_SCREENSHOT, data, 'base64');
+  }
+  await press(5, shift);
+  await find('.monaco-workbench:not(:has(.debug-top-stack-frame-line)) .view-lines', 'settle');
+
+  await click('.view-line span span', '(test)');
+  await press(9);
+  await click('.codelens-decoration a', 'Debug');
+  await find('.debug-variables', 'fee = 5');
+  await click('.codelens-decoration a', 'Run test');
+  await find('.terminal', '1 passed');
+  process.exit(0);
+}
+
+main();
