@@ -162,8 +162,9 @@ expect_lines "at $work/shop.jan:$crash" 'a reply from Shop <3>' 'a message' 'Sho
 # Step across a wait, and stop by a Janus expression. `janusc dap` is built on both.
 cat >commands <<TEXT
 break shop.jan:$(line_of 'last = item') if \$janus("size == .Small and item.name != \"lamp\"")
-break shop.jan:$(line_of 'sleep(1)')
+break shop.jan:$(line_of 'spawn Shop')
 run
+janus next
 janus next
 continue
 print \$janus("items[1].price * prices.len()")

@@ -6,6 +6,7 @@ const os = require('node:os');
 
 const tools = process.env.JANUS_EDITOR_TOOLS;
 const work = fs.mkdtempSync(`${os.tmpdir()}/janus-`);
+process.env.EXTENSIONS_GALLERY = '{}'; // Otherwise code-server would ask its gallery for updates.
 const started = [];
 process.on('exit', () => {
   started.forEach(child => process.kill(-child.pid, 'SIGKILL'));
@@ -24,6 +25,8 @@ function configure(settings) {
     'workbench.startupEditor': 'none',
     'chat.disableAIFeatures': true,
     'terminal.integrated.gpuAcceleration': 'off', // The text of the terminal is then in the page.
+    // The shell that VS Code starts at first may replace PATH.
+    'janus.januscPath': execFileSync('which', ['janusc'], { encoding: 'utf8' }).trim(),
     ...settings,
   }));
 }
@@ -116,10 +119,6 @@ async function main() {
   await find('.debug-variables', 'note = "rent"');
   await press(10);
   await find('.debug-call-stack', 'Account.Slowly (waiting)');
-  if (process.env.JANUS_SCREENSHOT) {
-    const { data } = await page('Page.captureScreenshot');
-    fs.writeFileSync(process.env.JANUS_SCREENSHOT, data, 'base64');
-  }
   await press(5, shift);
   await find('.monaco-workbench:not(:has(.debug-top-stack-frame-line)) .view-lines', 'settle');
 
