@@ -154,8 +154,10 @@ semantics/generics: source diagnostics syntax semantics/program semantics/enviro
 lowering: source diagnostics syntax semantics
 emit: source lowering
 documentation: source diagnostics syntax
-driver: documentation
-driver: platform source diagnostics syntax semantics lowering emit'
+driver: platform source diagnostics syntax semantics lowering emit documentation
+driver/main: driver lsp
+ide: source diagnostics syntax semantics driver
+lsp: platform source diagnostics syntax semantics driver ide'
 
 runtime_layers='
 values:

@@ -27,6 +27,7 @@ enum class Command {
     cache,
     state,
     schema,
+    lsp,
     new_project,
     doctor
 };
