@@ -23,5 +23,5 @@ if(TARGET janusc AND TARGET janus_runtime)
 endif()
 
 get_property(tests DIRECTORY PROPERTY TESTS)
-set_tests_properties(${tests} PROPERTIES LABELS editors TIMEOUT 600
+set_tests_properties(${tests} PROPERTIES LABELS editors TIMEOUT 300
   ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache;PYTHONDONTWRITEBYTECODE=1")

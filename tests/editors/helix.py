@@ -1,5 +1,6 @@
 """Types into a Helix that has no configuration but the files of `./dev editors`."""
 
+import codecs
 import fcntl
 import os
 import pathlib
@@ -41,7 +42,7 @@ class Helix(unittest.TestCase):
         os.close(child)
         self.addCleanup(self.helix.wait)
         self.addCleanup(self.helix.kill)
-        self.output = ""
+        self.output, self.decoder = "", codecs.getincrementaldecoder("utf-8")()
         self.wait_for("a fee is a tenth")
 
     def type(self, keys):
@@ -51,7 +52,7 @@ class Helix(unittest.TestCase):
     def wait_for(self, text):
         """Helix skips the cells that stay the same, so spaces are ignored."""
         while text.replace(" ", "") not in re.sub(r"\x1b\[[\d;?]*\w| ", "", self.output):
-            self.output += os.read(self.terminal, 65536).decode(errors="replace")
+            self.output += self.decoder.decode(os.read(self.terminal, 65536))
             if "\x1b[c" in self.output:  # Helix waits for the terminal to identify itself.
                 self.output = self.output.replace("\x1b[c", "")
                 os.write(self.terminal, b"\x1b[?6c")
@@ -80,7 +81,9 @@ class Helix(unittest.TestCase):
 
     def test_language_server(self):
         self.type(f"/let rest\romissing(){ESCAPE}")
-        self.wait_for("undefined")
+        self.wait_for("●")
+        self.type(" d")
+        self.wait_for("S0002")
 
     def test_debugger(self):
         self.type(":open rates.jan\r/let tenth\r Gb" + ESCAPE + ":open main.jan\r")

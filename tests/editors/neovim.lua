@@ -55,7 +55,7 @@ end
 
 local function check_server()
   wait_until('the error', function()
-    return vim.inspect(vim.diagnostic.get(0)):find('undefined identifier `missing`')
+    return vim.inspect(vim.diagnostic.get(0)):find('undefined function `missing`')
   end)
   vim.cmd('edit!')
   local client = vim.lsp.get_clients({ name = 'janus' })[1]

@@ -23,6 +23,7 @@ function configure(settings) {
   fs.mkdirSync(`${work}/data/User`, { recursive: true });
   fs.writeFileSync(`${work}/data/User/settings.json`, JSON.stringify({
     'workbench.startupEditor': 'none',
+    'debug.internalConsoleOptions': 'neverOpen', // A panel would hide the end of the file.
     'chat.disableAIFeatures': true,
     'terminal.integrated.gpuAcceleration': 'off', // The text of the terminal is then in the page.
     // The shell that VS Code starts at first may replace PATH.
@@ -52,7 +53,7 @@ async function startServer() {
 async function openPage(url) {
   const browser = start('chromium', [
     '--headless', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage',
-    '--remote-debugging-pipe', `--user-data-dir=${work}/profile`, '--window-size=1400,1600',
+    '--remote-debugging-pipe', `--user-data-dir=${work}/profile`, '--window-size=1600,2000',
     '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
   ], ['ignore', 'ignore', 'ignore', 'pipe', 'pipe']);
   const waiting = [null];
@@ -80,7 +81,7 @@ async function main() {
     console.log(`waiting for ${text}`);
     const expression = `new Promise(resolve => requestAnimationFrame(() => resolve(
       [...document.querySelectorAll('${selector}')].findLast(each =>
-        each.innerText.replace(/\\s+/g, ' ').includes(${JSON.stringify(text)}))
+        each.innerText.replace(/\\s/g, '').includes(${JSON.stringify(text.replace(/ /g, ''))}))
       ?.getBoundingClientRect().toJSON())))`;
     for (;;) {
       const options = { returnByValue: true, awaitPromise: true };
