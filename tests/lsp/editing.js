@@ -96,11 +96,7 @@ end
 async function renamed(editor, file, place, newName) {
     const before = [main, account].flatMap((name) => editor.text(name).split("\n"));
     const files = editor.apply(await editor.request("rename", file, place, { newName }));
-    for (const name of files) {
-        // The diagnostics of one more version include the edits of all files.
-        editor.change(name, editor.text(name));
-        assert.deepEqual(await editor.diagnostics(name), []);
-    }
+    for (const name of files) assert.deepEqual(await editor.diagnostics(name), []);
     const lines = files.flatMap((name) => editor.text(name).split("\n"));
     return lines.filter((line) => !before.includes(line)).map((line) => line.trim());
 }

@@ -158,12 +158,15 @@ class Editor {
         const lists =
             documentChanges?.map((change) => [change.textDocument.uri, change.edits]) ??
             Object.entries(changes);
-        return lists.map(([uri, edits]) => {
+        const files = lists.map(([uri, edits]) => {
             const file = this.file(uri);
             if (!this.documents.has(file)) this.open(file);
             this.change(file, TextDocument.applyEdits(this.document(file), edits));
             return file;
         });
+        // The server may check between two changes. The next diagnostics include all of them.
+        for (const file of files.slice(0, -1)) this.change(file, this.text(file));
+        return files;
     }
 
     // Returns each location as "file: its line", with ‸ at the start of the range.
