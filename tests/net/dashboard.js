@@ -9,6 +9,7 @@ const token = "a-token-for-this-test";
 const customer = "<img src=x onerror=alert(1)><b>ann</b>";
 const cart = { type: "Cart", key: customer };
 const admin = ["--admin", "127.0.0.1:0"];
+const tracing = { OTEL_EXPORTER_OTLP_ENDPOINT: "http://127.0.0.1:1" }; // the operator's actions are traced too
 let a, b, c, window;
 
 // Unlike `fetch`, this can send any header. It yields the status, the headers and the parsed body.
@@ -35,7 +36,7 @@ const look = (name) => process.env.SCREENSHOTS && window.screenshot(`${process.e
 tests({
   async "a node without a token logs a random one, and a configured token is never shown"() {
     [b, c] = await Promise.all([startNode("b", admin), startNode("c", [])]);
-    a = await startNode("a", [...admin, customer], { JANUS_ADMIN_TOKEN: token });
+    a = await startNode("a", [...admin, customer], { JANUS_ADMIN_TOKEN: token, ...tracing });
     assert.match(b.link, /#token=[0-9a-f]{32}$/);
     assert.equal((await api(b, "GET", "cluster", {}, { authorization: `Bearer ${b.link.split("=")[1]}` })).json.has_token, true);
     assert.equal(a.link, `${a.url}/`);

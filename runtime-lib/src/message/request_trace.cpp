@@ -73,10 +73,12 @@ std::optional<SpanContext> next_hop()
     return context;
 }
 
+// A call with a key is named after the message that it carries. The runtime's other requests, such
+// as the dashboard's, carry none.
 std::string name_in_span(Runtime& runtime, Envelope& envelope)
 {
     PayloadOperations const& payload = *envelope.operations;
-    return payload.is_for_runtime
+    return payload.is_for_runtime && payload.type_name == "@KeyedCall"
                ? runtime.grains->name_of_request(envelope)
                : message_text(payload.type_name, payload.case_name(envelope.payload()));
 }
