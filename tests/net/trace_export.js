@@ -103,6 +103,16 @@ tests({
     assert.match(site.said, /spans for http:..localhost:\d+.v1.traces are dropped: status 404 "no such page"; check the URL/);
     assert.equal(site.said.split("are dropped").length, 2, "one warning in a minute");
   },
+  async "a Retry-After that outlasts its batch also holds back the next batches"() {
+    const sink = await receiver();
+    sink.respond = status(429, { "retry-after": "3600" });
+    const site = await service({ EXPORTER_OTLP_ENDPOINT: sink.url, BSP_MAX_QUEUE_SIZE: "20" });
+    await site.traced("/");
+    await eventually(async () => await site.dropped("unavailable") === 1);
+    await eventually(async () => await site.traced("/") && (sink.requests.length > 1 || await site.dropped("queue_full") > 0));
+    assert.equal(sink.requests.length, 1);
+    await site.end();
+  },
   async "a receiver that is down costs only spans, and is used once it is back"() {
     const { url, server } = await receiver();
     server.close();

@@ -20,6 +20,8 @@ namespace {
 // The queue fills up during a pause, so even the longest pause is short.
 constexpr Duration min_export_backoff = milliseconds(250);
 constexpr Duration max_export_backoff = seconds(5);
+// One wrong `Retry-After` must not end the export for good.
+constexpr std::int64_t max_requested_pause_seconds = 300;
 constexpr Duration export_warning_interval = minutes(1);
 constexpr std::size_t max_quoted_response_bytes = 200;
 
@@ -55,16 +57,24 @@ bool is_transient(Result<HttpResponse, NetError> const& attempt)
            (attempt->status >= 502 && attempt->status <= 504);
 }
 
+// Returns the pause that the receiver asks for in `Retry-After`, or zero. A date is ignored.
+Duration requested_pause(Result<HttpResponse, NetError> const& attempt)
+{
+    if (attempt.is_error() || !is_transient(attempt)) {
+        return {};
+    }
+    std::int64_t const count =
+        attempt->header("retry-after").unwrap_or(String()).parse_int().unwrap_or(0);
+    return seconds(std::clamp<std::int64_t>(count, 0, max_requested_pause_seconds));
+}
+
 // The pause is random, so that the nodes of a cluster do not all retry at the same time.
 Duration pause_after(Result<HttpResponse, NetError> const& attempt, Duration backoff)
 {
     auto const half = static_cast<std::uint64_t>(backoff.millis() / 2);
     Duration const own = milliseconds(
         static_cast<std::int64_t>(half + current_cell().runtime->random().next() % (half + 1)));
-    String const requested =
-        attempt.is_ok() ? attempt->header("retry-after").unwrap_or(String()) : String();
-    std::int64_t const requested_seconds = requested.parse_int().unwrap_or(0);
-    return std::max(own, seconds(std::clamp<std::int64_t>(requested_seconds, 0, INT32_MAX)));
+    return std::max(own, requested_pause(attempt));
 }
 
 std::string quoted_response(std::string_view text)
@@ -117,6 +127,12 @@ Task<> OtlpExporter::run()
         Attempt const attempt = co_await sending;
         account_for(attempt, std::ssize(batch));
         in_flight_ = 0;
+        // The receiver's pause applies to all requests, and not only to the batch that is given up.
+        if (Duration const pause = requested_pause(attempt); pause > Duration()) {
+            WaitUntil pausing(deadline_in(pause.millis()),
+                              [this] { return recorder_.is_closed(); });
+            co_await pausing;
+        }
     }
 }
 
