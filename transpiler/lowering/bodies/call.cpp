@@ -275,6 +275,13 @@ static void spread_functions(Call const& call, std::vector<cpp::Expr>& parts)
     }
 }
 
+/// Returns whether the function value can fail, apart from any conversion that is applied to it.
+static bool is_fallible_function(Expr const& value)
+{
+    return value.kind == ExprKind::convert ? is_fallible_function(*as<Convert>(value).operand)
+                                           : value.type->arguments.back()->kind == TypeKind::result;
+}
+
 cpp::Expr Calls::static_builtin(Call const& made, std::string const& name,
                                 std::vector<cpp::Expr> arguments) const
 {
@@ -316,6 +323,11 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     spread_functions(made, parts);
     if (made.in_parallel) {
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
+    }
+    // `sim_on` deduces its result from the function, so a plain value must become a `Result` first.
+    if (name == "janus::sim_on" && !is_fallible_function(*made.arguments[1])) {
+        parts[1] = cpp::construct(
+            fmt::format("janus::Function<{}()>", module_.spell_task(expression.type)), {parts[1]});
     }
     if (name == "janus::sleep_for") {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
