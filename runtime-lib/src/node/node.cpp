@@ -116,9 +116,7 @@ Node::~Node()
         static_cast<void>(grains_.release());
         static_cast<void>(runtime_.release());
         static_cast<void>(admin_.release());
-        static_cast<void>(cluster_.release());
-        static_cast<void>(client_.release());
-        static_cast<void>(gateway_.release());
+        static_cast<void>(std::make_unique<decltype(role_)>(std::move(role_)).release());
         static_cast<void>(groups_.release());
         static_cast<void>(names_.release());
         static_cast<void>(roots_.release());
@@ -132,38 +130,38 @@ Node::~Node()
 
 ClusterMember& Node::join(Clock& clock)
 {
-    cluster_ = std::make_unique<ClusterMember>(options_, net_, clock, *grains_);
-    runtime_->nodes = cluster_.get();
-    runtime_->cluster_member = cluster_.get();
-    grains_->routes = &cluster_->placement();
+    role_ = std::make_unique<ClusterMember>(options_, net_, clock, *grains_);
+    runtime_->nodes = member();
+    runtime_->cluster_member = member();
+    grains_->routes = &member()->placement();
     if (options_.ends_on_signals) {
         end_on_signals();
     }
     open_admin_port();
-    cluster_->start();
+    member()->start();
     start_reminder_scan(*grains_);
     start_backfills(*grains_);
-    return *cluster_;
+    return *member();
 }
 
 ClusterClient& Node::connect()
 {
-    client_ = std::make_unique<ClusterClient>(options_, net_, *grains_);
-    return *client_;
+    role_ = std::make_unique<ClusterClient>(options_, net_, *grains_);
+    return *role<ClusterClient>();
 }
 
 void Node::listen()
 {
-    gateway_ = std::make_unique<SingleGateway>(options_, *grains_);
-    gateway_->listen();
+    role_ = std::make_unique<SingleGateway>(options_, *grains_);
+    role<SingleGateway>()->listen();
 }
 
 void Node::open_admin_port()
 {
-    if ((options_.admin.empty() && !cluster_) || runtime_->executor() != nullptr) {
+    if ((options_.admin.empty() && member() == nullptr) || runtime_->executor() != nullptr) {
         return;
     }
-    admin_ = make_admin(options_, *grains_, cluster_.get(), client_.get());
+    admin_ = make_admin(options_, *grains_, member(), role<ClusterClient>());
     if (!options_.admin.empty()) {
         admin_->open_port();
     }
@@ -187,12 +185,13 @@ void Node::wait_until(std::function<bool()> const& holds, std::int64_t milliseco
 void Node::stop_all_actors()
 {
     stopped_ = true;
-    bool const was_empty = cluster_ && cluster_->has_drained(); // a grain may still arrive later
+    bool const was_empty =
+        member() != nullptr && member()->has_drained(); // a grain may still arrive later
     runtime_->begin_stopping();
     notify_network(*runtime_, &NodeNetwork::close_sockets);
     stop_actors(*runtime_);
-    if (cluster_) { // the actors' last messages may still be waiting for a lookup
-        wait_until([&] { return runtime_->is_idle() && (cluster_->has_drained() || !was_empty); },
+    if (member() != nullptr) { // the actors' last messages may still be waiting for a lookup
+        wait_until([&] { return runtime_->is_idle() && (member()->has_drained() || !was_empty); },
                    options_.shutdown.millis());
     }
 }
@@ -228,15 +227,15 @@ void Node::stop_programs(std::span<Node* const> nodes)
 
 void Node::drain(Duration give_up_at)
 {
-    cluster_->begin_draining();
+    member()->begin_draining();
     // The time for stopping the actors counts towards --drain.
     Duration const left = time_until(give_up_at);
-    wait_until([this] { return cluster_->has_drained(); },
+    wait_until([this] { return member()->has_drained(); },
                std::max((left - options_.shutdown).millis(), left.millis() / 2));
-    if (cluster_->has_drained()) {
+    if (member()->has_drained()) {
         return;
     }
-    std::size_t const replies = cluster_->peers().pending_replies();
+    std::size_t const replies = member()->peers().pending_replies();
     if (replies != 0) {
         runtime_->log().write(
             LogLevel::error,
@@ -245,20 +244,20 @@ void Node::drain(Duration give_up_at)
                         "--drain. Pending replies: {}",
                         replies));
     }
-    bool const has_children = cluster_->peers().has_hosted_children();
+    bool const has_children = member()->peers().has_hosted_children();
     if (has_children) {
         runtime_->log().write(LogLevel::error,
                               "cluster: --drain is over, and children of other nodes still run "
                               "here; their supervisors will see them crash. Increase --drain");
     }
-    bool const has_sessions = !cluster_->sessions().may_leave();
+    bool const has_sessions = !member()->sessions().may_leave();
     if (has_sessions) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and this node still has copies of "
             "sessions, which will have a single copy for a moment. Increase --drain");
     }
-    if ((replies == 0 && !has_children && !has_sessions) || cluster_->has_grains()) {
+    if ((replies == 0 && !has_children && !has_sessions) || member()->has_grains()) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and some grains have not migrated; messages "
@@ -269,32 +268,32 @@ void Node::drain(Duration give_up_at)
 // Returns false, and logs why, if work may have been lost.
 bool Node::stop_as_member(Duration give_up_at)
 {
-    NodeId const member = cluster_->member_id();
+    NodeId const first_id = member()->member_id();
     drain(give_up_at);
     stop_all_actors();
     // Without a lease no grain can deactivate, because its last effects would be held back.
-    wait_until([this] { return !cluster_->has_grains_without_lease(); },
+    wait_until([this] { return !member()->has_grains_without_lease(); },
                time_until(give_up_at).millis());
-    if (!cluster_->has_grains_without_lease()) {
+    if (!member()->has_grains_without_lease()) {
         std::array const hosts{grains_.get()};
         deactivate_grains(hosts, give_up_at);
         // Nodes that stop at the same time may still need the grains that live here.
-        cluster_->placement().is_leaving = true;
+        member()->placement().is_leaving = true;
         deactivate_grains(hosts, give_up_at);
     }
     close_grains(*grains_);
     wait_until([this] { return runtime_->is_idle(); }, last_messages_time.millis());
 
-    bool const was_evicted = cluster_->member_id() != member;
+    bool const was_evicted = member()->member_id() != first_id;
     if (was_evicted) {
         runtime_->log().write(LogLevel::error,
                               "cluster: this node lost its membership while it was draining, so "
                               "the messages that were waiting for its grains are lost");
     }
-    cluster_->begin_leaving();
-    wait_until([this] { return !cluster_->is_member(); },
+    member()->begin_leaving();
+    wait_until([this] { return !member()->is_member(); },
                std::max(time_until(give_up_at), min_leaving_time).millis());
-    bool const has_left = !cluster_->is_member();
+    bool const has_left = !member()->is_member();
     if (!has_left) {
         runtime_->log().write(LogLevel::error,
                               "cluster: --drain is over, and the store has not recorded that this "
@@ -303,7 +302,7 @@ bool Node::stop_as_member(Duration give_up_at)
     return has_left && !was_evicted;
 }
 
-void Node::stop_as_client()
+void Node::stop_as_client(ClusterClient& client)
 {
     stop_all_actors();
     // The runtime is idle once the nodes have acknowledged all messages.
@@ -314,25 +313,25 @@ void Node::stop_as_client()
         runtime_->log().write(LogLevel::error, "client: --shutdown is over, and some messages have "
                                                "not reached a node; they are lost");
     }
-    client_->connector().close();
-    wait_until([this] { return client_->connector().is_closed(); }, last_messages_time.millis());
-    client_->disconnect();
+    client.connector().close();
+    wait_until([&] { return client.connector().is_closed(); }, last_messages_time.millis());
+    client.disconnect();
 }
 
 void Node::stop_without_cluster(Duration give_up_at)
 {
-    if (gateway_) {
-        gateway_->gateway().begin_draining();
-        wait_until([this] { return gateway_->gateway().has_drained(); },
-                   options_.shutdown.millis());
+    SingleGateway* const listener = role<SingleGateway>();
+    if (listener != nullptr) {
+        listener->gateway().begin_draining();
+        wait_until([&] { return listener->gateway().has_drained(); }, options_.shutdown.millis());
     }
     stop_all_actors();
     std::array const hosts{grains_.get()};
     deactivate_grains(hosts, give_up_at);
     close_grains(*grains_);
-    if (gateway_) {
+    if (listener != nullptr) {
         wait_until([this] { return runtime_->is_idle(); }, last_messages_time.millis());
-        gateway_->disconnect();
+        listener->disconnect();
     }
 }
 
@@ -342,15 +341,15 @@ void Node::stop()
         return;
     }
     Duration const give_up_at = end_of_drain();
-    if (cluster_ && cluster_->is_member()) {
+    if (member() != nullptr && member()->is_member()) {
         has_lost_work_ = !stop_as_member(give_up_at);
-    } else if (client_) {
-        stop_as_client();
+    } else if (ClusterClient* const client = role<ClusterClient>()) {
+        stop_as_client(*client);
     } else {
         stop_without_cluster(give_up_at);
     }
-    if (cluster_) {
-        cluster_->disconnect();
+    if (member() != nullptr) {
+        member()->disconnect();
     }
     span_export_.reset();
     if (admin_) {
@@ -371,7 +370,13 @@ void Node::end_on_signals()
     }
     report_exhausted_stacks(&describe_actor, &describe_message);
     interrupts_ = std::make_unique<Interrupts>(
-        [this] { cluster_ ? cluster_->request_end() : runtime_->request_end(); },
+        [this, cluster = member()] {
+            if (cluster != nullptr) {
+                cluster->request_end();
+            } else {
+                runtime_->request_end();
+            }
+        },
         [this] { print_tree(); });
 }
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <variant>
 
 #include <janus/options.hpp>
 #include <janus/seams.hpp>
@@ -66,10 +67,18 @@ public:
     void print_tree();
 
 private:
+    // Returns null if the node has another role.
+    template <class Role> Role* role() const noexcept
+    {
+        auto const* const held = std::get_if<std::unique_ptr<Role>>(&role_);
+        return held != nullptr ? held->get() : nullptr;
+    }
+    ClusterMember* member() const noexcept { return role<ClusterMember>(); }
+
     Duration end_of_drain() const;
     Duration time_until(Duration instant) const;
     bool stop_as_member(Duration give_up_at);
-    void stop_as_client();
+    void stop_as_client(ClusterClient& client);
     void stop_without_cluster(Duration give_up_at);
     void drain(Duration give_up_at);
     void stop_all_actors();
@@ -82,10 +91,12 @@ private:
     std::unique_ptr<RootSupervisors> roots_;
     std::unique_ptr<NameRegistry> names_;
     std::unique_ptr<Groups> groups_;
-    std::unique_ptr<ClusterMember> cluster_; // null without --cluster
+    // A node is alone, a member (--cluster), a client (--connect), or alone with clients
+    // (--listen).
+    std::variant<std::monostate, std::unique_ptr<ClusterMember>, std::unique_ptr<ClusterClient>,
+                 std::unique_ptr<SingleGateway>>
+        role_;
     std::unique_ptr<Admin> admin_; // null without --admin and --cluster, and in a simulation
-    std::unique_ptr<ClusterClient> client_;  // null without --connect
-    std::unique_ptr<SingleGateway> gateway_; // null unless only --listen is given
     std::unique_ptr<Runtime> runtime_;
     std::unique_ptr<GrainHost> grains_;
     std::unique_ptr<Interrupts> interrupts_;
