@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
+#include <cstdint>
 #include <fmt/format.h>
 #include <string>
 #include <utility>
@@ -63,6 +65,18 @@ std::string folded(std::string_view name)
     return made;
 }
 
+/// Returns a set with a bit for each character, ignoring case and underscores. Characters may share
+/// a bit.
+std::uint64_t letters_of(std::string_view name)
+{
+    std::uint64_t letters = 0;
+    for (char const letter : name) {
+        int const bit = letter >= 'A' ? letter & 31 : letter & 63;
+        letters |= letter == '_' ? 0 : std::uint64_t{1} << bit;
+    }
+    return letters;
+}
+
 /// Returns 1 or 2 for a plausible typo, and `too_far` otherwise. Short words are allowed fewer
 /// edits, because a few edits turn them into unrelated words.
 std::size_t distance_between(std::string_view wanted, std::string_view candidate)
@@ -70,6 +84,13 @@ std::size_t distance_between(std::string_view wanted, std::string_view candidate
     std::size_t const longer = std::max(wanted.size(), candidate.size());
     std::size_t const shorter = std::min(wanted.size(), candidate.size());
     if (wanted == candidate || shorter == 0 || longer - shorter > 2) {
+        return too_far;
+    }
+    // An edit removes at most one letter and adds at most one. This test is much faster than the
+    // distance, which matters if a large program has thousands of errors.
+    std::uint64_t const ours = letters_of(wanted);
+    std::uint64_t const theirs = letters_of(candidate);
+    if (std::popcount(ours & ~theirs) > 2 || std::popcount(theirs & ~ours) > 2) {
         return too_far;
     }
     if (longer > 1 && folded(wanted) == folded(candidate)) {
