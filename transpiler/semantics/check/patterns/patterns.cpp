@@ -1,6 +1,7 @@
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/environment/recording.hpp"
 #include "semantics/exhaustiveness/pattern_literals.hpp"
 
 #include <algorithm>
@@ -58,6 +59,7 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
             continue;
         }
         among->seen.push_back(local);
+        record_name(environment_, span, local);
         if (!inference_.unify(local->type, type)) {
             report(Diagnostic{Code::S5003, span,
                               fmt::format("`{}` is {} here but {} in another alternative", name,
