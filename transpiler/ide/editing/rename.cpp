@@ -3,6 +3,7 @@
 #include "ide/editing/former_names.hpp"
 #include "ide/navigation/references.hpp"
 #include "ide/tokens.hpp"
+#include "semantics/check/control/closing_methods.hpp"
 
 #include <filesystem>
 #include <fmt/format.h>
@@ -67,6 +68,54 @@ void check_new_name(std::string const& name)
             fmt::format("`{}` is not a valid name; use ASCII letters, digits and `_`, "
                         "and do not begin with a digit",
                         name));
+    }
+}
+
+/// Returns the name of a `using` whose value has the method, or nothing.
+std::optional<Span> find_using(driver::Workspace& program, Function const& method)
+{
+    std::vector<Location> const declarations = related_declarations(program, &method);
+    auto const is_method = [&](Function const* other) {
+        std::optional<Location> const name = declaration_of(program, other);
+        return name && std::ranges::count(declarations, *name) != 0;
+    };
+    for (source::SourceFile const& file : program.sources()) {
+        Tokens const tokens{file};
+        for (std::uint32_t at = 0; at < tokens.size(); ++at) {
+            if (tokens.kind(at) != TokenKind::keyword_using) {
+                continue;
+            }
+            bool const is_shared = tokens.text(at + 1) == "shared" && tokens.is_word(at + 2);
+            Span const name = tokens.span(at + (is_shared ? 2 : 1));
+            Reference const* const named = reference_under({program, file.id(), name.begin});
+            Local const* const local = named ? target_as<Local>(named->target) : nullptr;
+            if (local && local->type &&
+                std::ranges::any_of(methods_of(*program.environment(), local->type, method.name),
+                                    is_method)) {
+                return name;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+/// `using` finds a method by its name alone, and it is no error if there is none. So another name
+/// could add or remove a call unnoticed.
+void check_closing_method(driver::Workspace& program, Target const& target,
+                          std::string_view new_name)
+{
+    auto const* const method = target_as<Function>(target);
+    auto const closes = [](std::string_view name) {
+        return std::ranges::count(closing_methods, name) != 0;
+    };
+    if (!method || !(closes(method->name) || closes(new_name))) {
+        return;
+    }
+    if (std::optional<Span> const place = find_using(program, *method)) {
+        throw RenameError(fmt::format("the `using` at {} looks for a method named `{}`, so the new "
+                                      "name could change what it calls",
+                                      file_and_line(program, *place),
+                                      closes(method->name) ? method->name : new_name));
     }
 }
 
@@ -273,6 +322,7 @@ std::vector<Edit> rename(Cursor const& at, std::string const& new_name, driver::
     if (at.source().text(name) == new_name) {
         return {};
     }
+    check_closing_method(at.program, reference_under(at)->target, new_name);
     Renaming const renaming{at.program, *reference_under(at), new_name};
     renaming.verify(copy);
     return renaming.edits();

@@ -2,6 +2,7 @@
 #include "semantics/check/control/statements.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/control/closing_methods.hpp"
 
 #include <fmt/format.h>
 
@@ -35,7 +36,7 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
     opened->local = declare(syntax.name.text, syntax.name.span,
                             declared ? declared : opened->value->type, true);
     std::vector<Stmt*> statements{opened};
-    for (std::string_view name : {"close", "release", "deinit", "cleanup", "dispose"}) {
+    for (std::string_view name : closing_methods) {
         TypeRef const type = resolve(opened->local->type);
         std::vector<Function*> const methods = methods_of(environment_, type, name);
         if (methods.empty()) {
