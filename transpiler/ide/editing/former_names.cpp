@@ -126,9 +126,10 @@ std::vector<Edit> keep_member_name(OutlineEntry const& entry, source::SourceFile
              fmt::format("@was(\"{}\") ", entry.name)}};
 }
 
-/// A grain or a message type lists all its former names, the most recent one first.
+/// A grain or a message type lists all its former names, the most recent one first. A grain with
+/// columns can have only one stored name, so `@name` keeps that.
 std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile const& file,
-                                 std::string_view new_name)
+                                 std::string_view new_name, bool has_columns)
 {
     if (find_annotation(entry.annotations, "name")) {
         return {};
@@ -136,10 +137,12 @@ std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile c
     source::Position const start = file.position(entry.span.begin);
     std::string_view const indentation = file.line_text(start.line).substr(0, start.column - 1);
     bool const begins_line = indentation.find_first_not_of(" \t") == indentation.npos;
+    std::string_view const line_break =
+        file.text().find("\r\n") == std::string::npos ? "\n" : "\r\n";
     std::vector<Edit> edits{
         {{entry.span.file, entry.span.begin, entry.span.begin},
-         fmt::format("@was(\"{}.{}\"){}{}", file.module_path(), entry.name,
-                     begins_line ? "\n" : " ", begins_line ? indentation : "")}};
+         fmt::format("@{}(\"{}.{}\"){}{}", has_columns ? "name" : "was", file.module_path(),
+                     entry.name, begins_line ? line_break : " ", begins_line ? indentation : "")}};
     for (ast::Annotation const& annotation : entry.annotations) {
         if (annotation.name.text == "was" &&
             annotation_text(&annotation) == fmt::format("{}.{}", file.module_path(), new_name)) {
@@ -173,7 +176,7 @@ std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& tar
     auto const* const type = target_as<Variants>(target);
     if ((actor && actor->grain && actor->options.persist != Persist::never) ||
         (type && type->kind == VariantsKind::message)) {
-        return keep_type_name(*entry, file, new_name);
+        return keep_type_name(*entry, file, new_name, actor && !actor->columns.empty());
     }
     return StoredMembers{program}.contains(name) ? keep_member_name(*entry, file, new_name)
                                                  : std::vector<Edit>{};
