@@ -25,7 +25,10 @@ std::string indentation_at(source::SourceFile const& file, std::uint32_t offset)
 Fix insert_arms(source::SourceFile const& file, Tokens const& tokens, std::uint32_t last,
                 std::string const& prefix, std::vector<std::string> const& patterns)
 {
-    std::uint32_t const line = file.position(tokens.span(last).end).line;
+    std::uint32_t line = file.position(tokens.span(last).end).line;
+    while (line < file.line_count() && tokens.is_in_comment_or_literal(file.line_begin(line + 1))) {
+        ++line; // A block comment continues in the next line.
+    }
     auto const line_end =
         file.line_begin(line) + static_cast<std::uint32_t>(file.line_text(line).size());
     std::string_view const line_break =
@@ -34,10 +37,12 @@ Fix insert_arms(source::SourceFile const& file, Tokens const& tokens, std::uint3
     for (std::string const& pattern : patterns) {
         edit.text += fmt::format("{}{}{}{}", line_break, prefix, pattern, arm_body);
     }
-    if (tokens.kind(last + 1) != TokenKind::newline) {
+    Span const next = tokens.span(last + (tokens.kind(last + 1) == TokenKind::newline ? 2 : 1));
+    if (next.begin < line_end) {
         // The block ends on the same line, so its closer moves to a line of its own.
-        edit.span = {file.id(), tokens.span(last).end, tokens.span(last + 1).begin};
-        edit.text += fmt::format("{}{}", line_break, indentation_at(file, edit.span.begin));
+        auto const last_visible = file.text().find_last_not_of(" \t", next.begin - 1);
+        edit.span = {file.id(), static_cast<std::uint32_t>(last_visible + 1), next.begin};
+        edit.text += fmt::format("{}{}", line_break, indentation_at(file, tokens.span(last).end));
     }
     return {patterns.size() == 1 ? "Add the missing arm" : "Add the missing arms", {edit}};
 }
