@@ -92,6 +92,12 @@ end
     );
 });
 
+editorTest("missing arms leave block comments whole", {}, async (editor) => {
+    const match = (rest) => inMain(`match args().first() { Some(a) => println(a) ${rest}`);
+    assert.match(await fixed(editor, match("/* one */ }")), /\/\* one \*\/\n +None => todo/);
+    assert.match(await fixed(editor, match("/* one\n two */\n    }")), /two \*\/\n +None => todo/);
+});
+
 // Renames, checks that the program is still correct, and returns the lines that have changed.
 async function renamed(editor, file, place, newName) {
     const before = [main, account].flatMap((name) => editor.text(name).split("\n"));
@@ -174,6 +180,52 @@ editorTest("a grain keeps its stored name, and a child its id", team, async (edi
     ]);
     assert.match((await renamed(editor, main, "‸Worker", "Hand")).join(), /child\("Hand"\)/);
     assert.equal((await renamed(editor, main, "Hand(‸size: 1", "count")).length, 3);
+});
+
+const moves = {
+    [account]: "",
+    [main]: `union Move { Up { by: i64 }, Down { by: i64 } }
+func size(move: Move) -> i64 do
+    match move do
+        Up { by } | Down { by } => by
+    end
+end
+`,
+};
+editorTest("a rename reaches every alternative of a pattern", moves, async (editor) => {
+    assert.deepEqual(await renamed(editor, main, "=> ‸by", "n"), [
+        "Up { by: n } | Down { by: n } => n",
+    ]);
+    assert.match((await renamed(editor, main, "Down { ‸by: i64", "far"))[1], /Down { far: n }/);
+});
+
+const shelf = {
+    [account]: "",
+    [main]: "grain Shelf(id: i64) do\r\n    @index var size: i64\r\nend\r\n",
+};
+editorTest("a grain with an index keeps its only stored name", shelf, async (editor) => {
+    await renamed(editor, main, "‸Shelf", "Rack");
+    await renamed(editor, main, "‸Rack", "Stand");
+    assert.match(editor.text(main), /^@name\("main.Shelf"\)\r\ngrain Stand/);
+});
+
+const door = {
+    [account]: "",
+    [main]: `struct Door { id: i64 }
+impl Door { func release(self) do println(self.id) end }
+impl Door { func knock(self) do println(self.id) end }
+struct Book { id: i64 }
+impl Book { func close(self) do println(self.id) end }
+func main() do
+    using door := Door { id: 1 } do door.knock() end
+end
+`,
+};
+editorTest("a rename does not change what `using` calls", door, async (editor) => {
+    const rename = (place, newName) => editor.request("rename", main, place, { newName });
+    await assert.rejects(rename("‸release", "shut"), /`using` at main.jan:7 .* `release`/);
+    await assert.rejects(rename("‸knock", "close"), /`using` at main.jan:7 .* `close`/);
+    assert.equal((await renamed(editor, main, "‸close", "shut")).length, 1);
 });
 
 editorTest("a rename that would break the program is refused", bank, async (editor) => {
