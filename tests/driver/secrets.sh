@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests that no `@secret` reaches a log, a crash report, a failed test, the simulator's history or
-# `janusc state`, and that the values themselves survive. Every secret here contains "hunter".
+# Tests that no `@secret` reaches a log, a crash report, a metric, a failed test, the simulator's
+# history or `janusc state`, and that the values survive. Every secret here contains "hunter".
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_STORE=vault.db
@@ -19,6 +19,13 @@ enum Proof { Absent, Token(i64, @secret String) }
 error VaultError { Refused { user: String, @secret given: String } }
 message VaultMsg { Fill { login: Login, @secret word: String }, Show, Fail { how: i64 } }
 
+let fills = metrics.counter("vault_fills_total", "Fills.", labels: ["area", "word"])
+
+func bump(count: &mut i64, before: func()) do
+    before()
+    count += 1
+end
+
 func refuse(word: String) -> !void do
     fail VaultError.Refused { user: "ann", given: word }
 end
@@ -29,6 +36,7 @@ grain Vault(area: String, @secret token: String) implements VaultMsg do
     var proofs: [Proof]
     var itself: ?GrainRef[VaultMsg] := null
     var counts: HashMap[String, i64]
+    var wide: HashMap[?i128, i64]
     receive do
         | Fill { login: given, word } => do
             master = word
@@ -38,6 +46,8 @@ grain Vault(area: String, @secret token: String) implements VaultMsg do
             let copy = given.password
             log.info("filled {word} in {area}", login: given, key: token, copy: copy)
             log.info($"pin {given.pin ?? 0:>8} of " ++ master, proofs: proofs, grain: itself)
+            log.info("built", list: [word], pair: (area, word), either: if true do word else "" end)
+            fills.increment([area, word])
         end
         | Show => println(token, " ", master, " ", login.user, " ", login.password, " ", login.pin)
         | Fail { how } => do
@@ -45,6 +55,8 @@ grain Vault(area: String, @secret token: String) implements VaultMsg do
             panic($"no way with {master}") when how == 1
             println(counts[master]) when how == 2
             counts[master] += 1 when how == 3
+            bump(&mut counts[master], || do counts["a"] = 1 end) when how == 4
+            println(wide[login.pin.unwrap()]) when how == 5
             assert(how < 0, master)
         end
     end
@@ -62,15 +74,21 @@ end
 
 test "reports" do
     fill()?
-    for how in 0..4 do assert(Vault("north", "hunter1").ask(.Fail { how: how }).is_err()) end
+    for how in 0..6 do assert(Vault("north", "hunter1").ask(.Fail { how: how }).is_err()) end
     let login = Login { user: "ann", password: "hunter2" }
     assert(json.stringify(login).contains("hunter2"))
+    println("masked labels: ", fills.value(["north", "<secret>"]))
     panic("show the history")
 end
 
 test "compares a field" do
     let login = Login { user: "ann", password: "hunter2" }
     assert(login.password == login.user)
+end
+
+test "compares a list" do
+    let login = Login { user: "ann", password: "hunter2" }
+    assert([login.password] == [login.user])
 end
 
 test "compares a struct" do
@@ -91,8 +109,9 @@ expect_masked 'filled <secret> in north' 'key=<secret> copy=<secret>' 'pin <secr
     'Token(1, <secret>)' 'Vault(\"north\", <secret>)' 'given: <secret>' 'no way with <secret>' \
     'key not found: <secret>' 'assertion failed: login.password == login.user' \
     'right: Login { user: "bob", password: <secret>, pin: <secret> }' \
-    'expected a string, found <secret>'
-[ "$(grep -c '^crash: ' error)" = 5 ] || fail "$called does not report five crashes"
+    'expected a string, found <secret>' 'list=<secret> pair=<secret> either=<secret>' \
+    'masked labels: 1.0'
+[ "$(grep -c '^crash: ' error)" = 7 ] || fail "$called does not report seven crashes"
 run test vault.jan --sim --seed 1 --filter reports
 expect_code 1
 expect_masked 'Fill { login: { user: "ann", password: <secret>, pin: <secret> }, word: <secret> }'

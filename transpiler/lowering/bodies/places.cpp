@@ -150,7 +150,8 @@ cpp::Expr Places::route(Expr& place)
         cpp::Expr whole = made.base->type->kind == TypeKind::slice
                               ? cpp::call("janus::place_of", {value(*made.base)})
                               : route(*made.base);
-        return cpp::method(std::move(whole), "at", {value(*made.index, use_pass)});
+        return cpp::method(std::move(whole), made.hides_key ? "at_secret" : "at",
+                           {value(*made.index, use_pass)});
     }
     case ExprKind::call:
         return cpp::method(route(*as<Call>(place).arguments[0]), "content", {});

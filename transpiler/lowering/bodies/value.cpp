@@ -129,17 +129,18 @@ cpp::Expr Values::element(semantics::Index const& made, cpp::Expr base, cpp::Exp
     TypeRef const type = made.base->type;
     bool const shares = type->kind == TypeKind::structure &&
                         type->structure->cpp_name != "janus::String"; // strings are immutable
-    at = made.hides_key ? cpp::construct("janus::SecretKey", {std::move(at)}) : std::move(at);
+    if (made.hides_key) { // The type is spelled out, because `at` may rely on a C++ conversion.
+        at = cpp::construct("janus::SecretKey<" + module_.spell(made.index->type) + ">", {at});
+    }
     if (reads && shares) {
         return cpp::method(std::move(base), "at", {std::move(at)});
     }
     bool const known = made.index->kind == ExprKind::integer &&
                        as<Integer>(*made.index).high == 0 &&
                        as<Integer>(*made.index).low < type->number;
-    if (type->kind != TypeKind::array || known) {
-        return cpp::index(std::move(base), std::move(at));
-    }
-    return cpp::call("janus::element", {std::move(base), std::move(at)});
+    return type->kind != TypeKind::array || known
+               ? cpp::index(std::move(base), std::move(at))
+               : cpp::call("janus::element", {std::move(base), std::move(at)});
 }
 
 cpp::Expr Values::composed_value(Expr& expression, Use use)

@@ -1,7 +1,9 @@
 #include "semantics/analyse/logged_secrets.hpp"
 
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace janus::semantics {
@@ -41,6 +43,38 @@ bool names_secret(Expr const& value)
     }
     default:
         return false;
+    }
+}
+
+/// Returns whether the text of the expression's value would show a secret that it names. Structs
+/// and declared cases do not count, because they mask their own fields.
+bool shows_secret(Expr const* value)
+{
+    if (value == nullptr) {
+        return false;
+    }
+    switch (value->kind) {
+    case ExprKind::tuple:
+    case ExprKind::list:
+        return std::ranges::any_of(as<Many>(*value).elements, shows_secret);
+    case ExprKind::map:
+        return std::ranges::any_of(as<MapLiteral>(*value).entries, shows_secret);
+    case ExprKind::interpolation:
+        return std::ranges::any_of(as<Interpolation>(*value).parts, shows_secret,
+                                   &InterpolationPart::value);
+    case ExprKind::binary:
+        return as<Binary>(*value).op == BinaryOp::concatenate &&
+               (shows_secret(as<Binary>(*value).left) || shows_secret(as<Binary>(*value).right));
+    case ExprKind::convert:
+        return shows_secret(as<Convert>(*value).operand);
+    case ExprKind::if_:
+        return shows_secret(as<If>(*value).then) || shows_secret(as<If>(*value).otherwise);
+    case ExprKind::match:
+        return std::ranges::any_of(as<Match>(*value).arms, shows_secret, &MatchArm::body);
+    case ExprKind::block:
+        return shows_secret(as<Block>(*value).value);
+    default:
+        return names_secret(*value);
     }
 }
 
@@ -86,6 +120,10 @@ public:
             mask_arguments(as<IntrinsicCall>(*slot));
         } else if (slot->kind == ExprKind::call && panics_with_message(as<Call>(*slot))) {
             mask(as<Call>(*slot).arguments.back());
+        } else if (slot->kind == ExprKind::call && takes_labels(as<Call>(*slot))) {
+            for (Expr*& label : as<Many>(*as<Call>(*slot).arguments.back()).elements) {
+                mask(label);
+            }
         } else if (slot->kind == ExprKind::index) {
             auto& element = as<Index>(*slot);
             element.hides_key = is_map(element.base->type) && names_secret(*element.index);
@@ -142,6 +180,16 @@ private:
                (called.name == "panic" || called.name == "expect");
     }
 
+    /// Returns whether the call is a method of a metric, with a list literal as its labels.
+    static bool takes_labels(Call const& call)
+    {
+        TypeRef const owner = call.function->owner;
+        return owner &&
+               is_library_type(owner, {"MetricCounter", "MetricGauge", "MetricHistogram"}) &&
+               call.function->kind == FunctionKind::builtin &&
+               call.arguments.back()->kind == ExprKind::list;
+    }
+
     void mask_arguments(IntrinsicCall& call)
     {
         NodeList<Expr*> shown;
@@ -150,9 +198,8 @@ private:
         } else if (call.intrinsic == Intrinsic::assert_) {
             shown = call.arguments.subspan(1);
             Expr const& condition = *call.arguments[0];
-            if (condition.kind == ExprKind::binary &&
-                (names_secret(*as<Binary>(condition).left) ||
-                 names_secret(*as<Binary>(condition).right))) {
+            if (condition.kind == ExprKind::binary && (shows_secret(as<Binary>(condition).left) ||
+                                                       shows_secret(as<Binary>(condition).right))) {
                 call.text = "secret";
             }
         }
@@ -163,23 +210,23 @@ private:
 
     void mask(Expr*& shown)
     {
-        if (names_secret(*shown)) {
-            auto* const made = program_.arena->make<IntrinsicCall>();
-            made->kind = ExprKind::intrinsic;
-            made->span = shown->span;
-            made->type = string_;
-            made->intrinsic = Intrinsic::mask;
-            made->arguments = program_.arena->list(std::vector{std::exchange(shown, made)});
-        } else if (shown->kind == ExprKind::interpolation) {
+        if (shown->kind == ExprKind::interpolation) {
             for (InterpolationPart& part : as<Interpolation>(*shown).parts) {
-                if (part.value) {
-                    part.format = names_secret(*part.value) ? "" : part.format;
+                if (shows_secret(part.value)) {
+                    part.format = "";
                     mask(part.value);
                 }
             }
         } else if (shown->kind == ExprKind::binary && shown->type == string_) {
             mask(as<Binary>(*shown).left);
             mask(as<Binary>(*shown).right);
+        } else if (shows_secret(shown)) {
+            auto* const made = program_.arena->make<IntrinsicCall>();
+            made->kind = ExprKind::intrinsic;
+            made->span = shown->span;
+            made->type = string_;
+            made->intrinsic = Intrinsic::mask;
+            made->arguments = program_.arena->list(std::vector{std::exchange(shown, made)});
         }
     }
 

@@ -7,8 +7,9 @@
 namespace janus::semantics {
 
 /// Replaces each secret with its mask in the arguments of `log`, in the messages of `assert`,
-/// `panic`, `expect` and `Error.name(…)`, and in the strings that are built there. It also marks
-/// the comparisons of assertions and the keys of maps whose failure would show a secret.
+/// `panic`, `expect` and `Error.name(…)`, in the labels of metrics, and in the strings that are
+/// built there. It also marks the comparisons of assertions and the keys of maps whose failure
+/// would show a secret.
 void mask_logged_secrets(Program& program);
 
 } // namespace janus::semantics

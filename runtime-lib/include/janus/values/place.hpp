@@ -9,6 +9,7 @@
 #include <type_traits>
 #include <utility>
 
+#include <janus/values/basic_map.hpp>
 #include <janus/values/slice.hpp>
 #include <janus/values/value_shape.hpp>
 
@@ -162,11 +163,13 @@ template <class Outer> struct EntryRoute {
     }
     Value& change(Pin* pins, std::source_location where) const
     {
-        return outer.change(pins, where)[{key, where}];
+        auto& map = outer.change(pins, where);
+        return is_secret ? map[{SecretKey{key}, where}] : map[{key, where}];
     }
 
     Outer outer;
     typename Outer::Value::key_type key;
+    bool is_secret = false;
 };
 
 // The route to an element of a list, slice, array or deque.
@@ -244,6 +247,12 @@ public:
         } else {
             return step(detail::ElementRoute<Route>{std::move(route_), key});
         }
+    }
+    /// Returns the place of a map's value, whose key a panic must not show.
+    template <class Key> auto at_secret(Key const& key) &&
+    {
+        using Stored = typename Value::key_type;
+        return step(detail::EntryRoute<Route>{std::move(route_), static_cast<Stored>(key), true});
     }
 
     /// Returns the part, or null if it no longer exists.
