@@ -59,6 +59,7 @@ function togglePause() {
 function health() {
   if (failure) return failure.status === 401 ? ["plain", "locked"] : ["bad", "disconnected"];
   if (!cluster.response) return ["plain", "connecting"];
+  if (cluster.response.is_client) return ["plain", "client"];
   const expected = cluster.nodes.filter((node) => node.status !== "left");
   const healthy = expected.filter((node) => statusOf(node)[0] === "good").length;
   const tone = expected.some((node) => statusOf(node)[0] === "bad") ? "bad" : "warning";
@@ -100,7 +101,9 @@ function content({ page, parameters }) {
         "The dashboard of any other node shows the same cluster.");
   if (!cluster.response) return warning ?? empty("Loading…");
   const isUnlocked = cluster.response.has_token && api.hasToken();
-  return [warning, (isUnlocked || page.isOpen) && page.view(cluster, parameters), !isUnlocked && locked()];
+  const scope = cluster.response.is_client && h("p", { class: "banner" },
+    "This program is a client, so this page shows only its own process. The dashboard of any node shows the cluster and its grains.");
+  return [warning, scope, (isUnlocked || page.isOpen) && page.view(cluster, parameters), !isUnlocked && locked()];
 }
 
 function draw() {

@@ -63,7 +63,7 @@ printf '\x03\0\0\0\x01\x0a\0' | timeout 60 openssl s_client -quiet -connect "$a"
 await has_said a "has the certificate of a client"
 
 mkfifo orders
-start_node client sh -c "exec janusc run bank.jan -- --connect $a <>orders >&2"
+start_node client sh -c "exec janusc run bank.jan -- --connect $a --admin 127.0.0.1:0 <>orders >&2"
 printf '%s\n' nodes 'deposit one' 'deposit one' greet list query 'busy done' >orders
 await has_said client "depositing"
 has_said client 'client of \["a", "b"\]' || give_up "the client does not know the nodes"
@@ -73,6 +73,10 @@ has_said client "list failed: NotOnClient" && has_said client "query failed: Not
 await has_said client "hello from ann"
 admin=$(sed -n 's/.*health and metrics are at //p' a.log)
 await prints "janus_clients 1" curl -s "$admin/metrics"
+# The client's own dashboard must not send what only nodes may send, which would end its link.
+link=$(sed -n 's/.*dashboard: open //p' client.log)
+expect "use the dashboard of a node" curl -sH "Authorization: Bearer ${link#*=}" \
+    "${link%#*}api/drop" -d type=Account -d key=ann -d number=1
 
 # The client outlives all nodes that it has started with.
 join_node c node

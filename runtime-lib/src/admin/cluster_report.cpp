@@ -90,6 +90,7 @@ json::value ClusterReport::describe(std::vector<NodeReply> const& replies, Acces
     return {{"program", program_},
             {"cluster", node.member != nullptr ? json::value(view->settings.name.view()) : nullptr},
             {"served_by", node.name_of(node.self())},
+            {"is_client", node.client != nullptr},
             {"now_ms", nanoseconds(node.runtime.clock().wall_nanoseconds()).millis()},
             {"has_token", level == AccessLevel::everything},
             {"grain_types", grain_types_},

@@ -113,6 +113,10 @@ Task<json::value> Dashboard::dispatch(HttpRequest const& request)
         return report_.gather(check_access(request, token_, AccessLevel::counts));
     }
     check_access(request, token_, AccessLevel::everything);
+    if (inspector_.node().client != nullptr) {
+        throw ApiError(ApiError::conflict, "this program is a client, which has neither grains nor "
+                                           "a store; use the dashboard of a node");
+    }
     ApiParameters const parameters(request);
     if (request.path == "/api/grain") {
         return inspect_grain(inspector_, parameters.grain(inspector_.node().grains));

@@ -16,7 +16,7 @@ std::shared_ptr<MembershipView const> ObservedNode::membership() const
     }
     auto const alone = std::make_shared<MembershipView>();
     Member& only = alone->members.emplace_back();
-    only.name = "local";
+    only.name = client != nullptr ? "client" : "local";
     only.status = Member::active;
     return alone;
 }

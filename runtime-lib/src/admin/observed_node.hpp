@@ -17,7 +17,7 @@ class ClusterClient;
 struct ObservedNode {
     /// Returns the id of this member, which is 0 outside a cluster.
     NodeId self() const;
-    /// Returns the present view. Outside a cluster, it lists this node as the member `local`.
+    /// Returns the present view. Outside a cluster, its only member is `local` or `client`.
     std::shared_ptr<MembershipView const> membership() const;
     /// Returns the ids of the live members, which always include this node.
     std::vector<NodeId> live_members() const;
@@ -27,7 +27,7 @@ struct ObservedNode {
     Runtime& runtime;
     GrainHost& grains;
     ClusterMember* member; ///< Null outside a cluster.
-    ClusterClient* client; ///< null without --connect
+    ClusterClient* client; ///< Null without `--connect`.
 };
 
 } // namespace janus::detail
