@@ -156,6 +156,17 @@ tests({
       assert.match(response.json.error, message);
     }
   },
+  async "the operator sees that the store is away, and that it is back"() {
+    if (await run("command -v sqlite3") === "") return console.log("skipped: needs sqlite3");
+    const rename = (from, to) => run(`sqlite3 -cmd '.timeout 60000' market.db 'ALTER TABLE ${from} RENAME TO ${to}'`);
+    await activate("nav a", "Overview");
+    assert.equal(await rename("grains", "away"), "");
+    await sees(".banner", "cannot write to the store");
+    await sees("#nodes", "no store");
+    await look("no-store");
+    assert.equal(await rename("away", "grains"), "");
+    await sees("#health", "3 nodes up");
+  },
   async "the operator watches a node hang and die, on a phone in the dark"() {
     await window.resize(390, 844);
     await window.prefer("dark");

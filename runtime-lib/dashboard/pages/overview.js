@@ -33,6 +33,7 @@ export function statusOf(node) {
   if (!node.isLive) return node.status === "dead" ? ["bad", "dead"] : ["plain", node.status];
   if (node.status === "joining") return ["warning", "joining"];
   if (!node.report) return ["bad", "not responding"];
+  if (node.report.is_store_away) return ["bad", "no store"];
   return [node.status === "active" ? "good" : "warning", node.status];
 }
 
@@ -80,9 +81,11 @@ function grainTypes(cluster) {
 }
 
 function outages(cluster) {
-  const problem = (node) => node.isLive
-    ? `Node ${node.name} is not responding. Its numbers are missing from this page.`
-    : [`Node ${node.name} was declared dead `, ago(cluster, node.ended_at_ms), ". Its grains continue on the other nodes."];
+  function problem({ name, isLive, report, ended_at_ms }) {
+    if (!isLive) return [`Node ${name} was declared dead `, ago(cluster, ended_at_ms), ". Its grains continue on the other nodes."];
+    return report ? `Node ${name} cannot write to the store, so its durable grains wait or refuse calls. Its log has the cause.`
+      : `Node ${name} is not responding. Its numbers are missing from this page.`;
+  }
   return cluster.nodes.filter((node) => statusOf(node)[0] === "bad").slice(0, 3)
     .map((node) => h("p", { class: "banner", key: node.id }, problem(node)));
 }

@@ -106,6 +106,7 @@ json::object NodeReporter::counts()
             {"cpu_ms", process_cpu_time().millis()},
             {"workers", runtime.workers().size()},
             {"memory_bytes", platform::resident_bytes().value_or(0)},
+            {"is_store_away", node_.grains.outage().is_away(StoreAccess::write)},
             {"latency_bounds_seconds",
              json::value_from(runtime.metrics.grain_turn_duration.values().bounds)},
             {"types", counts_by_type(node_)}};
