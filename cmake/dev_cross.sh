@@ -5,10 +5,10 @@ cross_folder="$root/build/cross"
 
 # Unpacks the arm64 builds of the libraries in `packages` into build/cross/libraries. apt keeps its
 # lists there as well, so the packages of this machine stay as they are. The C and C++ standard
-# libraries are left out, because each cross compiler brings its own.
+# libraries are left out, because each cross compiler brings its own. Nothing is done if the folder
+# was made from the same list.
 unpack_arm_libraries() {
     local target="$cross_folder/libraries" state="$cross_folder/apt" wanted=() package link
-    [[ ! -d "$target" ]] || return 0
     command -v apt-get >/dev/null || fail "the libraries for arm64 can be fetched only with apt" 2
     # Of the alternatives `a|b`, this takes the one that is installed here.
     for package in $(tr ' |' '\n' <<<"${packages[*]}" | grep -xFf <(installed_packages)); do
@@ -17,8 +17,9 @@ unpack_arm_libraries() {
         lib*-dev | zlib1g-dev | tao-pegtl-dev | catch2) wanted+=("$package") ;;
         esac
     done
+    [[ ! -d "$target" || "$(cat "$target.packages" 2>/dev/null)" != "${wanted[*]}" ]] || return 0
     say "unpacking the libraries for arm64 into build/cross"
-    rm -rf "$state"
+    rm -rf "$state" "$target"
     mkdir -p "$state"/{lists/partial,archives/partial,unpacked}
     touch "$state/status"
     local apt=(apt-get -o APT::Architecture=arm64 -o APT::Architectures=arm64
@@ -36,7 +37,7 @@ unpack_arm_libraries() {
     while read -r link; do
         ln -sfnr "$state/unpacked$(readlink "$link")" "$link"
     done < <(find "$state/unpacked" -type l -lname '/*')
-    mv "$state/unpacked" "$target" && rm -rf "$state"
+    mv "$state/unpacked" "$target" && rm -rf "$state" && echo "${wanted[*]}" >"$target.packages"
 }
 
 # configure_cross NAME CMAKE-ARGUMENTS...: configures build/NAME with its toolchain file.
