@@ -7,6 +7,7 @@ const os = require('node:os');
 const tools = process.env.JANUS_EDITOR_TOOLS;
 const work = fs.mkdtempSync(`${os.tmpdir()}/janus-`);
 process.env.EXTENSIONS_GALLERY = '{}'; // Otherwise code-server would ask its gallery for updates.
+const patienceMs = 120_000;
 const started = [];
 process.on('exit', () => {
   started.forEach(child => process.kill(-child.pid, 'SIGKILL'));
@@ -19,9 +20,10 @@ function start(program, args, stdio) {
   return started.at(-1);
 }
 
+// The extension runs on the server, so it gets its paths only from the settings of that machine.
 function configure(settings) {
-  fs.mkdirSync(`${work}/data/User`, { recursive: true });
-  fs.writeFileSync(`${work}/data/User/settings.json`, JSON.stringify({
+  fs.mkdirSync(`${work}/data/Machine`, { recursive: true });
+  fs.writeFileSync(`${work}/data/Machine/settings.json`, JSON.stringify({
     'workbench.startupEditor': 'none',
     'debug.internalConsoleOptions': 'neverOpen', // A panel would hide the end of the file.
     'chat.disableAIFeatures': true,
@@ -76,20 +78,26 @@ async function main() {
   const file = JSON.stringify([['openFile', `vscode-remote://${work}/bank/main.jan`]]);
   const page = await openPage(`${await startServer()}?folder=${work}/bank&payload=${file}`);
 
-  // Waits for the last element that has the text, and returns its position.
+  async function evaluate(expression) {
+    const options = { returnByValue: true, awaitPromise: true };
+    return (await page('Runtime.evaluate', { expression, ...options }))?.result.value;
+  }
+  // Waits for the last element that has the text, and returns its position. If there is none after
+  // a long time, the test fails with the text of the page.
   async function find(selector, text) {
     console.log(`waiting for ${text}`);
-    const expression = `new Promise(resolve => requestAnimationFrame(() => resolve(
+    const expression = `new Promise(resolve => setTimeout(() => resolve(
       [...document.querySelectorAll('${selector}')].findLast(each =>
         each.innerText.replace(/\\s/g, '').includes(${JSON.stringify(text.replace(/ /g, ''))}))
-      ?.getBoundingClientRect().toJSON())))`;
-    for (;;) {
-      const options = { returnByValue: true, awaitPromise: true };
-      const found = await page('Runtime.evaluate', { expression, ...options });
-      if (found?.result.value) {
-        return found.result.value;
+      ?.getBoundingClientRect().toJSON()), 200))`;
+    for (const deadline = Date.now() + patienceMs; Date.now() < deadline;) {
+      const found = await evaluate(expression);
+      if (found) {
+        return found;
       }
     }
+    const shown = await evaluate('document.body.innerText');
+    throw new Error(`no ${selector} has the text '${text}' in this page:\n${shown}`);
   }
   async function click(selector, text) {
     const { x, y, width, height } = await find(selector, text);
@@ -107,6 +115,8 @@ async function main() {
   const shift = 8;
 
   await find('.notification-toast', "Janus cannot start '/no/janusc'");
+  // No server runs yet, so this colour comes from the grammar. Plain text has the class mtk1.
+  await find('.view-line span span:not(.mtk1)', 'receive');
   configure({ 'janus.gdbPath': '/no/gdb' });
   await find('.codelens-decoration a', 'Run test');
   await click('.view-line span span', '(sleep)');
@@ -129,6 +139,13 @@ async function main() {
   await find('.debug-variables', 'fee = 5');
   await click('.codelens-decoration a', 'Run test');
   await find('.terminal', '1 passed');
+
+  // A letter in the middle of the last `.Gold` makes it an unknown case.
+  await click('.view-line span span', 'Gold');
+  await page('Input.insertText', { text: 'x' });
+  await find('.squiggly-error', '');
+  await press(8);
+  await find('.marker-widget', '`Tier` has no case');
   process.exit(0);
 }
 
