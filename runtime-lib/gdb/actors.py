@@ -176,7 +176,7 @@ class JanusActors:
 
 
 def janus_phase(cell):
-    return janus_held(cell["phase"]).format_string().split("::")[-1]
+    return janus_held(cell["phase"]).format_string(raw=True).split("::")[-1]
 
 
 class JanusInfoActors(gdb.Command):

@@ -82,7 +82,9 @@ class Session(unittest.TestCase):
         self.assertEqual('"Ada"', self.editor.evaluate("owner", "hover"))
         # `last` would be an ambiguous command of gdb.
         self.assertIn('name: "Bob"', self.editor.evaluate("last", "repl"))
-        self.assertIn("AccountMsg.Deposit", self.editor.evaluate("info actors", "repl"))
+        actors = self.editor.evaluate("info actors", "repl")
+        self.assertIn("AccountMsg.Deposit", actors)
+        self.assertRegex(actors, r"main +(running|ready|waiting) ")
         self.assertIn("no variable `nothing`", self.editor.evaluate("nothing", "repl"))
 
     def test_condition_in_a_loop(self):
