@@ -80,12 +80,14 @@ async function runLens({ program, args, cwd, name }) {
 }
 
 function debugLens({ args, cwd, name }) {
+  const rootOption = args.indexOf('--module-root');
   return vscode.debug.startDebugging(undefined, {
     type: 'janus',
     request: 'launch',
     name,
     cwd,
     program: args.filter(word => word !== name && word.endsWith('.jan')),
+    moduleRoot: rootOption < 0 ? undefined : args[rootOption + 1],
     test: args[0] === 'test' && name,
   });
 }

@@ -95,7 +95,7 @@ def file_matches(path, pattern):
 class Launch:
     """The program of a `launch` request. docs/guides/editors.md lists the arguments."""
 
-    def __init__(self, program=None, cwd=None, args=(), env=None, test=None, **_):
+    def __init__(self, program=None, cwd=None, args=(), env=None, test=None, moduleRoot=None, **_):
         named = [program] if isinstance(program, str) else program or []
         self.files = [os.path.abspath(os.path.join(cwd or "", file)) for file in named if file]
         for file in self.files:
@@ -104,6 +104,7 @@ class Launch:
         folder = os.path.dirname(self.files[0]) if self.files else os.getcwd()
         self.folder = os.path.abspath(cwd or project_folder(folder) or folder)
         self.command = "run" if test in (None, False) else "test"
+        self.build_options = ["--module-root", moduleRoot] if moduleRoot else []
         self.arguments = (["--filter", test] if isinstance(test, str) else []) + list(args)
         self.environment = {**os.environ, **(env or {})}
         # As with `janusc run` and `janusc test`, grains are in memory unless a store is named.
@@ -128,7 +129,7 @@ class Launch:
         files = [] if self.is_module_of_project() else self.files
         show("Building the program for debugging.\n")
         built = subprocess.run(
-            [janusc, self.command, "--gdb", "--no-run", *files],
+            [janusc, self.command, "--gdb", "--no-run", *self.build_options, *files],
             cwd=self.folder,
             env=self.environment,
             stdin=subprocess.DEVNULL,

@@ -194,6 +194,17 @@ class Session(unittest.TestCase):
             self.editor.stop()
             self.assertEqual(os.path.realpath(rates), self.editor.frames()[0]["source"]["path"])
 
+    def test_the_tests_of_a_module_in_a_subfolder(self):
+        with tempfile.TemporaryDirectory() as folder:
+            os.mkdir(f"{folder}/accounts")
+            main = shutil.copy(MAIN, f"{folder}/accounts")
+            shutil.copy(RATES, folder)
+            self.editor.launch(program=main, test=True, moduleRoot=folder)
+            self.editor.set_breakpoints(main, {"line": line("test")})
+            self.editor.start()
+            self.editor.stop()
+            self.assertEqual("5", self.editor.evaluate("fee"))
+
     def test_build_errors_reach_the_editor(self):
         with tempfile.NamedTemporaryFile("w", suffix=".jan") as source:
             print("func main() do println(missing) end", file=source, flush=True)
