@@ -82,7 +82,9 @@ class Session(unittest.TestCase):
         self.assertEqual('"Ada"', self.editor.evaluate("owner", "hover"))
         # `last` would be an ambiguous command of gdb.
         self.assertIn('name: "Bob"', self.editor.evaluate("last", "repl"))
-        self.assertIn("AccountMsg.Deposit", self.editor.evaluate("info actors", "repl"))
+        actors = self.editor.evaluate("info actors", "repl")
+        self.assertIn("AccountMsg.Deposit", actors)
+        self.assertRegex(actors, r"main +(running|ready|waiting) ")
         self.assertIn("no variable `nothing`", self.editor.evaluate("nothing", "repl"))
 
     def test_condition_in_a_loop(self):
@@ -191,6 +193,17 @@ class Session(unittest.TestCase):
             self.editor.start()
             self.editor.stop()
             self.assertEqual(os.path.realpath(rates), self.editor.frames()[0]["source"]["path"])
+
+    def test_the_tests_of_a_module_in_a_subfolder(self):
+        with tempfile.TemporaryDirectory() as folder:
+            os.mkdir(f"{folder}/accounts")
+            main = shutil.copy(MAIN, f"{folder}/accounts")
+            shutil.copy(RATES, folder)
+            self.editor.launch(program=main, test=True, moduleRoot=folder)
+            self.editor.set_breakpoints(main, {"line": line("test")})
+            self.editor.start()
+            self.editor.stop()
+            self.assertEqual("5", self.editor.evaluate("fee"))
 
     def test_build_errors_reach_the_editor(self):
         with tempfile.NamedTemporaryFile("w", suffix=".jan") as source:
