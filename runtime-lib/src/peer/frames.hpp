@@ -1,7 +1,10 @@
 #pragma once
-// The frames that nodes exchange. They are records with named fields, so that the nodes' versions
-// may differ. On a stream, a frame consists of its length (32 bits, little endian), its kind (8
-// bits) and its content. Decoding untrusted bytes is safe. A FrameReader is not thread-safe.
+// The frames that nodes exchange. On a stream, a frame consists of its length (32 bits, little
+// endian), its kind (8 bits) and its content. Decoding untrusted bytes is safe. A FrameReader is
+// not thread-safe.
+//
+// The content is a record with named fields. A receiver accepts a record that lacks a field, but
+// refuses one with an unknown field. Never send a new field to a node of the previous release.
 
 #include <cstdint>
 #include <optional>
@@ -97,10 +100,14 @@ struct Hello {
         archive& boost::serialization::make_nvp("probes", probes);
         archive& boost::serialization::make_nvp("received", received);
         archive& boost::serialization::make_nvp("types", types);
-        archive& boost::serialization::make_nvp("link", link);
-        archive& boost::serialization::make_nvp("resumes", resumes);
-        archive& boost::serialization::make_nvp("has_expired", has_expired);
-        archive& boost::serialization::make_nvp("refusal", refusal);
+        // A node from before there were clients would refuse a handshake with these fields.
+        constexpr bool is_saving = requires { requires Archive::is_saving::value; };
+        if (!is_saving || link != 0 || has_expired || !refusal.is_empty()) {
+            archive& boost::serialization::make_nvp("link", link);
+            archive& boost::serialization::make_nvp("resumes", resumes);
+            archive& boost::serialization::make_nvp("has_expired", has_expired);
+            archive& boost::serialization::make_nvp("refusal", refusal);
+        }
     }
 };
 
