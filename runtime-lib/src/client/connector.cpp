@@ -58,7 +58,8 @@ PolledTask<> Connector::keep_linked(Seed& seed)
     }
 }
 
-// The node is then dialled at the given address, because its own may be unreachable from here.
+// The link to the node continues on the same connection, because the node's own address may be
+// unreachable from here, and a load balancer may lead the next connection to another node.
 PolledTask<> Connector::ask_for_node(Seed& seed)
 {
     // The update is deferred, because a stream may deliver bytes while the task is running.
@@ -75,7 +76,7 @@ PolledTask<> Connector::ask_for_node(Seed& seed)
     seed.node = std::get<Hello>(outcome).node;
     record_failure(seed, {"the node is starting, draining, or cut off from its cluster"});
     if (auto const link = gateways_.find(seed.node); link == nullptr || !link->is_connected()) {
-        gateways_.dial(seed.node, seed.address);
+        gateways_.dial(seed.node, seed.address, &connection);
     }
 }
 
@@ -149,8 +150,7 @@ void Connector::update()
     }
     for (ListedNode const& node : status.nodes) {
         if (!node.is_draining && gateways_.find(node.id) == nullptr) {
-            Seed const* const seed = seed_of(node.id);
-            gateways_.dial(node.id, seed != nullptr ? seed->address : node.address.to_std());
+            gateways_.dial(node.id, node.address.to_std());
         }
     }
     for (Seed& seed : seeds_) {

@@ -1,9 +1,11 @@
 #include "client/gateways.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "client/client_route.hpp"
+#include "client/node_connection.hpp"
 #include "peer/peer.hpp"
 
 namespace janus::detail {
@@ -74,7 +76,7 @@ std::vector<Gateways::LinkPointer> Gateways::all() const
     return links;
 }
 
-void Gateways::dial(NodeId node, std::string const& address)
+void Gateways::dial(NodeId node, std::string const& address, NodeConnection* connection)
 {
     LockGuard const guard(lock_);
     LinkPointer& link = links_[node];
@@ -82,7 +84,16 @@ void Gateways::dial(NodeId node, std::string const& address)
         peers.directory().forget_if_lost(node);
         link = std::make_shared<GatewayLink>(node, peers.directory().of(node).handle);
     }
-    link->peer.post([address](Peer& peer) { peer.joined(address); });
+    LinkConnection given{nullptr, peers.new_number()};
+    if (connection != nullptr) {
+        given.stream = connection->release(std::bind_front(&post_bytes, link->peer, given.number));
+    }
+    link->peer.post([address, moved = std::move(given)](Peer& peer) mutable {
+        if (moved.stream != nullptr) {
+            peer.link().adopt(std::move(moved));
+        }
+        peer.joined(address);
+    });
 }
 
 void Gateways::remove(NodeId node)

@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+class NodeConnection;
+
 /// A client's link to one node. Once it is lost, a new link to that node takes its place.
 struct GatewayLink {
     GatewayLink(NodeId its_node, PeerHandle its_peer) : node(its_node), peer(its_peer) {}
@@ -51,8 +53,9 @@ public:
     LinkPointer choose(NodeId preferred);
     std::vector<LinkPointer> all() const;
 
-    /// Starts a link to the node, or changes the address that its link dials.
-    void dial(NodeId node, std::string const& address);
+    /// Starts a link to the node, or changes the address that its link dials. If `connection` is
+    /// not null, it leads to that node, and the link takes over its stream.
+    void dial(NodeId node, std::string const& address, NodeConnection* connection = nullptr);
     void remove(NodeId node);
 
     /// Returns the last status that a serving node has sent.

@@ -50,10 +50,11 @@ PolledTask<std::variant<Hello, ConnectFailure>> NodeConnection::open(std::string
                                                         : "the host cannot be reached"};
     }
     stream().write(to_frame(hello));
-    stream().read(callback([](State& state, std::string_view piece) {
+    *received_ = callback([](State& state, std::string_view piece) {
         state.reader.add(piece);
         state.has_ended = state.has_ended || piece.empty();
-    }));
+    });
+    stream().read([received = received_](std::string_view piece) { (*received)(piece); });
 
     auto reading = next_frame();
     std::optional<Frame> const first = co_await reading;
@@ -79,6 +80,15 @@ PolledTask<std::optional<Frame>> NodeConnection::next_frame()
     co_return state_->reader.next();
 }
 
+std::unique_ptr<Stream> NodeConnection::release(Stream::Received received)
+{
+    if (state_->has_ended) {
+        return nullptr;
+    }
+    *received_ = std::move(received);
+    return *std::exchange(state_->stream, std::nullopt);
+}
+
 ConnectFailure NodeConnection::explain_missing_handshake() const
 {
     if (state_->has_timed_out) {
@@ -87,7 +97,8 @@ ConnectFailure NodeConnection::explain_missing_handshake() const
     if (std::string const failure = state_->has_ended ? stream().failure() : "";
         failure.starts_with("TLS")) {
         return {fmt::format("{}. The nodes and the client need --tls, with certificates for one "
-                            "cluster from one authority; see `janusc cert --help`",
+                            "cluster from one authority; see `janusc cert --help`. A node of an "
+                            "older version of Janus refuses every client like this",
                             failure),
                 true};
     }

@@ -41,6 +41,9 @@ public:
     bool has_timed_out() const noexcept { return state_->has_timed_out; }
     /// The connection must be open.
     Stream& stream() const noexcept { return **state_->stream; }
+    /// Hands over the open stream, whose further bytes go to `received`. Returns null if the stream
+    /// has ended. Do not call it from `on_event`.
+    std::unique_ptr<Stream> release(Stream::Received received);
 
 private:
     struct State {
@@ -59,6 +62,8 @@ private:
 
     Net& net_;
     std::shared_ptr<State> const state_;
+    // A stream's callback cannot be replaced, so it calls this one.
+    std::shared_ptr<Stream::Received> const received_ = std::make_shared<Stream::Received>();
 };
 
 } // namespace janus::detail

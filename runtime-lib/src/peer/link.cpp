@@ -70,7 +70,8 @@ PolledTask<> Link::dial_until_up(Duration delay)
             redial_.start(delay);
             co_await until([&] { return redial_.take_fired(); });
         }
-        PolledTask<bool> attempt = dial();
+        std::optional<LinkConnection>& adopted = std::get<Down>(state_).adopted;
+        PolledTask<bool> attempt = adopted ? shake_hands(*std::move(adopted)) : dial();
         bool const has_succeeded = co_await attempt;
         if (has_succeeded) {
             co_return;
@@ -95,11 +96,18 @@ PolledTask<bool> Link::dial()
     }
 
     std::uint64_t const number = context_.peers.new_number();
-    stream->write(to_frame(own_hello(number)));
     stream->read([handle, number](std::string_view piece) { post_bytes(handle, number, piece); });
+    LinkConnection dialled{std::move(stream), number};
+    PolledTask<bool> shaking = shake_hands(std::move(dialled));
+    bool const has_succeeded = co_await shaking;
+    co_return has_succeeded;
+}
+
+PolledTask<bool> Link::shake_hands(LinkConnection connection)
+{
+    connection.stream->write(to_frame(own_hello(context_.peers.new_number())));
     LinkConnection& fresh = state_.emplace<Handshaking>().connection;
-    fresh.stream = std::move(stream);
-    fresh.number = number;
+    fresh = std::move(connection);
     co_await until([&] { return fresh.reader.is_ready() || fresh.has_ended || is_silent(fresh); });
     if (!fresh.reader.is_ready()) {
         co_return false;
@@ -260,6 +268,19 @@ void Link::on_accepted(LinkConnection connection, Hello hello)
         task_->poll();
         JANUS_ASSERT(!offer_.has_value()); // otherwise its next bytes would be lost
     }
+}
+
+void Link::adopt(LinkConnection connection)
+{
+    JANUS_ASSERT(context_.is_on_client());
+    if (is_up() || std::holds_alternative<Closed>(state_)) {
+        return;
+    }
+    task_.reset();
+    redial_.stop();
+    drop_connection();
+    state_ = Down{std::move(connection)};
+    task_ = keep_connected();
 }
 
 void Link::on_bytes(std::uint64_t number, std::string_view piece)

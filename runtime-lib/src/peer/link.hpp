@@ -63,6 +63,9 @@ public:
     // -- events
     /// Handles a connection that the other node has dialled, and on which it has sent `hello`.
     void on_accepted(LinkConnection connection, Hello hello);
+    /// Makes a client's link use this connection instead of dialling, unless it has a working one.
+    /// The connection's bytes must already be passed to `on_bytes`. Call `open` afterwards.
+    void adopt(LinkConnection connection);
     /// Handles the bytes of a connection. An empty piece marks the end of the connection.
     void on_bytes(std::uint64_t connection, std::string_view piece);
     /// Call it once in each heartbeat interval.
@@ -93,7 +96,10 @@ private:
     static constexpr std::size_t large_write = std::size_t{256} << 10;
 
     struct Unopened {};
-    struct Down {}; // waits for the next attempt
+    // The link waits for the next attempt.
+    struct Down {
+        std::optional<LinkConnection> adopted; // the attempt uses it instead of dialling
+    };
     struct Dialling {
         std::optional<std::unique_ptr<Stream>> result; // holds null if the attempt has failed
     };
@@ -113,6 +119,7 @@ private:
     PolledTask<> keep_connected();
     PolledTask<> dial_until_up(Duration delay);
     PolledTask<bool> dial();
+    PolledTask<bool> shake_hands(LinkConnection connection);
     bool accept_offer();
     bool is_expected(Option<Hello> const& hello) const;
     bool resume(LinkConnection&& connection, Hello const& hello);

@@ -162,6 +162,10 @@ void PeerAcceptor::accept_client(Incoming& incoming, std::unique_ptr<Stream> str
     reply.has_expired = hello.link != 0;
     incoming.reader = {};
     connection.stream->write(to_frame(reply));
+    // The client has asked which node this is, and may now open a link on the same connection.
+    if (hello.link == 0 && reply.refusal.is_empty()) {
+        unauthenticated_[incoming.number] = std::move(connection.stream);
+    }
 }
 
 std::string PeerAcceptor::reason_to_refuse_client(Hello const& hello) const

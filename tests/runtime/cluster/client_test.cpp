@@ -10,6 +10,7 @@
 #include "node/node.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/peer.hpp"
+#include "raw_client.hpp"
 #include "sample_grains.hpp"
 
 namespace client_test {
@@ -125,46 +126,6 @@ struct WithClients : world_test::Grains {
     }
 
     std::set<std::size_t> clients;
-};
-
-// A client of the first node that sends what a test writes.
-class RawClient {
-public:
-    explicit RawClient(WithClients& sim,
-                       Hello const& hello = {.cluster = "", .node = client_id_bit | 7, .link = 1})
-        : sim_(sim)
-    {
-        net_->connect("node-1",
-                      [this](std::unique_ptr<Stream> made, bool) { stream_ = std::move(made); });
-        sim.world.run_for(seconds(1));
-        reader_.allow(FrameReader::max_member_frame);
-        stream_->read([this](std::string_view piece) { on_bytes(piece); });
-        write(to_frame(hello));
-    }
-
-    void write(std::string const& frames)
-    {
-        stream_->write(frames);
-        sim_.world.run_for(seconds(1));
-    }
-
-    Hello handshake;
-    bool has_ended = false;
-
-private:
-    void on_bytes(std::string_view piece)
-    {
-        has_ended = has_ended || piece.empty();
-        reader_.add(piece);
-        while (auto const frame = reader_.next()) {
-            handshake = frame->as<Hello>().unwrap_or(handshake);
-        }
-    }
-
-    WithClients& sim_;
-    std::unique_ptr<Net> const net_ = sim_.world.network().open(50);
-    std::unique_ptr<Stream> stream_;
-    FrameReader reader_;
 };
 
 ActorName first_tally()
@@ -435,6 +396,20 @@ TEST_CASE("a client of another version or cluster is told why it is refused", "[
     CHECK(RawClient(sim, {.cluster = "", .node = id, .link = 1, .resumes = true})
               .handshake.has_expired);
     CHECK(sim.client_peers(0).first == 0);
+}
+
+// Behind a load balancer, a second connection may never lead to the same node.
+TEST_CASE("a client opens its link on the connection on which it has asked for the node",
+          "[client]")
+{
+    WithClients sim(1);
+    NodeId const id = client_id_bit | 7;
+    RawClient client(sim, {.cluster = "", .node = id});
+    REQUIRE_FALSE(client.has_ended);
+    client.write(
+        to_frame(Hello{.cluster = "", .node = id, .to = client.handshake.node, .link = 1}));
+    CHECK(client.handshake.to == id);
+    CHECK(sim.client_peers(0).second == 1);
 }
 
 TEST_CASE("a node drops a client that ignores a full mailbox", "[client]")
