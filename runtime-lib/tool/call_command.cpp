@@ -4,6 +4,7 @@
 #include <iostream>
 #include <vector>
 
+#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "call_message.hpp"
@@ -12,10 +13,28 @@
 #include "node_session.hpp"
 #include "program/command_line.hpp"
 #include "program/duration_option.hpp"
+#include "transport/tcp_net.hpp"
 
 namespace janus::tool {
 
 namespace {
+
+// Returns the address of the node that runs with these options, or nothing if they do not fix it.
+std::optional<std::string> address_of_node(ClusterOptions const& node)
+{
+    auto const [host, port] = detail::split_address(node.listen);
+    if (port.empty() || port == "0") {
+        return std::nullopt;
+    }
+    return host == "0.0.0.0" || host == "::" ? detail::joined_address("127.0.0.1", port)
+                                             : node.listen;
+}
+
+// The command often runs with the environment or the janus.toml of a node.
+void ignore_serve(CLI::App& app)
+{
+    app.get_option("--serve")->transform([](std::string const&) { return std::string("false"); });
+}
 
 Options read_call_options(std::span<std::string const> words)
 {
@@ -27,13 +46,17 @@ Options read_call_options(std::span<std::string const> words)
     detail::SettingOptions settings(detail::SettingOptions::Use::part_of_program);
     Options options =
         detail::read_command_line(static_cast<int>(arguments.size()), arguments.data(),
-                                  "janusc call", settings, [](CLI::App&) {});
+                                  "janusc call", settings, &ignore_serve);
     if (options.arguments.is_empty()) {
         throw Problem("usage: janusc call TYPE KEY... CASE [JSON]");
     }
     if (options.cluster.connect.is_empty()) {
-        throw Problem("the address of a node is missing; pass --connect HOST:PORT, or set "
-                      "JANUS_CONNECT");
+        std::optional<std::string> const address = address_of_node(options.cluster);
+        if (!address) {
+            throw Problem("the address of a node is missing; pass --connect HOST:PORT, or set "
+                          "JANUS_CONNECT");
+        }
+        options.cluster.connect.push(String(*address));
     }
     return options;
 }

@@ -63,15 +63,24 @@ std::vector<Member> fields_to_give(Member const& message)
     return fields;
 }
 
-// Returns, for example, `Deposit { amount: i64 }`.
+// Fields without names are called 0, 1 and so on.
+bool has_positional_fields(Member const& message)
+{
+    std::vector<Member> const fields = fields_to_give(message);
+    return !fields.empty() && std::isdigit(fields[0].name[0]) != 0;
+}
+
+// Returns, for example, `Deposit { amount: i64 }` or `Promote(enum { Basic, Gold })`.
 std::string signature_of(Member const& message)
 {
+    bool const is_positional = has_positional_fields(message);
     Names fields;
     for (Member const& field : fields_to_give(message)) {
-        fields.push_back(fmt::format("{}: {}", field.name, field.type.name()));
+        fields.push_back((is_positional ? "" : field.name + ": ") + field.type.outline());
     }
-    return fields.empty() ? message.name
-                          : fmt::format("{} {{ {} }}", message.name, fmt::join(fields, ", "));
+    return fields.empty()  ? message.name
+           : is_positional ? fmt::format("{}({})", message.name, fmt::join(fields, ", "))
+                           : fmt::format("{} {{ {} }}", message.name, fmt::join(fields, ", "));
 }
 
 std::vector<MessageCase> cases_of(Schema const& grain)
@@ -108,12 +117,11 @@ MessageCase find_case(Schema const& grain, std::string const& name)
     return cases[find_name(names, name, grain.name() + " has no message", signatures_of(cases))];
 }
 
-// Fields without names are called 0, 1 and so on. One such field is given as its value, and several
-// as an array.
+// One field without a name is given as its value, and several as an array.
 json::object arguments_by_name(Member const& message, json::value const& given)
 {
     std::vector<Member> const fields = fields_to_give(message);
-    bool const is_positional = !fields.empty() && std::isdigit(fields[0].name[0]) != 0;
+    bool const is_positional = has_positional_fields(message);
     if (!is_positional && given.is_object()) {
         return given.as_object();
     }
@@ -149,15 +157,15 @@ std::string counted_field(std::string_view name, std::string_view bytes)
 
 std::string encode_argument(Member const& message, Member const& field, json::value const* given)
 {
-    if (given == nullptr && field.has_default) {
-        return {};
-    }
-    if (given == nullptr && field.type.form() != "option") {
+    if (given == nullptr) {
+        if (std::optional<std::string> const omitted = omitted_field(field)) {
+            return *omitted;
+        }
         throw Problem(fmt::format("the field '{}' is missing; the message is {}", field.name,
                                   signature_of(message)));
     }
     try {
-        return field_of_json(field.tag, field.type, given != nullptr ? *given : json::value());
+        return field_of_json(field.tag, field.type, *given, Required::fields_without_default);
     } catch (Problem const& problem) {
         throw Problem(
             fmt::format("the field '{}' of {}: {}", field.name, message.name, problem.what()));
@@ -217,7 +225,7 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
         throw Problem(fmt::format(
             "the key of {} is {}; pass one argument for each part, then the message, and then its "
             "fields as one argument of JSON. The messages are {}",
-            grain.name(), grain.key().name(), fmt::join(signatures_of(cases_of(grain)), ", ")));
+            grain.name(), grain.key().outline(), fmt::join(signatures_of(cases_of(grain)), ", ")));
     }
     MessageCase const message = find_case(grain, words[case_at]);
     json::object const arguments = words.size() > case_at + 1

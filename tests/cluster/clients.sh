@@ -21,6 +21,10 @@ a=$(address_of a)
 expect 5 janusc call Account ann Deposit '{"amount": 5}' --connect "$a" --tls viewer
 printf '%s\n' 'tls = "viewer"' 'setting_of_a_program = 1' >janus.toml
 expect 5 janusc call Account ann Deposit '{"amount": 0, "note": "x"}' --connect "$a"
+printf '%s\n' 'tls = "viewer"' 'serve = true' "listen = '0.0.0.0:${a##*:}'" >janus.toml # a node's
+expect 5 janusc call Account ann Deposit '{"amount": 0, "note": "x"}'
+JANUS_CONNECT=$a expect 5 janusc call Account ann Deposit '{"amount": 0, "note": "x"}'
+janusc run bank.jan -- --connect "$a" <<<nodes 2>&1 | grep 'client of' || give_up "not a client"
 echo 'tls = "viewer"' >janus.toml
 export JANUS_CONNECT=127.0.0.1:1,$a
 expect null janusc call bank.Account ann Promote '"Gold"'
@@ -28,6 +32,8 @@ expect 3 janusc call Account ann Withdraw '{"amount": 2}'
 expect '{"balance":3,"tier":"Gold","notes":{"cash":5,"x":0},"last":"<secret>"}' \
     janusc call Account ann Show
 expect '"last":null' janusc call Account ann Show --reveal
+expect '"parts":[{"name":"b","tier":"Gold","limit":null,"parts":[]}]' \
+    janusc call Account ann Echo '{"name": "a", "parts": [{"name": "b"}]}'
 expect null janusc call Cell -1 2 Hello '"there"'
 (($(janusc call Account ann Pad 3000000 | wc -c) == 3000003)) || give_up "a large reply is cut"
 fails 1 '{"TooLow":{"balance":3}}' janusc call Account ann Withdraw '{"amount": 9}'
@@ -37,6 +43,9 @@ fails 2 'not valid JSON' janusc call Account ann Deposit '{amount: 5}'
 fails 2 "'amount' of Deposit: 1.5 is not a valid i64" \
     janusc call Account ann Deposit '{"amount": 1.5}'
 fails 2 "the field 'amount' is missing" janusc call Account ann Deposit
+fails 2 "struct { name, tier, limit, parts }: 'name' is missing" janusc call Account ann Echo '{}'
+fails 2 'is not a valid struct {' janusc call Account ann Echo '{"name": "a", "teir": "Basic"}'
+fails 3 'Promote(enum { Basic, Gold }), Echo(struct { name, ' janusc call Account ann Pay
 fails 2 'the key of bank.Cell is (i64, i64)' janusc call Cell 1 Hello
 fails 3 "no grain type 'Acount'; it has bank.Account, bank.Cell" janusc call Acount ann Show
 fails 3 "no message 'Pay'; it has Deposit { amount: i64, note: String }, " \

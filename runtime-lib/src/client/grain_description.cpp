@@ -85,7 +85,7 @@ private:
         // Every cycle has a record or a sum, and only these get a name.
         bool const may_be_named = type.form == WireForm::record || type.form == WireForm::sum;
         if (may_be_named && std::ranges::count(path_, &type) != 0) {
-            names_.try_emplace(&type, fmt::format("recursive type {}", names_.size() + 1));
+            names_.try_emplace(&type, fmt::format("#{}", names_.size() + 1));
         }
         if (!names_.contains(&type)) {
             path_.push_back(&type);

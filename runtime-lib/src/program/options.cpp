@@ -335,7 +335,9 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
             options.arguments.push(String(all[i]));
         }
         app.parse(words_to_parse(app, std::span(all).first(end)));
+        bool const overrides_serve = app.count("--connect") != 0 && app.count("--serve") == 0;
         sources.complete();
+        options.cluster.serve = options.cluster.serve && !overrides_serve;
         settings.read(sources);
         sources.print_if_asked(settings.printed_lines(sources));
         check_values(app, options);

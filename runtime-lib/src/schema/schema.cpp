@@ -107,28 +107,45 @@ int Type::bits() const
     return is[0] == 'i' || is[0] == 'u' ? std::atoi(is.c_str() + 1) : 0;
 }
 
-std::string Type::name() const
+bool Type::has_name() const
 {
-    if (written_ && written_->is_string()) {
+    return written_ && written_->is_string() && !written_->as_string().starts_with('#');
+}
+
+std::string Type::text(bool lists_members) const
+{
+    if (has_name()) {
         return string_of(*written_);
     }
     if (form() == "tuple") {
         std::string parts;
         for (Member const& part : members()) {
-            parts += (parts.empty() ? "" : ", ") + part.type.name();
+            parts += (parts.empty() ? "" : ", ") + part.type.text(lists_members);
         }
         return '(' + parts + ')';
     }
     if (form() == "reply") {
-        return fmt::format("Reply[{}]", element().name() == "()" ? "void" : element().name());
+        std::string const content = element().text(lists_members);
+        return fmt::format("Reply[{}]", content == "()" ? "void" : content);
     }
     if (form() == "actor") {
         return "ActorRef";
     }
-    std::string const count = form() == "array" ? std::to_string(length()) + ' ' : "";
-    return form() == "option" ? '?' + element().name()
-           : is_sequence()    ? fmt::format("{} of {}{}", form(), count, element().name())
-                              : form();
+    if (form() == "option") {
+        return '?' + element().text(lists_members);
+    }
+    if (is_sequence()) {
+        std::string const count = form() == "array" ? std::to_string(length()) + ' ' : "";
+        return fmt::format("{} of {}{}", form(), count, element().text(lists_members));
+    }
+    if (!lists_members || members().empty()) {
+        return form();
+    }
+    std::string names;
+    for (Member const& member : members()) {
+        names += (names.empty() ? "" : ", ") + member.name;
+    }
+    return fmt::format("{} {{ {} }}", form() == "union" ? "enum" : form(), names);
 }
 
 detail::WireKind Type::kind() const

@@ -50,7 +50,13 @@ public:
     // Returns the width of an integer type, or 0 for other types.
     int bits() const;
     // Returns the name for messages, which is close to Janus syntax.
-    std::string name() const;
+    std::string name() const { return text(false); }
+    // Works like `name`, but lists the members of each type that has no name, as in
+    // `list of struct { x, y }`.
+    std::string outline() const { return text(true); }
+    // Returns whether the schema refers to the type by a name that the program has given to it. A
+    // name that begins with '#' merely identifies a recursive type.
+    bool has_name() const;
     detail::WireKind kind() const;
 
     // Returns the element type of an option, a sequence or a reply. For a map, that is the tuple of
@@ -64,6 +70,8 @@ public:
     std::vector<Protocol> protocols() const;
 
 private:
+    std::string text(bool lists_members) const;
+
     json::value const* written_ = nullptr;
     json::value const* definition_ = nullptr;
     json::object const* types_ = nullptr;

@@ -1,5 +1,6 @@
 #include "schema/state_json.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <set>
 
@@ -18,13 +19,16 @@ using detail::WireKind;
 void expect(bool holds, Type const& type, json::value const& value, std::string const& more = {})
 {
     if (!holds) {
-        throw Problem(
-            fmt::format("{} is not a valid {}{}", text_of(value).substr(0, 60), type.name(), more));
+        throw Problem(fmt::format("{} is not a valid {}{}", text_of(value).substr(0, 60),
+                                  type.outline(), more));
     }
 }
 
 std::string names_in(Type const& type)
 {
+    if (!type.has_name()) {
+        return {}; // the outline already lists them
+    }
     std::string names;
     for (Member const& member : type.members()) {
         names += (names.empty() ? ", which has " : ", ") + member.name;
@@ -58,37 +62,46 @@ i128 number_of(Type const& type, json::value const& value)
     return number;
 }
 
-WireKind append_value(std::string& out, Type const& type, json::value const& value);
+WireKind append_value(std::string& out, Type const& type, json::value const& value,
+                      Required required);
 
-std::string element_of(Type const& type, json::value const& value)
+std::string element_of(Type const& type, json::value const& value, Required required)
 {
     std::string bytes;
-    WireKind const kind = append_value(bytes, type, value);
+    WireKind const kind = append_value(bytes, type, value, required);
     return type.kind() == WireKind::mixed ? static_cast<char>(kind) + bytes : bytes;
 }
 
-std::string record_of(Type const& type, json::value const& value)
+std::string record_of(Type const& type, json::value const& value, Required required)
 {
-    std::size_t const count = type.members().size();
     bool const is_tuple = type.form() == "tuple";
-    expect(is_tuple ? value.is_array() && value.as_array().size() == count
-                    : value.is_object() && value.as_object().size() == count,
-           type, value, names_in(type));
+    auto const is_field = [&](auto const& entry) {
+        return member_named(type, std::string(entry.key())) != nullptr;
+    };
+    expect(is_tuple ? value.is_array() && value.as_array().size() == type.members().size()
+                    : value.is_object() && std::ranges::all_of(value.as_object(), is_field),
+           type, value, is_tuple ? "" : names_in(type));
     std::string bytes;
     for (Member const& field : type.members()) {
         json::value const* const given = is_tuple
                                              ? &value.at(static_cast<std::size_t>(field.tag - 1))
                                              : value.as_object().if_contains(field.name);
-        expect(given != nullptr, type, value, names_in(type));
+        if (given == nullptr) {
+            std::optional<std::string> const omitted = omitted_field(field);
+            expect(omitted && required == Required::fields_without_default, type, value,
+                   fmt::format("{}: '{}' is missing", names_in(type), field.name));
+            bytes += *omitted;
+            continue;
+        }
         if (field.is_secret) {
             refuse_mask(field.name, *given);
         }
-        bytes += field_of_json(field.tag, field.type, *given);
+        bytes += field_of_json(field.tag, field.type, *given, required);
     }
     return bytes;
 }
 
-std::string sequence_of(Type const& type, json::value const& value)
+std::string sequence_of(Type const& type, json::value const& value, Required required)
 {
     std::string const form = type.form();
     json::array all = value.is_array() ? value.as_array() : json::array();
@@ -102,17 +115,18 @@ std::string sequence_of(Type const& type, json::value const& value)
     append_varint(bytes, u128{all.size()} << 3 | static_cast<unsigned>(element.kind()));
     std::set<std::string> keys;
     for (json::value const& one : all) {
-        bytes += element_of(element, one);
+        bytes += element_of(element, one, required);
         if (form == "map" || form == "set") {
-            std::string key = form == "map" ? element_of(element.members()[0].type, one.at(0))
-                                            : element_of(element, one);
+            std::string key = form == "map"
+                                  ? element_of(element.members()[0].type, one.at(0), required)
+                                  : element_of(element, one, required);
             expect(keys.insert(std::move(key)).second, type, value, ": a key appears twice");
         }
     }
     return bytes;
 }
 
-std::string case_of(Type const& type, json::value const& value)
+std::string case_of(Type const& type, json::value const& value, Required required)
 {
     json::value const whole =
         value.is_string() ? json::object{{value.as_string(), json::object()}} : value;
@@ -122,7 +136,7 @@ std::string case_of(Type const& type, json::value const& value)
     expect(held != nullptr, type, value, names_in(type));
     std::string bytes;
     append_varint(bytes, static_cast<u128>(held->tag));
-    return bytes + record_of(held->type, whole.at(held->name));
+    return bytes + record_of(held->type, whole.at(held->name), required);
 }
 
 std::string flags_of(Type const& type, json::value const& value)
@@ -138,7 +152,7 @@ std::string flags_of(Type const& type, json::value const& value)
     return std::string(detail::ByteCursor(counted).counted());
 }
 
-std::string body_of(Type const& type, json::value const& value)
+std::string body_of(Type const& type, json::value const& value, Required required)
 {
     std::string const form = type.form();
     if (form == "String" || form == "Bytes") {
@@ -146,7 +160,7 @@ std::string body_of(Type const& type, json::value const& value)
         return form == "Bytes" ? from_hexadecimal(string_of(value)) : string_of(value);
     }
     if (form == "struct" || form == "tuple") {
-        return record_of(type, value);
+        return record_of(type, value, required);
     }
     if (form == "flags") {
         return flags_of(type, value);
@@ -154,17 +168,19 @@ std::string body_of(Type const& type, json::value const& value)
     if (!type.has_named_cases() && !type.is_sequence()) {
         throw Problem(fmt::format("only a program can write a value of the type {}", type.name()));
     }
-    return type.has_named_cases() ? case_of(type, value) : sequence_of(type, value);
+    return type.has_named_cases() ? case_of(type, value, required)
+                                  : sequence_of(type, value, required);
 }
 
-WireKind append_value(std::string& out, Type const& type, json::value const& value)
+WireKind append_value(std::string& out, Type const& type, json::value const& value,
+                      Required required)
 {
     switch (type.kind()) {
     case WireKind::mixed:
         if (value.is_null()) {
             return WireKind::null;
         }
-        out += element_of(type.element(), value);
+        out += element_of(type.element(), value, required);
         return type.element().kind() == WireKind::mixed ? WireKind::some : type.element().kind();
     case WireKind::unsigned_number:
         append_varint(out, static_cast<u128>(number_of(type, value)));
@@ -181,7 +197,7 @@ WireKind append_value(std::string& out, Type const& type, json::value const& val
         detail::append_fixed(out, std::bit_cast<std::uint64_t>(value.to_number<double>()), 8);
         break;
     default:
-        detail::append_counted(out, body_of(type, value));
+        detail::append_counted(out, body_of(type, value, required));
     }
     return type.kind();
 }
@@ -197,13 +213,26 @@ void refuse_mask(std::string_view field, json::value const& value)
     }
 }
 
-std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value)
+std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value,
+                          Required required)
 {
     std::string bytes;
-    auto const kind = static_cast<unsigned>(append_value(bytes, type, value));
+    auto const kind = static_cast<unsigned>(append_value(bytes, type, value, required));
     std::string key;
     append_varint(key, static_cast<u128>(tag) << 3 | kind);
     return key + bytes;
+}
+
+// A node refuses a message that lacks a field without a default, even an optional one.
+std::optional<std::string> omitted_field(Member const& field)
+{
+    if (field.has_default) {
+        return "";
+    }
+    if (field.type.form() == "option") {
+        return field_of_json(field.tag, field.type, nullptr);
+    }
+    return std::nullopt;
 }
 
 std::string from_hexadecimal(std::string const& digits)

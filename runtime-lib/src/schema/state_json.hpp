@@ -16,8 +16,17 @@ enum class Secrets { masked, revealed };
 json::value json_of_record(Type const& type, std::string_view fields,
                            Secrets secrets = Secrets::masked);
 
+// Says which fields the JSON of a struct or a case must have. Stored state needs all, so that a
+// forgotten field is not reset. A message may leave out optional fields and those with a default.
+enum class Required { all_fields, fields_without_default };
+
 // Returns the encoded field, including its key.
-std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value);
+std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value,
+                          Required required = Required::all_fields);
+
+// Returns what a message contains in place of a field that its JSON leaves out, or nothing if the
+// field is required.
+std::optional<std::string> omitted_field(Member const& field);
 
 // Throws if the new value of a secret field is `secret_mask`, which would overwrite the secret.
 void refuse_mask(std::string_view field, json::value const& value);
