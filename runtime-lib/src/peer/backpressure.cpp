@@ -30,14 +30,14 @@ bool Backpressure::is_queue_full() const noexcept
 
 bool Backpressure::is_mailbox_full(Address receiver) const noexcept
 {
-    return full_count_.load() != 0 && state_of(receiver) != MailboxFrame::has_capacity;
+    return full_count_.load() != 0 && state_of(receiver) != MailboxFrame::not_full;
 }
 
 MailboxFrame::State Backpressure::state_of(Address receiver) const noexcept
 {
     LockGuard const guard(lock_);
     auto const found = full_.find(receiver_key(receiver));
-    return found == full_.end() ? MailboxFrame::has_capacity : found->second.state;
+    return found == full_.end() ? MailboxFrame::not_full : found->second.state;
 }
 
 void Backpressure::on_report(MailboxFrame const& frame)
@@ -55,7 +55,7 @@ void Backpressure::set_state(Address receiver, MailboxFrame::State state)
     auto const former = full_.extract(receiver_key(receiver));
     // The new state is counted before the former state is removed, so that a sender never sees a
     // mailbox that stays full as having capacity.
-    if (state != MailboxFrame::has_capacity) {
+    if (state != MailboxFrame::not_full) {
         full_.emplace(receiver_key(receiver), FullMailbox{receiver, state});
         overfilled_count_ += state == MailboxFrame::overfilled ? 1 : 0;
         full_grains.add(receiver);
@@ -73,7 +73,7 @@ void Backpressure::set_state(Address receiver, MailboxFrame::State state)
 void Backpressure::on_node_lost()
 {
     while (!full_.empty()) {
-        set_state(full_.begin()->second.receiver, MailboxFrame::has_capacity);
+        set_state(full_.begin()->second.receiver, MailboxFrame::not_full);
     }
     may_release_ = true;
 }

@@ -229,13 +229,13 @@ struct ControlFrame {
 struct MailboxFrame {
     static constexpr FrameKind kind = FrameKind::mailbox;
     enum State : std::uint8_t {
-        has_capacity,
+        not_full,
         overfilled, // `try_send` is refused, and senders pause
         full        // only `try_send` is refused
     };
 
     ActorName actor;
-    std::uint8_t state = has_capacity;
+    std::uint8_t state = not_full;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

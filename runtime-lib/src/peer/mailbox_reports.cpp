@@ -52,7 +52,7 @@ void MailboxReports::scan()
     for (auto entry = reported_.begin(); entry != reported_.end();) {
         auto const& [receiver, name, state, excess_bytes] = entry->second;
         if (has_capacity(receiver)) {
-            queue_.send(MailboxFrame{name, MailboxFrame::has_capacity});
+            queue_.send(MailboxFrame{name, MailboxFrame::not_full});
             entry = reported_.erase(entry);
             continue;
         }

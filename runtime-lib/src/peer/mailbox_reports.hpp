@@ -39,7 +39,7 @@ private:
     struct Reported {
         Address receiver;
         ActorName name;
-        MailboxFrame::State state = MailboxFrame::has_capacity;
+        MailboxFrame::State state = MailboxFrame::not_full;
         std::size_t excess_bytes = 0;
     };
 
