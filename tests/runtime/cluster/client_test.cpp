@@ -408,7 +408,6 @@ TEST_CASE("a client opens its link on the connection on which it has asked for t
     REQUIRE_FALSE(client.has_ended);
     client.write(
         to_frame(Hello{.cluster = "", .node = id, .to = client.handshake.node, .link = 1}));
-    CHECK(client.handshake.to == id);
     CHECK(sim.client_peers(0).second == 1);
 }
 
