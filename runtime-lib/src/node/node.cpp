@@ -131,17 +131,17 @@ Node::~Node()
 ClusterMember& Node::join(Clock& clock)
 {
     role_ = std::make_unique<ClusterMember>(options_, net_, clock, *grains_);
-    runtime_->nodes = member();
-    runtime_->cluster_member = member();
-    grains_->routes = &member()->placement();
+    runtime_->nodes = &member();
+    runtime_->cluster_member = &member();
+    grains_->routes = &member().placement();
     if (options_.ends_on_signals) {
         end_on_signals();
     }
     open_admin_port();
-    member()->start();
+    member().start();
     start_reminder_scan(*grains_);
     start_backfills(*grains_);
-    return *member();
+    return member();
 }
 
 ClusterClient& Node::connect()
@@ -158,10 +158,10 @@ void Node::listen()
 
 void Node::open_admin_port()
 {
-    if ((options_.admin.empty() && member() == nullptr) || runtime_->executor() != nullptr) {
+    if ((options_.admin.empty() && !is_in_cluster()) || runtime_->executor() != nullptr) {
         return;
     }
-    admin_ = make_admin(options_, *grains_, member(), role<ClusterClient>());
+    admin_ = make_admin(options_, *grains_, role<ClusterMember>(), role<ClusterClient>());
     if (!options_.admin.empty()) {
         admin_->open_port();
     }
@@ -186,12 +186,12 @@ void Node::stop_all_actors()
 {
     stopped_ = true;
     bool const was_empty =
-        member() != nullptr && member()->has_drained(); // a grain may still arrive later
+        is_in_cluster() && member().has_drained(); // a grain may still arrive later
     runtime_->begin_stopping();
     notify_network(*runtime_, &NodeNetwork::close_sockets);
     stop_actors(*runtime_);
-    if (member() != nullptr) { // the actors' last messages may still be waiting for a lookup
-        wait_until([&] { return runtime_->is_idle() && (member()->has_drained() || !was_empty); },
+    if (is_in_cluster()) { // the actors' last messages may still be waiting for a lookup
+        wait_until([&] { return runtime_->is_idle() && (member().has_drained() || !was_empty); },
                    options_.shutdown.millis());
     }
 }
@@ -227,15 +227,15 @@ void Node::stop_programs(std::span<Node* const> nodes)
 
 void Node::drain(Duration give_up_at)
 {
-    member()->begin_draining();
+    member().begin_draining();
     // The time for stopping the actors counts towards --drain.
     Duration const left = time_until(give_up_at);
-    wait_until([this] { return member()->has_drained(); },
+    wait_until([this] { return member().has_drained(); },
                std::max((left - options_.shutdown).millis(), left.millis() / 2));
-    if (member()->has_drained()) {
+    if (member().has_drained()) {
         return;
     }
-    std::size_t const replies = member()->peers().pending_replies();
+    std::size_t const replies = member().peers().pending_replies();
     if (replies != 0) {
         runtime_->log().write(
             LogLevel::error,
@@ -244,20 +244,20 @@ void Node::drain(Duration give_up_at)
                         "--drain. Pending replies: {}",
                         replies));
     }
-    bool const has_children = member()->peers().has_hosted_children();
+    bool const has_children = member().peers().has_hosted_children();
     if (has_children) {
         runtime_->log().write(LogLevel::error,
                               "cluster: --drain is over, and children of other nodes still run "
                               "here; their supervisors will see them crash. Increase --drain");
     }
-    bool const has_sessions = !member()->sessions().may_leave();
+    bool const has_sessions = !member().sessions().may_leave();
     if (has_sessions) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and this node still has copies of "
             "sessions, which will have a single copy for a moment. Increase --drain");
     }
-    if ((replies == 0 && !has_children && !has_sessions) || member()->has_grains()) {
+    if ((replies == 0 && !has_children && !has_sessions) || member().has_grains()) {
         runtime_->log().write(
             LogLevel::error,
             "cluster: --drain is over, and some grains have not migrated; messages "
@@ -268,32 +268,32 @@ void Node::drain(Duration give_up_at)
 // Returns false, and logs why, if work may have been lost.
 bool Node::stop_as_member(Duration give_up_at)
 {
-    NodeId const first_id = member()->member_id();
+    NodeId const first_id = member().member_id();
     drain(give_up_at);
     stop_all_actors();
     // Without a lease no grain can deactivate, because its last effects would be held back.
-    wait_until([this] { return !member()->has_grains_without_lease(); },
+    wait_until([this] { return !member().has_grains_without_lease(); },
                time_until(give_up_at).millis());
-    if (!member()->has_grains_without_lease()) {
+    if (!member().has_grains_without_lease()) {
         std::array const hosts{grains_.get()};
         deactivate_grains(hosts, give_up_at);
         // Nodes that stop at the same time may still need the grains that live here.
-        member()->placement().is_leaving = true;
+        member().placement().is_leaving = true;
         deactivate_grains(hosts, give_up_at);
     }
     close_grains(*grains_);
     wait_until([this] { return runtime_->is_idle(); }, last_messages_time.millis());
 
-    bool const was_evicted = member()->member_id() != first_id;
+    bool const was_evicted = member().member_id() != first_id;
     if (was_evicted) {
         runtime_->log().write(LogLevel::error,
                               "cluster: this node lost its membership while it was draining, so "
                               "the messages that were waiting for its grains are lost");
     }
-    member()->begin_leaving();
-    wait_until([this] { return !member()->is_member(); },
+    member().begin_leaving();
+    wait_until([this] { return !member().is_member(); },
                std::max(time_until(give_up_at), min_leaving_time).millis());
-    bool const has_left = !member()->is_member();
+    bool const has_left = !member().is_member();
     if (!has_left) {
         runtime_->log().write(LogLevel::error,
                               "cluster: --drain is over, and the store has not recorded that this "
@@ -341,15 +341,15 @@ void Node::stop()
         return;
     }
     Duration const give_up_at = end_of_drain();
-    if (member() != nullptr && member()->is_member()) {
+    if (is_in_cluster() && member().is_member()) {
         has_lost_work_ = !stop_as_member(give_up_at);
     } else if (ClusterClient* const client = role<ClusterClient>()) {
         stop_as_client(*client);
     } else {
         stop_without_cluster(give_up_at);
     }
-    if (member() != nullptr) {
-        member()->disconnect();
+    if (is_in_cluster()) {
+        member().disconnect();
     }
     span_export_.reset();
     if (admin_) {
@@ -370,7 +370,7 @@ void Node::end_on_signals()
     }
     report_exhausted_stacks(&describe_actor, &describe_message);
     interrupts_ = std::make_unique<Interrupts>(
-        [this, cluster = member()] {
+        [this, cluster = role<ClusterMember>()] {
             if (cluster != nullptr) {
                 cluster->request_end();
             } else {

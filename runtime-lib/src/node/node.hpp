@@ -73,7 +73,8 @@ private:
         auto const* const held = std::get_if<std::unique_ptr<Role>>(&role_);
         return held != nullptr ? held->get() : nullptr;
     }
-    ClusterMember* member() const noexcept { return role<ClusterMember>(); }
+    bool is_in_cluster() const noexcept { return role<ClusterMember>() != nullptr; }
+    ClusterMember& member() const { return *std::get<std::unique_ptr<ClusterMember>>(role_); }
 
     Duration end_of_drain() const;
     Duration time_until(Duration instant) const;
