@@ -11,17 +11,17 @@
 namespace renamed {
 
 // `sample::Account` under the name that it has in the next version of the program.
-class Client : public sample::Account {
+class Customer : public sample::Account {
 public:
     using Account::Account;
 };
 
 } // namespace renamed
 
-template <> struct janus::actor_traits<renamed::Client> {
+template <> struct janus::actor_traits<renamed::Customer> {
     using message = sample::AccountMsg;
     using key = std::tuple<janus::String>;
-    static constexpr std::string_view name = "renamed.Client";
+    static constexpr std::string_view name = "renamed.Customer";
     static constexpr bool grain = true;
     static constexpr std::array<std::string_view, 1> former_names{"sample.Account"};
 };
@@ -30,7 +30,7 @@ namespace {
 
 using janus::ActorSystem;
 using janus::AskError;
-using renamed::Client;
+using renamed::Customer;
 using sample::Account;
 using sample::AccountMsg;
 using sample::options_with;
@@ -90,16 +90,16 @@ TEST_CASE("a grain has one activation under all of its names", "[grain][sqlite]"
     auto older = std::make_unique<ActorSystem>(options_with(path));
     auto newer = std::make_unique<ActorSystem>(options_with(path));
     CHECK(balance<Account>(*older).unwrap() == 0);
-    CHECK(is_elsewhere<Client>(*newer));
+    CHECK(is_elsewhere<Customer>(*newer));
     deposit<Account>(*older, 1);
     older.reset();
-    CHECK(balance<Client>(*newer).unwrap() == 1);
-    deposit<Client>(*newer, 2);
+    CHECK(balance<Customer>(*newer).unwrap() == 1);
+    deposit<Customer>(*newer, 2);
     newer.reset();
 
     // Now there are rows under both names.
     newer = std::make_unique<ActorSystem>(options_with(path));
-    CHECK(balance<Client>(*newer).unwrap() == 3);
+    CHECK(balance<Customer>(*newer).unwrap() == 3);
     older = std::make_unique<ActorSystem>(options_with(path));
     CHECK(is_elsewhere<Account>(*older));
 }
