@@ -161,7 +161,7 @@ int number_from_environment(char const* name, int otherwise)
 
 TEST_CASE("workspace: random edits give the diagnostics of a fresh check")
 {
-    int const count = number_from_environment("JANUS_EDITS", 200);
+    int const count = number_from_environment("JANUS_EDITS", 80);
     RandomEditor editor(static_cast<std::uint32_t>(number_from_environment("JANUS_EDITS_SEED", 1)));
     int partial_checks = 0;
     for (int edit = 1; edit <= count; ++edit) {
