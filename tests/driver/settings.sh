@@ -125,6 +125,7 @@ refused "--ratio: '1e39' is not a number that fits" --ratio 1e39
 refused "--ratio: 'nan' is not a number" --ratio nan
 refused "--mode: 'slow' is not one of Fast, Safe" --mode slow
 refused "--cache: 'maybe' is not true or false" --cache=maybe
+refused "--cache takes no separate value; write --cache=false" --cache false
 refused "--pin: the value is not a whole number from 0 to 255" --pin hunter2
 refused "did you mean '--api-key'?" --apikey=hunter2
 JANUS_WAIT=soon refused "'soon' is not a duration, such as 500ms or 30s (from JANUS_WAIT)"

@@ -242,6 +242,18 @@ bool takes_value(CLI::App const& app, std::string const& argument)
     return known != nullptr && known->get_items_expected_max() > 0;
 }
 
+// A flag takes no separate value, so `--cache false` would turn the flag on and pass `false` and
+// all later options to the program.
+void refuse_separate_value(CLI::App const& app, std::string const& flag, std::string const& next)
+{
+    if (app.get_option_no_throw(flag) != nullptr && (next == "true" || next == "false")) {
+        throw detail::ConfigError(
+            fmt::format("{0} takes no separate value; write {0}={1}, or put -- before an argument "
+                        "that is meant for the program",
+                        flag, next));
+    }
+}
+
 // Returns how many leading arguments belong to the runtime, not counting `--`.
 std::size_t options_end(CLI::App const& app, std::vector<std::string> const& arguments)
 {
@@ -251,7 +263,11 @@ std::size_t options_end(CLI::App const& app, std::vector<std::string> const& arg
         if (argument.size() < 2 || argument[0] != '-' || argument == "--") {
             return at;
         }
-        at += takes_value(app, argument) ? 2 : 1;
+        bool const has_value = takes_value(app, argument);
+        if (!has_value && at + 1 < arguments.size()) {
+            refuse_separate_value(app, argument, arguments[at + 1]);
+        }
+        at += has_value ? 2 : 1;
     }
     return arguments.size();
 }
