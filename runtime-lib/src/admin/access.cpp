@@ -65,12 +65,4 @@ AccessLevel check_access(HttpRequest const& request, std::string const& token, A
     return AccessLevel::everything;
 }
 
-bool is_loopback_host(std::string_view host)
-{
-    std::optional<IpAddress> const address = IpAddress::parse(host);
-    return address ? IpRange::parse("127.0.0.0/8")->contains(*address) ||
-                         *address == *IpAddress::parse("::1")
-                   : host == "localhost";
-}
-
 } // namespace janus::detail

@@ -18,7 +18,4 @@ enum class AccessLevel : std::uint8_t {
 /// wrong token, or without a token that it needs.
 AccessLevel check_access(HttpRequest const& request, std::string const& token, AccessLevel needed);
 
-/// Returns whether only this machine can reach an address with this host.
-bool is_loopback_host(std::string_view host);
-
 } // namespace janus::detail

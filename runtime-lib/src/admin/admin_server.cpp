@@ -14,6 +14,7 @@
 #include "node/cluster_member.hpp"
 #include "node/metrics_scrape.hpp"
 #include "node/node.hpp"
+#include "node/private_node.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {
@@ -81,22 +82,13 @@ std::string readiness_problem_of(ObservedNode const& node)
     return node.runtime.is_ending() || node.runtime.is_stopping() ? "stopping" : "";
 }
 
-Options admin_node_options()
-{
-    Options options;
-    options.workers = 1;
-    options.store = "memory";
-    options.shutdown = milliseconds(100); // a client with half a request must not delay the exit
-    return options;
-}
-
 } // namespace
 
 class AdminServer::Endpoint {
 public:
     explicit Endpoint(Inspector& inspector)
         : inspector_(inspector), observed_(inspector.node().runtime), liveness_(observed_),
-          node_(admin_node_options(), Seams{.log = &observed_.log()})
+          node_(private_node_options(), Seams{.log = &observed_.log()})
     {
         hide_from_debugger(node_.runtime());
     }
@@ -205,7 +197,7 @@ AdminServer::AdminServer(Options const& options, Inspector& inspector)
                                        address));
     }
     std::string const host = given_host.empty() ? "0.0.0.0" : given_host;
-    bool const makes_token = options.admin_token.empty() && is_loopback_host(host);
+    bool const makes_token = options.admin_token.empty() && is_loopback(address);
     std::string const token = makes_token ? endpoint_->random_token() : options.admin_token;
     Result<std::int64_t, NetError> const port =
         endpoint_->listen(host, std::stoi(given_port), options.program, token);

@@ -6,6 +6,7 @@
 
 #include "message/debugger.hpp"
 #include "node/cluster_member.hpp"
+#include "node/private_node.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {
@@ -35,22 +36,13 @@ OtlpSettings with_resource_of(Node& node, OtlpSettings settings)
     return settings;
 }
 
-Options exporter_node_options()
-{
-    Options options;
-    options.workers = 1;
-    options.store = "memory";
-    options.shutdown = milliseconds(100);
-    return options;
-}
-
 } // namespace
 
 SpanExport::SpanExport(Node& observed, OtlpSettings settings)
     : observed_(observed.runtime()),
       exporter_(with_resource_of(observed, std::move(settings)), *observed_.spans,
                 observed_.metrics, observed_.log()),
-      node_(exporter_node_options(), Seams{.log = &observed_.log()})
+      node_(private_node_options(), Seams{.log = &observed_.log()})
 {
     hide_from_debugger(node_.runtime());
     start_function(node_.runtime(),
