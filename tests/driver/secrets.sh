@@ -141,7 +141,7 @@ run state restore backup
 run test vault.jan --filter stored -- show
 grep -qF 'hunter1 hunter3 bob hunter2 Some(7391)' output || fail "$called has lost a secret"
 
-# The mark is no change of the stored form or of the messages.
+# The mark changes neither the stored form nor the messages.
 mkdir plain && sed 's/@secret //g' vault.jan >plain/vault.jan
 for versions in "plain/vault.jan vault.jan" "vault.jan plain/vault.jan"; do
     run schema diff $versions

@@ -16,7 +16,7 @@ std::unique_ptr<Net> open_tcp_net(PeerKind peer_kind);
 std::string joined_address(std::string const& host, std::string const& port);
 // Returns the host and the port. Both are empty if the address is malformed.
 std::pair<std::string, std::string> split_address(std::string const& address);
-// Of all host names, only `localhost` counts as loopback.
+// Returns whether `host:port` names a loopback address. The only such host name is `localhost`.
 bool is_loopback(std::string const& address);
 // Returns an address that other machines can dial. A wildcard host is replaced by `POD_IP`, or else
 // by the local address of the default route. Throws ClusterError if there is neither.

@@ -99,8 +99,8 @@ std::optional<Span> find_using(driver::Workspace& program, Function const& metho
     return std::nullopt;
 }
 
-/// `using` finds a method by its name alone, and it is no error if there is none. So another name
-/// could add or remove a call unnoticed.
+/// `using` finds its closing method by name, and accepts a type that has none. Renaming a method
+/// could therefore add or remove a call without any error.
 void check_closing_method(driver::Workspace& program, Target const& target,
                           std::string_view new_name)
 {

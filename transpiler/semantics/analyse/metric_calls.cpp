@@ -271,7 +271,7 @@ void check_metric_names(std::vector<MetricName> const& names, diagnostics::Diagn
 {
     std::map<std::string_view, Span> declared;
     for (auto const& [family, span] : names) {
-        // The same call appears again in each copy of its function.
+        // A function's copies repeat its calls, so only a call at another place is a duplicate.
         if (Span const first = declared.emplace(family, span).first->second; first != span) {
             diagnostics.add(
                 Diagnostic{Code::S0008, span,

@@ -34,7 +34,7 @@ public:
     /// nothing if that takes a new analysis; this one may then only be destroyed.
     [[nodiscard]] std::optional<Rechecked> update(std::span<EditedModule const> edits);
     /// Returns the file numbers of the versions of a module that its bodies were checked from.
-    /// Those versions, the first one and the latest one must be kept.
+    /// The caller must keep these versions of the module, and also its first and latest version.
     [[nodiscard]] std::set<std::uint32_t> versions_in_use(std::size_t module) const;
 
     /// Calls `read` for each diagnostic. Those at the same position always come in the same order.

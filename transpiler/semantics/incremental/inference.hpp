@@ -21,7 +21,7 @@ struct Summary {
     Accesses accesses;
     std::vector<bool> kept_parameters;
     std::set<ChangedPlace> changes;
-    /// Its users look at the code itself, so two such summaries never count as equal.
+    /// Whether other declarations read this one's code. Two such summaries never count as equal.
     bool exposes_code = false;
 
     friend bool operator==(Summary const&, Summary const&) = default;
