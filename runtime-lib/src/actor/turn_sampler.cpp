@@ -56,9 +56,11 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
     if (for_rebalancing == nullptr && for_dashboard == nullptr) {
         detail::run_turn(cell);
         turns_ = 0;
+        is_sampling_ = false;
         return step_ = std::min(max_step_, timer_.gap());
     }
-    turns_ += step_;
+    // The first sample does not stand for the turns that ran before sampling was switched on.
+    turns_ += std::exchange(is_sampling_, true) ? step_ : 1;
     if (turns_ < gap_ &&
         milliseconds(runtime_.coarse_milliseconds()) - sampled_at_ < max_sample_interval) {
         detail::run_turn(cell);

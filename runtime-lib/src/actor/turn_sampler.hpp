@@ -30,6 +30,7 @@ private:
     std::uint32_t step_ = 1;  // the last result of `run_turn`
     std::uint32_t turns_ = 0; // since the last sample
     std::uint32_t gap_ = 1;   // the planned number of turns from the last sample to the next
+    bool is_sampling_ = false;
     Duration sampled_at_;
     // These two are decaying sums, whose ratio is the worker's recent rate of turns.
     double recent_turns_ = 0;
