@@ -31,7 +31,8 @@ function ask({ title, text, verb, isDangerous, fields }) {
       h("div", { class: "buttons" },
         h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"),
         h("button", { type: "submit", class: isDangerous ? "danger" : "primary" }, verb))));
-    dialog.onclose = () => done(null);
+    // The browser delivers this event late, so it may belong to the previous question.
+    dialog.onclose = () => dialog.open || done(null);
     dialog.showModal();
   });
 }

@@ -112,7 +112,12 @@ function draw() {
   document.title = [pages[shown.tab].title, cluster.response?.cluster ?? cluster.response?.program, "Janus"]
     .filter(Boolean).join(" · ");
   render(document.getElementById("header"), header(shown.tab));
-  render(document.getElementById("page"), h("div", { key: location.hash, class: "stack" }, content(shown)));
+  try {
+    render(document.getElementById("page"), h("div", { key: location.hash, class: "stack" }, content(shown)));
+  } catch (error) {
+    reportError(error); // If this ended `refresh`, the page would go on showing old numbers as current.
+    render(document.getElementById("page"), h("p", { class: "banner", role: "alert" }, `This report cannot be shown: ${error.message}`));
+  }
 }
 
 // A hidden or paused page requests nothing, so the nodes stop sampling. Of overlapping refreshes

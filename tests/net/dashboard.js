@@ -57,7 +57,16 @@ tests({
     await window.enter("not-the-token-of-this-test");
     await sees("#toast", "The admin token is wrong");
     await activate("header button", "Unlock");
+    await window.value("dialog.dispatchEvent(new Event('close'))"); // as if the previous question's event came late
     await window.enter(token);
+    await sees("header button", "Lock");
+  },
+  async "a report that cannot be drawn does not end the refreshing"() {
+    await window.value("sort = Array.prototype.toSorted; Array.prototype.toSorted = () => { throw new Error('planted'); }");
+    await sees(".banner", "This report cannot be shown: planted");
+    await window.value("dispatchEvent(new Event('refresh')); Array.prototype.toSorted = sort");
+    await sees("#grain-types", "Cart");
+    events.length = 0;
   },
   async "the operator finds the hot grain, whose key is shown as text and whose secret is hidden"() {
     await window.until(`${find("#busiest-grains tbody a")}?.innerText === ${JSON.stringify(`Cart("${customer}")`)}`);
