@@ -9,6 +9,7 @@ const browser = spawn("chromium", ["--headless", "--no-sandbox", "--disable-gpu"
 // Chromium's helper processes would otherwise write to the profile while it is being removed.
 process.on("exit", () => { try { process.kill(-browser.pid, "SIGKILL"); } catch { /* All of them have ended. */ } });
 started.push(Object.assign(browser, { said: "" }));
+browser.on("exit", (code, signal) => { browser.said = `Chromium has ended with ${signal ?? code}.`; });
 const waiting = [null];
 const events = []; // of the domains that a window has enabled
 let unread = "";
@@ -25,7 +26,17 @@ async function open(port, query = "") {
   const { sessionId } = await call("Target.attachToTarget", { targetId, flatten: true });
   const window = {
     call: (method, params) => call(method, params, sessionId),
-    async until(expression) { while ((await window.call("Runtime.evaluate", { expression }))?.result.value !== true); },
+    // Fails with the content of the page, a little before the limit of the test's step.
+    async until(expression) {
+      const deadline = Date.now() + 80000;
+      for (;;) {
+        const outcome = await window.call("Runtime.evaluate", { expression });
+        if (outcome?.result.value === true) return;
+        if (Date.now() < deadline) continue;
+        const page = await window.call("Runtime.evaluate", { expression: "`${location}, ${document.visibilityState}\\n${document.body.innerText}`" });
+        throw new Error(`The page has not reached this state: ${expression}\nLast result: ${JSON.stringify(outcome)}\nPage: ${page?.result.value}`);
+      }
+    },
     value: async (expression) => (await window.call("Runtime.evaluate", { expression, awaitPromise: true })).result.value,
     shows: (id, text) => window.until(`${id}.innerText.includes(${JSON.stringify(text)})`),
     press: (key, text) => window.call("Input.dispatchKeyEvent", { type: "keyDown", key, text }),

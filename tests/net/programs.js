@@ -43,7 +43,10 @@ async function tests(all) {
   process.exitCode = 1; // if nothing is left to wait for
   for (const [name, test] of Object.entries(all)) {
     console.log(name);
-    const limit = setTimeout(() => process.exit(1), 90000);
+    const limit = setTimeout(() => {
+      console.log("This step has not ended within 90 s.");
+      process.exit(1);
+    }, 90000);
     await test();
     clearTimeout(limit);
   }
