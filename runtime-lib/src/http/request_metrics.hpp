@@ -1,6 +1,6 @@
 #pragma once
 // RequestMetrics counts and times the requests of one HTTP connection. A request lasts from when it
-// has been read completely until the head of its response is written.
+// has been read completely until the head of its response is ready.
 
 #include <algorithm>
 #include <array>

@@ -296,8 +296,9 @@ private:
         out += is_chunked_ ? "Transfer-Encoding: chunked\r\n\r\n" : "\r\n";
         bool const is_small = streamed_body == nullptr && *length <= Connection::chunk_size;
         bool const has_more = upgrades || (has_body && !is_head_);
-        connection_->write(has_more && is_small ? out.append(response.body.view()) : out);
+        // Counting comes first, so that a client that has its response also finds it in /metrics.
         request_metrics_.on_response(response.status);
+        connection_->write(has_more && is_small ? out.append(response.body.view()) : out);
         return !has_more || is_small;
     }
 
