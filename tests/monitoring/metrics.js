@@ -79,7 +79,7 @@ tests({
   async "a WebSocket's messages and bytes are counted, and so is the eviction of a slow client"() {
     const socket = new WebSocket(`${service.url.replace("http", "ws")}/echo`).on("error", () => {});
     await once(socket, "open");
-    assert.equal((await samples()).janus_sockets, "1");
+    await eventually(async () => assert.equal((await samples()).janus_sockets, "1"));
     await expectRise(() => (socket.send("hello"), once(socket, "message")), {
       'janus_socket_messages_total{event="received"}': 1,
       'janus_socket_messages_total{event="sent"}': 1,
