@@ -8,7 +8,7 @@ const { assert, once, start } = require("./programs");
 const attributes = (list) => Object.fromEntries(list.map(({ key, value }) => [key, value.stringValue ?? Number(value.intValue)]));
 
 // `respond(response)` may be replaced. `requests` has the path, headers and body of each request.
-async function receiver(server = http.createServer(), port = 0) {
+async function receiver(server = http.createServer(), port = 0, host = "127.0.0.1") {
   const events = new EventEmitter();
   const self = { requests: [], spans: [], respond: (response) => response.end(), server };
   server.on("request", async (request, response) => {
@@ -24,7 +24,7 @@ async function receiver(server = http.createServer(), port = 0) {
     self.respond(response);
     events.emit("request");
   });
-  await once(server.listen(port, "127.0.0.1"), "listening");
+  await once(server.listen(port, host), "listening");
   self.url = `http://localhost:${server.address().port}`; // which also resolves to ::1
   self.until = async (holds) => { while (!holds()) await once(events, "request"); };
   self.trace = (id) => self.spans.filter((span) => span.traceId === id);

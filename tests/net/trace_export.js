@@ -1,10 +1,11 @@
 // How spans reach a receiver: the OTEL_* variables, the rules of real receivers, and receivers that fail.
 const fs = require("node:fs");
 const https = require("node:https");
-const { assert, run, tests } = require("./programs");
+const { assert, once, run, tests } = require("./programs");
 const { receiver, service } = require("./otlp");
 
-// Starts a program, makes requests to it and ends it, which must flush its spans.
+// Starts a program, makes requests to it and ends it, which must flush its spans. The flush may take
+// only two seconds, so tests with a slow export wait for it before they end the program.
 async function exported(variables, { requests = 1, respond, sink } = {}) {
   sink ??= await receiver();
   sink.respond = respond ?? sink.respond;
@@ -41,10 +42,11 @@ tests({
   },
   async "a request stays far below the limit of receivers, whatever the size of a batch"() {
     const sink = await receiver();
-    const site = await service({ EXPORTER_OTLP_ENDPOINT: sink.url, BSP_SCHEDULE_DELAY: "600000", BSP_MAX_QUEUE_SIZE: "99999", BSP_MAX_EXPORT_BATCH_SIZE: "99999" });
+    const site = await service({ EXPORTER_OTLP_ENDPOINT: sink.url, BSP_SCHEDULE_DELAY: "600000", BSP_MAX_QUEUE_SIZE: "99999", BSP_MAX_EXPORT_BATCH_SIZE: "3000" });
     for (let i = 0; i < 30; ++i) await site.traced("/ring?99", "01", { tracestate: `a=${"v".repeat(250)},b=${"v".repeat(250)}` });
+    await sink.until(() => sink.requests.length > 0); // 3,030 spans have filled a batch
+    assert(sink.spans.length < 3000 && sink.requests[0].body.length < 4e6);
     await site.end();
-    assert(sink.requests.length > 1 && sink.requests.every(({ body }) => body.length < 4e6));
   },
   async "samplers keep their share, and follow the client only if they are parent-based"() {
     const sink = await receiver();
@@ -81,7 +83,11 @@ tests({
     const [cert, key, ca] = ["node.pem", "node.key", "ca.pem"].map((name) => `certificates/${name}`);
     const sink = await receiver(https.createServer({ cert: fs.readFileSync(cert), key: fs.readFileSync(key), ca: fs.readFileSync(ca), requestCert: true }));
     sink.url = sink.url.replace("http", "https");
-    assert.match((await exported(() => ({}), { sink })).said, /are dropped: TLS: .*certificate/);
+    // The first attempt is slow, because it loads the system's certificates.
+    const site = await service({ EXPORTER_OTLP_ENDPOINT: sink.url });
+    await Promise.all([once(sink.server, "tlsClientError"), site.traced("/")]);
+    await site.end();
+    assert.match(site.said, /are dropped: TLS: .*certificate/);
     await exported(() => ({ EXPORTER_OTLP_CERTIFICATE: ca, EXPORTER_OTLP_CLIENT_CERTIFICATE: cert, EXPORTER_OTLP_CLIENT_KEY: key }), { sink });
     assert.equal(sink.spans.length, 1);
   },
@@ -114,13 +120,15 @@ tests({
     await site.end();
   },
   async "a receiver that is down costs only spans, and is used once it is back"() {
-    const { url, server } = await receiver();
-    server.close();
+    // A listener on 127.0.0.1 keeps other processes from getting the port in the meantime.
+    const { port } = (await receiver()).server.address();
+    const url = `http://127.0.0.2:${port}`;
+    assert.match((await exported(() => ({ EXPORTER_OTLP_ENDPOINT: url }))).said, /are dropped: Unreachable; check that a receiver/);
     const site = await service({ EXPORTER_OTLP_ENDPOINT: url, BSP_EXPORT_TIMEOUT: "100" });
     await site.traced("/");
     await eventually(async () => await site.dropped("unavailable") === 1);
-    await site.says("are dropped: Unreachable; check that a receiver");
-    const sink = await receiver(undefined, new URL(url).port);
+    await site.says("; check that a receiver"); // on a slow machine, the cause is the timeout
+    const sink = await receiver(undefined, port, "127.0.0.2");
     await eventually(async () => await site.traced("/") && sink.spans.length > 0);
     await site.end();
   },
