@@ -5,12 +5,14 @@ set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_STORE=vault.db
 
-# expect_masked TEXT...: expects each TEXT in either stream, and no secret.
+# expect_masked TEXT...: expects each TEXT in either stream, and no secret. The digits of the pin
+# may occur by chance inside a timestamp.
 expect_masked() {
     for text in "$@"; do
         cat output error | grep -qF -- "$text" || fail "$called does not say: $text"
     done
-    ! grep -i -e hunter -e 68756e746572 -e 7391 output error || fail "$called shows a secret"
+    ! grep -iE 'hunter|68756e746572|(^|[^0-9])7391($|[^0-9])' output error ||
+        fail "$called shows a secret"
 }
 
 cat >vault.jan <<'TEXT'
