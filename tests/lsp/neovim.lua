@@ -73,8 +73,12 @@ local function run()
   wait_for_text("main.jan", "visits.is_alive")
   wait_for_codes("")
 
-  local format = vim.lsp.buf.format or vim.lsp.buf.formatting_sync
-  format()
+  -- By default, Neovim gives up formatting after one second.
+  if vim.lsp.buf.format then
+    vim.lsp.buf.format({ timeout_ms = 60000 })
+  else
+    vim.lsp.buf.formatting_sync(nil, 60000)
+  end
   wait_for_text("main.jan", "\n    println(visits.is_alive())\nend")
 
   -- Completion works in a line that ends at the dot.
