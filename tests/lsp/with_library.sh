@@ -6,10 +6,13 @@ export JANUSC=$1 NODE_PATH=$2/node_modules
 library=vscode-languageserver-protocol
 
 mkdir -p "$2"
+# By itself, npm would wait longer for a stalled download than CTest waits for the test.
 (
     flock 9
-    [[ -d $NODE_PATH/$library ]] || npm install --silent --ignore-scripts --prefix "$2" \
-        $library@3.17.5 vscode-languageserver-textdocument@1.0.12
+    [[ ! -e $2/installed ]] || exit 0
+    rm -rf "$NODE_PATH"
+    timeout 120 npm install --silent --ignore-scripts --no-audit --prefix "$2" \
+        $library@3.17.5 vscode-languageserver-textdocument@1.0.12 && touch "$2/installed"
 ) 9>"$2/lock" || { echo "skipped: needs nodejs, and npm to install $library" && exit 77; }
 
 work=$(mktemp -d)
