@@ -25,6 +25,7 @@ message StockMsg {
 
 message ShopMsg {
     Deliver { item: Item, size: Size },
+    Settle,
     Order { customer: String, wanted: [String] },
     Count(Reply[i64]),
 }
@@ -66,6 +67,8 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
             news.try_send(item.price)
             last = item
         end
+        // An asker is woken once to arm its timer, and only then waits for good.
+        | Settle => cluster.idle()
         | Order { customer, wanted } => do
             let count = number_of(wanted)
             println(customer, " wants ", count)
@@ -83,8 +86,9 @@ func main() do
     sleep(1)
     shop.send(.Deliver { item: Item { name: "lamp", price: 12 }, size: .Large })
     shop.send(.Deliver { item: Item { name: "cup", price: 3 }, size: .Small })
+    shop.send(.Settle)
     shop.send(.Order { customer: "Bob", wanted: ["lamp", "cup"] })
-    println(shop.ask(.Count) ?? 0)
+    println(shop.ask(.Count, timeout: 1.hours.millis()) ?? 0) // time passes while gdb stops it
 end
 TEXT
 
