@@ -143,7 +143,7 @@ std::string message_frame(MessageHead const& head, std::string_view content = {}
 
 } // namespace
 
-TEST_CASE("a client reaches every grain, and neither hosts one nor becomes a member", "[client]")
+TEST_CASE("a client reaches every grain, and neither hosts one nor becomes a member", "[cluster]")
 {
     WithClients sim(1);
     std::size_t const client = sim.connect({0});
@@ -165,7 +165,7 @@ TEST_CASE("a client reaches every grain, and neither hosts one nor becomes a mem
 }
 
 TEST_CASE("a client sends straight to the host if it can reach it, also after a migration",
-          "[client]")
+          "[cluster]")
 {
     WithClients sim(1);
     REQUIRE(sim.move(1, "node-2") == "");
@@ -190,7 +190,7 @@ TEST_CASE("a client sends straight to the host if it can reach it, also after a 
 }
 
 TEST_CASE("a client's messages arrive once and in order during migrations, resets and drains",
-          "[client]")
+          "[cluster]")
 {
     for (std::uint64_t seed = 1; seed <= 4; ++seed) {
         CAPTURE(seed);
@@ -215,7 +215,7 @@ TEST_CASE("a client's messages arrive once and in order during migrations, reset
     }
 }
 
-TEST_CASE("no ask of a client fails while all nodes are replaced one by one", "[client]")
+TEST_CASE("no ask of a client fails while all nodes are replaced one by one", "[cluster]")
 {
     WithClients sim(GENERATE(1U, 2U));
     std::size_t const client = sim.connect({0});
@@ -236,7 +236,7 @@ TEST_CASE("no ask of a client fails while all nodes are replaced one by one", "[
 }
 
 TEST_CASE("an ask in flight fails with NodeLost when its gateway dies, and the next one succeeds",
-          "[client]")
+          "[cluster]")
 {
     WithClients sim(1);
     REQUIRE(sim.move(1, "node-1") == "");
@@ -256,7 +256,7 @@ TEST_CASE("an ask in flight fails with NodeLost when its gateway dies, and the n
 }
 
 TEST_CASE("a client that was cut off from all nodes reconnects, and its waiting asks succeed",
-          "[client]")
+          "[cluster]")
 {
     WithClients sim(1);
     std::size_t const client = sim.connect({0});
@@ -271,7 +271,7 @@ TEST_CASE("a client that was cut off from all nodes reconnects, and its waiting 
     CHECK(sim.finish_all() == "");
 }
 
-TEST_CASE("a grain sends to a client's actor, but never to that of a later client", "[client]")
+TEST_CASE("a grain sends to a client's actor, but never to that of a later client", "[cluster]")
 {
     WithClients sim(1);
     std::size_t const first = sim.connect({0});
@@ -294,7 +294,7 @@ TEST_CASE("a grain sends to a client's actor, but never to that of a later clien
 }
 
 TEST_CASE("a node reuses the peer of a client, unless a reply for that client is still held",
-          "[client]")
+          "[cluster]")
 {
     WithClients sim(1);
     REQUIRE(sim.world.node(0)
@@ -323,7 +323,7 @@ TEST_CASE("a node reuses the peer of a client, unless a reply for that client is
     CHECK(sim.finish_all() == "");
 }
 
-TEST_CASE("what a client cannot do fails with the reason", "[client]")
+TEST_CASE("what a client cannot do fails with the reason", "[cluster]")
 {
     WithClients sim(1);
     std::size_t const client = sim.connect({0});
@@ -341,7 +341,7 @@ TEST_CASE("what a client cannot do fails with the reason", "[client]")
     CHECK(sim.finish_all() == "");
 }
 
-TEST_CASE("a node drops a client that sends anything outside the allow-list", "[client]")
+TEST_CASE("a node drops a client that sends anything outside the allow-list", "[cluster]")
 {
     WithClients sim(1);
     std::set<FrameKind> const allowed{
@@ -381,7 +381,7 @@ TEST_CASE("a node drops a client that sends anything outside the allow-list", "[
     CHECK(sim.finish_all() == "");
 }
 
-TEST_CASE("a client of another version or cluster is told why it is refused", "[client]")
+TEST_CASE("a client of another version or cluster is told why it is refused", "[cluster]")
 {
     WithClients sim(1);
     NodeId const id = client_id_bit | 7;
@@ -400,7 +400,7 @@ TEST_CASE("a client of another version or cluster is told why it is refused", "[
 
 // Behind a load balancer, a second connection may never lead to the same node.
 TEST_CASE("a client opens its link on the connection on which it has asked for the node",
-          "[client]")
+          "[cluster]")
 {
     WithClients sim(1);
     NodeId const id = client_id_bit | 7;
@@ -411,7 +411,7 @@ TEST_CASE("a client opens its link on the connection on which it has asked for t
     CHECK(sim.client_peers(0).second == 1);
 }
 
-TEST_CASE("a node drops a client that ignores a full mailbox", "[client]")
+TEST_CASE("a node drops a client that ignores a full mailbox", "[cluster]")
 {
     WithClients sim(1);
     REQUIRE(sim.move(1, "node-1") == "");
