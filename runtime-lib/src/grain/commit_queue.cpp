@@ -202,7 +202,7 @@ void CommitQueue::stop_retrying(AskError const& error)
 void CommitQueue::on_row_written()
 {
     if (sent_at_) {
-        Runtime& runtime = grain_.runtime();
+        Runtime& runtime = grain_.host().runtime(); // The cell is seldom in this thread's cache.
         runtime.metrics.commit_duration.observe(nanoseconds(runtime.elapsed_nanoseconds()) -
                                                 *sent_at_);
     }

@@ -16,7 +16,10 @@ public:
     /// Does nothing inside a turn, because a handler may `receive` further messages.
     void begin(GrainContext const& grain) noexcept
     {
-        if (grain.runtime().metrics.grain_turns.is_enabled() && begun_ns_ == no_turn) {
+        // A dashboard may be enabling the two metrics at this moment.
+        Metrics const& metrics = grain.runtime().metrics;
+        if (metrics.grain_turns.is_enabled() && metrics.grain_turn_duration.is_enabled() &&
+            begun_ns_ == no_turn) {
             begun_ns_ = grain.runtime().elapsed_nanoseconds();
         }
     }
@@ -27,7 +30,7 @@ public:
         Cell const& cell = grain.cell();
         if (begun_ns_ != no_turn && cell.next == cell.root &&
             cell.cold_state->interrupted.empty()) {
-            end(grain, "ok");
+            end(grain, Outcome::ok);
         }
     }
 
@@ -35,7 +38,7 @@ public:
     void on_exit(GrainContext const& grain, ExitReason const& reason)
     {
         if (begun_ns_ != no_turn) {
-            end(grain, reason.is_abnormal() ? "error" : "ok");
+            end(grain, reason.is_abnormal() ? Outcome::error : Outcome::ok);
         }
     }
 
@@ -46,18 +49,30 @@ public:
     }
 
 private:
+    enum class Outcome : std::uint8_t { ok, error };
     static constexpr std::int64_t no_turn = -1;
 
-    void end(GrainContext const& grain, std::string_view outcome)
+    void end(GrainContext const& grain, Outcome outcome)
     {
         Runtime& runtime = grain.runtime();
         std::int64_t const taken_ns =
             runtime.elapsed_nanoseconds() - std::exchange(begun_ns_, no_turn);
-        runtime.metrics.grain_turns.increment(grain.type().name, outcome);
-        runtime.metrics.grain_turn_duration.observe(nanoseconds(taken_ns), grain.type().name);
+        if (durations_ == nullptr) {
+            durations_ = &runtime.metrics.grain_turn_duration.series(grain.type().name);
+            ok_turns_ = &runtime.metrics.grain_turns.series(grain.type().name, "ok");
+        }
+        if (outcome == Outcome::ok) {
+            ok_turns_->add(1);
+        } else {
+            runtime.metrics.grain_turns.increment(grain.type().name, "error");
+        }
+        durations_->observe(nanoseconds(taken_ns));
     }
 
     std::int64_t begun_ns_ = no_turn; // since the node started
+    // The first turn of the activation looks these two series up.
+    MetricSeries* ok_turns_ = nullptr;
+    MetricSeries* durations_ = nullptr;
 };
 
 } // namespace janus::detail

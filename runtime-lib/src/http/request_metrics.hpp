@@ -17,7 +17,7 @@ public:
 
     void on_request(std::string_view method)
     {
-        if (runtime_.metrics.http_requests.is_enabled()) {
+        if (is_enabled()) {
             request_ = Request{method_label(method), runtime_.elapsed_nanoseconds()};
             runtime_.metrics.http_in_flight.add(1);
         }
@@ -26,16 +26,15 @@ public:
     /// Must follow each `on_request`. It is also called for a request that could not be read.
     void on_response(std::int64_t status)
     {
-        Metrics& metrics = runtime_.metrics;
-        if (!metrics.http_requests.is_enabled()) {
+        if (!is_enabled()) {
             return;
         }
-        metrics.http_requests.increment(request_ ? request_->method : other_method,
-                                        std::to_string(status));
+        Series const& series = series_for(request_ ? request_->method : other_method, status);
+        series.responses->add(1);
         if (request_) {
-            metrics.http_in_flight.add(-1);
-            metrics.http_duration.observe(
-                nanoseconds(runtime_.elapsed_nanoseconds() - request_->begun_ns), request_->method);
+            runtime_.metrics.http_in_flight.add(-1);
+            series.durations->observe(
+                nanoseconds(runtime_.elapsed_nanoseconds() - request_->begun_ns));
             request_.reset();
         }
     }
@@ -45,7 +44,28 @@ private:
         std::string_view method;
         std::int64_t begun_ns;
     };
+    struct Series {
+        std::string_view method;
+        std::int64_t status = 0;
+        MetricSeries* responses = nullptr;
+        MetricSeries* durations = nullptr;
+    };
     static constexpr std::string_view other_method = "other";
+
+    // Of the three metrics of a request, this one is enabled last.
+    bool is_enabled() const noexcept { return runtime_.metrics.http_in_flight.is_enabled(); }
+
+    // Most responses on a connection have the same method and status as the previous one.
+    Series const& series_for(std::string_view method, std::int64_t status)
+    {
+        if (method != latest_.method || status != latest_.status) {
+            Metrics& metrics = runtime_.metrics;
+            latest_ = {method, status,
+                       &metrics.http_requests.series(method, std::to_string(status)),
+                       &metrics.http_duration.series(method)};
+        }
+        return latest_;
+    }
 
     // A client can invent methods, so only the standard ones get series of their own.
     static std::string_view method_label(std::string_view method)
@@ -58,6 +78,7 @@ private:
 
     Runtime& runtime_;
     std::optional<Request> request_;
+    Series latest_;
 };
 
 } // namespace janus::detail

@@ -35,6 +35,9 @@ void MetricFamily::enable(std::span<std::string_view const> grain_types)
     for (auto const& combination : combinations) {
         table_->series(combination);
     }
+    if (labels_.empty()) {
+        only_series_ = table_->find({});
+    }
     is_enabled_.store(true, std::memory_order_release);
 }
 

@@ -60,7 +60,11 @@ protected:
     template <std::size_t label_count, class... Values> MetricSeries& at(Values const&... labels)
     {
         static_assert(sizeof...(Values) == label_count);
-        return table_->series(std::array<std::string_view, label_count>{labels...});
+        if constexpr (label_count == 0) {
+            return *only_series_;
+        } else {
+            return table_->series(std::array<std::string_view, label_count>{labels...});
+        }
     }
 
 private:
@@ -68,7 +72,8 @@ private:
     std::vector<MetricLabel> const labels_;
     MetricWarning const warn_;
     std::atomic<bool> is_enabled_{false};
-    std::unique_ptr<SeriesTable> table_; // null until the family is enabled
+    std::unique_ptr<SeriesTable> table_;  // null until the family is enabled
+    MetricSeries* only_series_ = nullptr; // null if the family has labels
 };
 
 /// Refers to one series of a counter or gauge, so that an update need not look it up. It may
@@ -109,6 +114,11 @@ public:
     template <class... Values> SeriesHandle handle(Values const&... labels)
     {
         return is_enabled() ? SeriesHandle(at<label_count>(labels...)) : SeriesHandle();
+    }
+    /// Returns a series, which lives as long as the metric. The metric must be enabled.
+    template <class... Values> MetricSeries& series(Values const&... labels)
+    {
+        return at<label_count>(labels...);
     }
 };
 
@@ -158,9 +168,13 @@ public:
     void observe_sample(Duration duration, double weight, Values const&... labels)
     {
         if (is_enabled()) {
-            double const in_seconds = static_cast<double>(duration.nanoseconds()) / 1e9;
-            at<label_count>(labels...).observe(in_seconds, weight);
+            series(labels...).observe(duration, weight);
         }
+    }
+    /// Returns a series, which lives as long as the metric. The metric must be enabled.
+    template <class... Values> MetricSeries& series(Values const&... labels)
+    {
+        return at<label_count>(labels...);
     }
 };
 

@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include <janus/values/time_values.hpp>
+
 #include "observe/metric_values.hpp"
 #include "seams/lock.hpp"
 
@@ -37,6 +39,11 @@ public:
     void set(double value) noexcept;
     /// Records in a histogram that `value` was observed `times` times.
     void observe(double value, double times = 1);
+    /// Records a duration as a number of seconds.
+    void observe(Duration duration, double times = 1)
+    {
+        observe(static_cast<double>(duration.nanoseconds()) / 1e9, times);
+    }
 
     std::vector<std::string> const& labels() const noexcept { return labels_; }
     SeriesValues values() const;
