@@ -18,6 +18,9 @@ constexpr Duration interval_per_receiver = microseconds(5);
 // sampler looks at the clock once in `max_step` turns.
 constexpr Duration max_sample_interval = milliseconds(20);
 constexpr std::uint32_t max_step = 256;
+// The dashboard lists only the few busiest grains, so it needs fewer samples than rebalancing. All
+// three intervals are this many times as long while only the dashboard takes samples.
+constexpr std::int64_t dashboard_slowdown = 8;
 // A shorter turn cannot have been preempted, so its CPU time equals its duration.
 constexpr Duration min_preempted_time = microseconds(20);
 // One long turn among many short ones must not count as seconds of load.
@@ -58,13 +61,14 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
         turns_ = 0;
         return step_ = std::min(max_step_, timer_.gap());
     }
+    std::int64_t const slowdown = for_rebalancing != nullptr ? 1 : dashboard_slowdown;
     turns_ += step_;
-    if (turns_ < gap_ &&
-        milliseconds(runtime_.coarse_milliseconds()) - sampled_at_ < max_sample_interval) {
+    if (turns_ < gap_ && milliseconds(runtime_.coarse_milliseconds()) - sampled_at_ <
+                             max_sample_interval * slowdown) {
         detail::run_turn(cell);
     } else {
         TurnSample sample = measure(cell);
-        choose_gap(sample);
+        choose_gap(sample, slowdown);
         std::vector<MessageParty> receivers = std::exchange(sample.receivers, {});
         if (for_dashboard != nullptr) { // which has no use for the receivers
             for_dashboard->add(sample);
@@ -95,17 +99,18 @@ TurnSample TurnSampler::measure(Cell& cell)
 }
 
 // The gap varies at random, because turns often repeat in a fixed cycle.
-void TurnSampler::choose_gap(TurnSample const& last)
+void TurnSampler::choose_gap(TurnSample const& last, std::int64_t slowdown)
 {
     constexpr double decay = 0.875;
     constexpr double max_mean_gap = 65'536;
     Duration const now = nanoseconds(runtime_.elapsed_nanoseconds());
-    Duration const passed = std::min(now - std::exchange(sampled_at_, now), max_sample_interval);
+    Duration const passed =
+        std::min(now - std::exchange(sampled_at_, now), max_sample_interval * slowdown);
     recent_turns_ = recent_turns_ * decay + std::exchange(turns_, 0);
     recent_nanoseconds_ = recent_nanoseconds_ * decay + static_cast<double>(passed.nanoseconds());
 
     // One thread evaluates the samples of all workers, so many workers each take fewer.
-    std::int64_t const slowdown = std::max<std::int64_t>(std::ssize(runtime_.workers()) / 4, 1);
+    slowdown *= std::max<std::int64_t>(std::ssize(runtime_.workers()) / 4, 1);
     Duration const interval =
         (sample_interval + interval_per_receiver * std::ssize(last.receivers)) * slowdown;
     double const turns_in_interval =

@@ -22,7 +22,7 @@ public:
 
 private:
     TurnSample measure(Cell& cell);
-    void choose_gap(TurnSample const& last);
+    void choose_gap(TurnSample const& last, std::int64_t slowdown);
 
     Runtime& runtime_;
     TurnTimer timer_{runtime_}; // shares the countdown, so that it adds no check to a turn

@@ -32,8 +32,9 @@ TurnTimer::Timing::~Timing()
 // that a short burst does not hide the turns that follow it.
 void TurnTimer::begin(std::uint32_t weight) noexcept
 {
-    // A timing costs about 0.1 µs, so this interval keeps the cost near 0.1 % of a core.
-    constexpr std::int64_t interval_ns = 100'000;
+    // A timing costs a few tenths of a microsecond, so this interval keeps the cost below 0.1 %
+    // of a core.
+    constexpr std::int64_t interval_ns = 1'000'000;
     Duration const now = nanoseconds(runtime_.elapsed_nanoseconds());
     std::int64_t const passed_ns = (now - std::exchange(begun_at_, now)).nanoseconds();
     auto const limit = static_cast<std::uint32_t>(std::clamp<std::int64_t>(
