@@ -16,12 +16,14 @@
 namespace janus::detail {
 
 // The caller and the handler of a request may run at the same time, so each has its own members.
+// A trace that is not sampled never changes, and so nested asks share it.
 struct RequestTrace : Pooled {
     explicit RequestTrace(SpanContext sent_in)
         : sender(std::move(sent_in)), current_span_id(sender.span_id)
     {}
 
     SpanContext const sender;
+    std::atomic<std::uint32_t> owners{1};
 
     // -- The caller's span, which the reply or the caller's giving up ends, whichever is first
     Span ask;
@@ -46,6 +48,22 @@ constexpr ReplyOperations trace_mark_operations{
 OwnedTrace make_trace(SpanContext context)
 {
     return OwnedTrace(new RequestTrace(std::move(context)));
+}
+
+OwnedTrace share_trace(RequestTrace& trace) noexcept
+{
+    trace.owners.fetch_add(1, std::memory_order_relaxed);
+    return OwnedTrace(&trace);
+}
+
+// Returns the trace of the request that the running cell is handling, or null.
+RequestTrace* current_trace() noexcept
+{
+    Current const& now = this_thread();
+    if (now.spans == nullptr || now.cell == nullptr || now.cell->request == 0) {
+        return nullptr;
+    }
+    return request_slot(now.cell->request)->trace.get();
 }
 
 ReplySlot* new_trace_mark()
@@ -145,27 +163,27 @@ bool claim_ask_span(RequestTrace& trace) noexcept
 
 void DeleteTrace::operator()(RequestTrace* trace) const noexcept
 {
-    delete trace;
+    if (trace->owners.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+        delete trace;
+    }
 }
 
 std::optional<SpanContext> current_span()
 {
-    Current const& now = this_thread();
-    if (now.spans == nullptr || now.cell == nullptr || now.cell->request == 0) {
-        return std::nullopt;
-    }
-    RequestTrace const* const trace = request_slot(now.cell->request)->trace.get();
+    RequestTrace const* const trace = current_trace();
     return trace != nullptr ? std::optional(current_span_of(*trace)) : std::nullopt;
 }
 
 void begin_ask_span(Runtime& runtime, Envelope& envelope, ReplySlot& slot)
 {
-    std::optional<SpanContext> context = current_span();
-    if (!context) {
-        context = runtime.spans->new_trace();
+    RequestTrace* const outer = current_trace();
+    if (outer != nullptr && !outer->sender.is_sampled()) {
+        slot.trace = share_trace(*outer);
+        return;
     }
-    Span span = runtime.spans->begin(*context, SpanKind::client);
-    slot.trace = make_trace(*std::move(context));
+    SpanContext context = outer != nullptr ? current_span_of(*outer) : runtime.spans->new_trace();
+    Span span = runtime.spans->begin(context, SpanKind::client);
+    slot.trace = make_trace(std::move(context));
     if (span) {
         describe_call(span, "ask", name_in_span(runtime, envelope));
         slot.trace->ask = std::move(span);
