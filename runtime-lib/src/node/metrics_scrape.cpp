@@ -18,6 +18,9 @@ namespace janus::detail {
 
 namespace {
 
+// A worker that needs a new cell waits while a batch is copied, which takes microseconds.
+constexpr std::size_t cells_per_batch = 4'096;
+
 struct MailboxDepth {
     void add(MailboxDepth other)
     {
@@ -33,14 +36,17 @@ struct MailboxDepth {
 std::map<std::string, MailboxDepth> mailbox_depths_by_type(Runtime& runtime)
 {
     std::unordered_map<ActorKind const*, MailboxDepth> by_kind;
-    runtime.for_each_cell([&](Cell& cell) {
-        ActorKind const* const kind = cell.kind.load(std::memory_order_relaxed);
-        if (cell.phase.load(std::memory_order_relaxed) != Phase::dead && kind != nullptr &&
-            kind->protocols != nullptr) {
-            double const messages = messages_of(level_seen_from_outside(cell));
-            by_kind[kind].add({messages, messages});
+    std::size_t cursor = 0;
+    do {
+        for (Cell const* const cell : runtime.next_cells(cursor, cells_per_batch)) {
+            ActorKind const* const kind = cell->kind.load(std::memory_order_relaxed);
+            if (cell->phase.load(std::memory_order_relaxed) != Phase::dead && kind != nullptr &&
+                kind->protocols != nullptr) {
+                double const messages = messages_of(level_seen_from_outside(*cell));
+                by_kind[kind].add({messages, messages});
+            }
         }
-    });
+    } while (cursor != 0);
     std::map<std::string, MailboxDepth> by_type;
     for (auto const& [kind, depth] : by_kind) {
         by_type[std::string(kind->name)].add(depth);
