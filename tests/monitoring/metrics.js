@@ -46,7 +46,11 @@ tests({
     await expectRise(() => service.get("post"), { [turns("ok")]: 2, [timedTurns]: 2 });
     await expectRise(() => service.get("remind"), { [turns("ok")]: 2, [timedTurns]: 2 });
     await expectRise(() => service.get("cycle"), { [turns("ok")]: 3, [timedTurns]: 2 });
-    assert((await samples())[`janus_actor_turn_duration_seconds_count{${till}}`] > 0);
+    // The scheduler's turns are sampled, so the grain is called until one of its turns is timed.
+    await eventually(async () => {
+      await service.get("ping/0");
+      assert((await samples())[`janus_actor_turn_duration_seconds_count{${till}}`] > 0);
+    });
   },
   async "the durations of a turn and of a request include their waits"() {
     await expectRise(() => service.get("nap"), {
@@ -63,6 +67,13 @@ tests({
   },
   async "a method that a client invents gets no series of its own"() {
     await expectRise(() => run(`curl -s -X BREW ${service.url}/pot`), { [responses("other", 404)]: 1 });
+  },
+  async "the responses on one connection are counted by their own method and status"() {
+    await expectRise(() => run(`curl -s ${service.url}/ping/a ${service.url}/pot --next -X POST ${service.url}/pot`), {
+      [responses("GET", 200)]: 1, [responses("GET", 404)]: 1, [responses("POST", 404)]: 1,
+      'janus_http_request_duration_seconds_count{method="POST"}': 1,
+      'janus_connections_opened_total{side="server"}': 1,
+    });
   },
   async "a full mailbox, its waiting sender and a dead letter are seen"() {
     const overfilling = service.get("overfill");
