@@ -5,17 +5,8 @@
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-build=$1 options=() parts=()
-shift
-while (($# > 0)); do
-    case "$1" in
-    --rounds) options+=("$1" "${2:-}") && shift ;;
-    --json) : >"${2:-}" && options+=("$1" "$2") && shift ;;
-    transfers | queries) parts+=("$1") ;;
-    *) echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2 ;;
-    esac
-    shift || break
-done
+source "$here/workloads.sh"
+read_parts "--rounds --json" "transfers queries" "$@"
 ((${#parts[@]} > 0)) || parts=(transfers queries)
 
 for part in "${parts[@]}"; do

@@ -6,23 +6,12 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
-build=$(realpath "$1") against=() rounds=5 parts=()
-shift
-while (($# > 0)); do
-    case "$1" in
-    --against) against=("$1" "${2:-}") && shift ;;
-    --rounds) rounds=${2:-} && shift ;;
-    overhead | dashboard | client) parts+=("$1") ;;
-    *) echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2 ;;
-    esac
-    shift || break
-done
-check_rounds
+read_parts "--against --rounds" "overhead dashboard client" "$@"
 ((${#parts[@]} > 0)) || parts=(overhead dashboard client)
 
 for part in "${parts[@]}"; do
     if [[ $part == overhead ]]; then
-        bash "$here/observe/overhead.sh" "$build" "${against[@]}" --rounds "$rounds"
+        bash "$here/observe/overhead.sh" "$build" --rounds "$rounds" "${options[@]}"
     else
         bash "$here/observe/$part.sh" "$build/bin" "$rounds"
     fi

@@ -6,18 +6,8 @@
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-build=$1 options=() parts=()
-shift
-while (($# > 0)); do
-    case "$1" in
-    --against | --rounds) options+=("$1" "${2:-}") && shift ;;
-    --json) : >"${2:-}" && options+=("$1" "$2") && shift ;;
-    --svg) export SVG=${2:-} && shift ;;
-    peers | cluster | overload | memory | million) parts+=("$1") ;;
-    *) echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2 ;;
-    esac
-    shift || break
-done
+source "$here/workloads.sh"
+read_parts "--against --rounds --json --svg" "peers cluster overload memory million" "$@"
 ((${#parts[@]} > 0)) || parts=(peers cluster overload memory)
 
 for part in "${parts[@]}"; do

@@ -72,3 +72,25 @@ read_comparison() { # [--with-json] BUILD [--against OLDER] [--rounds N] [--json
     done
     check_rounds
 }
+
+# Reads the command line of a script that runs other scripts as its parts. OPTIONS and PARTS list
+# the words that the script accepts. Sets build, rounds, parts, and the options to pass on.
+read_parts() { # OPTIONS PARTS BUILD [OPTION VALUE | PART]...
+    local known_options=$1 known_parts=$2
+    build=$(realpath "$3") rounds=5 options=() parts=()
+    shift 3
+    while (($# > 0)); do
+        if ! is_wanted "$1" $known_options $known_parts; then
+            echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2
+        fi
+        case "$1" in
+        --svg) export SVG=${2:-} && shift ;;
+        --rounds) rounds=${2:-} && options+=("$1" "$rounds") && shift ;;
+        --json) : >"${2:-}" && options+=("$1" "$2") && shift ;;
+        --*) options+=("$1" "${2:-}") && shift ;;
+        *) parts+=("$1") ;;
+        esac
+        shift || break
+    done
+    check_rounds
+}
