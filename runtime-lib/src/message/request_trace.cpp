@@ -161,7 +161,7 @@ bool claim_ask_span(RequestTrace& trace) noexcept
 
 } // namespace
 
-void DeleteTrace::operator()(RequestTrace* trace) const noexcept
+void ReleaseTrace::operator()(RequestTrace* trace) const noexcept
 {
     if (trace->owners.fetch_sub(1, std::memory_order_acq_rel) == 1) {
         delete trace;

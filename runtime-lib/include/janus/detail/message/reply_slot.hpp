@@ -30,10 +30,10 @@ protected:
 
 // See message/request_trace.hpp.
 struct RequestTrace;
-struct DeleteTrace {
+struct ReleaseTrace {
     void operator()(RequestTrace* trace) const noexcept;
 };
-using OwnedTrace = std::unique_ptr<RequestTrace, DeleteTrace>;
+using OwnedTrace = std::unique_ptr<RequestTrace, ReleaseTrace>;
 
 struct ReplyOperations {
     void (*fail)(ReplySlot& slot, AskError error);
