@@ -39,6 +39,9 @@ struct Diagnostic {
     std::string replacement;
     std::vector<Place> places;
     std::vector<Edit> edits;
+    /// Whether the search for a similar name was skipped, because so many errors precede this one
+    /// that it will not be shown.
+    bool lacks_suggestion = false;
 
     Diagnostic() = default;
     Diagnostic(Code code_, source::Span span_, std::string message_)

@@ -81,6 +81,27 @@ TEST_CASE("workspace: the first literal of an undeclared struct gets the warning
     CHECK(project.report() == project.fresh_report());
 }
 
+TEST_CASE("workspace: only the first undefined names are searched for, and all shown ones are")
+{
+    std::string misspelt;
+    for (int count = 0; count < 150; ++count) {
+        misspelt += "    println(totl)\n";
+    }
+    EditedProject project;
+    // The type is checked before the bodies, and is reported after them.
+    project.set("main.jan", "func first(total: i64) do\n" + misspelt +
+                                "end\nfunc second(count: i64) do println(cont) end\n"
+                                "func third(text: Strng) do end\n");
+    CHECK(project.report().find("did you mean `total`?") != std::string::npos);
+    CHECK_FALSE(project.replace("main.jan", "totl", "tutal").is_full_check);
+    CHECK(project.report() == project.fresh_report());
+
+    project.replace("main.jan", "tutal", "totl");
+    CHECK(project.replace("main.jan", misspelt, "").is_full_check);
+    CHECK(project.report().find("did you mean `count`?") != std::string::npos);
+    CHECK(project.report() == project.fresh_report());
+}
+
 TEST_CASE("workspace: an import is found once its file exists")
 {
     EditedProject project;

@@ -85,8 +85,16 @@ UpdateCounts Workspace::State::update()
         return counts;
     }
     try {
-        if (!analysis || !check_edits(counts)) {
+        bool is_done = analysis && check_edits(counts);
+        if (is_done) {
+            collect_diagnostics();
+            // An error that was too late in its file for a suggestion may now be among the first.
+            is_done = std::ranges::none_of(diagnostics.sorted(),
+                                           &diagnostics::Diagnostic::lacks_suggestion);
+        }
+        if (!is_done) {
             check_everything(counts);
+            collect_diagnostics();
         }
     } catch (...) {
         // The next update must not build on a check that has stopped halfway.
@@ -94,7 +102,6 @@ UpdateCounts Workspace::State::update()
         throw;
     }
     changed_paths.clear();
-    collect_diagnostics();
     return counts;
 }
 

@@ -5,10 +5,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace janus::semantics {
 
 namespace {
+
+// This is well above the number of errors shown, because errors on unfinished lines are dropped.
+constexpr std::size_t max_searches_per_file = 5 * diagnostics::Diagnostics::max_errors_per_file;
+
+/// Intrinsics that have no symbol, and keywords, because a misspelt keyword is parsed as a call.
+constexpr auto callable_words = std::to_array<std::string_view>(
+    {"print",    "println", "eprint", "eprintln", "print_int", "assert",  "min",      "max",
+     "abs",      "Some",    "Ok",     "Err",      "channel",   "whereis", "send",     "send_after",
+     "try_send", "spawn",   "return", "while",    "match",     "break",   "continue", "unless",
+     "defer",    "await",   "func",   "struct",   "enum"});
 
 bool is_callable(Symbol const& symbol)
 {
@@ -50,6 +61,17 @@ Names methods_without_declaration(Environment const& environment, TypeRef type)
 
 } // namespace
 
+bool deserves_suggestion(Environment& environment, Diagnostic& problem)
+{
+    std::set<std::uint32_t>& first = environment.first_undefined_names[problem.span.file];
+    first.insert(problem.span.begin);
+    if (first.size() > max_searches_per_file) {
+        first.erase(std::prev(first.end()));
+    }
+    problem.lacks_suggestion = !first.contains(problem.span.begin);
+    return !problem.lacks_suggestion;
+}
+
 bool begins_like_type(std::string_view name)
 {
     return name.front() >= 'A' && name.front() <= 'Z';
@@ -58,19 +80,13 @@ bool begins_like_type(std::string_view name)
 Names callable_names(ModuleScope const& scope)
 {
     Names names = names_where(scope, is_callable);
-    names.insert(names.end(), {"print", "println", "eprint", "eprintln", "print_int", "assert",
-                               "min", "max", "abs", "Some", "Ok", "Err", "channel", "whereis",
-                               "send", "send_after", "try_send"});
-    // A misspelt keyword is parsed as a call.
-    names.insert(names.end(), {"spawn", "return", "while", "match", "break", "continue", "unless",
-                               "defer", "await", "func", "struct", "enum"});
+    names.insert(names.end(), callable_words.begin(), callable_words.end());
     return names;
 }
 
 bool is_callable_name(ModuleScope const& scope, std::string_view name)
 {
-    Names const names = callable_names(scope);
-    return std::find(names.begin(), names.end(), name) != names.end();
+    return is_callable(scope.find(name)) || std::ranges::count(callable_words, name) != 0;
 }
 
 Names value_names(ModuleScope const& scope, std::string_view wanted)
@@ -117,7 +133,7 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
     Diagnostic report{Code::S0003, written.span,
                       unknown ? fmt::format("undefined trait `{}`", name.text)
                               : std::string(problem)};
-    if (unknown) {
+    if (unknown && deserves_suggestion(environment, report)) {
         suggest_nearest(report, name.text, names_where(scope, [](Symbol const& symbol) {
                             return symbol.kind == SymbolKind::trait;
                         }));

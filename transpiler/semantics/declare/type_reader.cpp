@@ -1,5 +1,6 @@
 #include "semantics/declare/type_reader.hpp"
 
+#include "semantics/advice/candidates.hpp"
 #include "semantics/declare/array_size.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
@@ -431,6 +432,11 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
     if (context_.scope->is_poisoned(name)) {
         return environment_.error_type();
     }
+    Diagnostic problem{Code::S0003, span, fmt::format("undefined type `{}`", name)};
+    if (!deserves_suggestion(environment_, problem)) {
+        environment_.report(std::move(problem));
+        return environment_.error_type();
+    }
     std::vector<std::string_view> candidates;
     context_.scope->collect_names(candidates);
     std::erase_if(candidates, [&](std::string_view candidate) {
@@ -449,7 +455,6 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
     for (TypeParameter const& parameter : context_.generics) {
         candidates.push_back(parameter.name);
     }
-    Diagnostic problem{Code::S0003, span, fmt::format("undefined type `{}`", name)};
     if (!suggest_nearest(problem, name, candidates)) {
         problem.note("no type with this name is in scope").suggest(std::move(help));
     }

@@ -18,8 +18,8 @@ bool may_mean_another(Environment const& environment, ModuleScope const& scope,
     scope.collect_names(names);
     auto const near = [&](std::string_view known) {
         Symbol const symbol = scope.find(known);
-        return edit_distance(known, name) <= max_typo_distance && symbol.is_type() &&
-               !(symbol.structure && symbol.structure->implied) && !scope.prelude->find_own(known);
+        return symbol.is_type() && !(symbol.structure && symbol.structure->implied) &&
+               edit_distance(known, name) <= max_typo_distance && !scope.prelude->find_own(known);
     };
     auto const has_case = [name](Variants const& variants) {
         return std::any_of(variants.cases.begin(), variants.cases.end(),

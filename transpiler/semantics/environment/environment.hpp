@@ -210,6 +210,8 @@ struct Environment {
     /// The missing bounds of type parameters that the current body has already reported.
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds;
     std::unordered_map<std::string, Struct*> records; // see undeclared_record.hpp
+    /// For each file, the lowest offsets of undefined names; see `deserves_suggestion`.
+    std::map<std::uint32_t, std::set<std::uint32_t>> first_undefined_names;
     std::uint64_t next_identity = 1;
 };
 

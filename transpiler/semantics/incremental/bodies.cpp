@@ -151,6 +151,7 @@ bool check_bodies_again(Environment& environment, std::span<CheckedBody* const> 
     OldCodeEraser eraser;
     for_each_root(select_bodies(environment.program, bodies), eraser);
     environment.receiver_uses.clear();
+    environment.first_undefined_names.clear();
     std::vector<CheckedBody*> written;
     std::ranges::copy_if(bodies, std::back_inserter(written), &CheckedBody::syntax);
     for (CheckedBody* const body : written) {

@@ -242,7 +242,9 @@ Expr* Cases::unknown_case(TypeRef type, ast::Name name)
     }
     Diagnostic problem{Code::S0001, name.span,
                        fmt::format("{} has no case `{}`", show(type), name.text)};
-    suggest_nearest(problem, name.text, names);
+    if (deserves_suggestion(environment_, problem)) {
+        suggest_nearest(problem, name.text, names);
+    }
     problem.at(type->variants->span, "declared here");
     return fail(std::move(problem));
 }

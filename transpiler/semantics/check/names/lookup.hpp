@@ -32,6 +32,7 @@ public:
 
 private:
     std::vector<std::string_view> names_here(bool call);
+    void suggest_name(Diagnostic& problem, ast::Name name, Role role);
 };
 
 } // namespace janus::semantics

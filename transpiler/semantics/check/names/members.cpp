@@ -224,8 +224,8 @@ Expr* Members::no_member(Expr* base, ast::Name name)
     bool const actor =
         type->kind == TypeKind::structure && type->structure == environment_.builtins.actor_ref;
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
-    bool const near =
-        methods.empty() && suggest_nearest(problem, name.text, member_names(environment_, type));
+    bool const near = methods.empty() && deserves_suggestion(environment_, problem) &&
+                      suggest_nearest(problem, name.text, member_names(environment_, type));
     if (!near && type->kind == TypeKind::option) {
         problem.suggest("it may be null: use `?.`, `match` or `if let`");
     } else if (!near && type->kind == TypeKind::result) {

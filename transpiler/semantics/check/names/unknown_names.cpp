@@ -91,9 +91,6 @@ Expr* Lookup::undefined(ast::Name name, Role role)
                                  : fmt::format("convert a number with `as {}`", name.text)));
         }
     }
-    Names const own = names_here(call);
-    Names names =
-        call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
     Diagnostic problem{
         call ? Code::S0002 : Code::S0001, name.span,
         fmt::format("undefined {} `{}`", call ? "function" : "identifier", name.text)};
@@ -118,7 +115,19 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     }
     problem.note(call ? "no function with this name is in scope"
                       : "no binding with this name is in scope");
-    if (std::string const near{nearest_name(name.text, own, names)}; !near.empty()) {
+    if (deserves_suggestion(environment_, problem)) {
+        suggest_name(problem, name, role);
+    }
+    return fail(std::move(problem));
+}
+
+/// Suggests a similar name, or else what to write instead.
+void Lookup::suggest_name(Diagnostic& problem, ast::Name name, Role role)
+{
+    bool const call = role == Role::callee;
+    Names const names =
+        call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
+    if (std::string const near{nearest_name(name.text, names_here(call), names)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near), near);
         if (Local const* local = body_.scopes.find(near)) {
             problem.at(local->span, fmt::format("`{}` bound here", near));
@@ -132,10 +141,10 @@ Expr* Lookup::undefined(ast::Name name, Role role)
             problem.edits = {{name.span, fmt::format("let {}", name.text)}};
         }
     }
-    return fail(std::move(problem));
 }
 
-Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
+/// Returns the names of the functions of a module that other modules can see.
+static Names visible_functions(ModuleScope const& module)
 {
     Names names;
     for (auto const& [known, overloads] : module.functions) {
@@ -143,10 +152,17 @@ Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
             names.push_back(known);
         }
     }
+    return names;
+}
+
+Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
+{
     Diagnostic problem{
         Code::S0002, name.span,
         fmt::format("module `{}` has no function `{}`", module_name(module), name.text)};
-    suggest_nearest(problem, name.text, names);
+    if (deserves_suggestion(environment_, problem)) {
+        suggest_nearest(problem, name.text, visible_functions(module));
+    }
     return fail(std::move(problem));
 }
 
@@ -155,21 +171,18 @@ Expr* Lookup::no_value_of_module(ModuleScope const& module, ast::Name name)
     if (module.is_poisoned(name.text)) {
         return error_node(name.span);
     }
-    Names names;
-    for (auto const& [known, symbol] : module.names) {
-        if (symbol.kind != SymbolKind::module && (symbol.visible || !module.uses_visibility)) {
-            names.push_back(known);
-        }
-    }
-    for (auto const& [known, overloads] : module.functions) {
-        if (overloads.front()->visible || !module.uses_visibility) {
-            names.push_back(known);
-        }
-    }
     Diagnostic problem{
         Code::S0001, name.span,
         fmt::format("module `{}` has no member `{}`", module_name(module), name.text)};
-    suggest_nearest(problem, name.text, names);
+    if (deserves_suggestion(environment_, problem)) {
+        Names names = visible_functions(module);
+        for (auto const& [known, symbol] : module.names) {
+            if (symbol.kind != SymbolKind::module && (symbol.visible || !module.uses_visibility)) {
+                names.push_back(known);
+            }
+        }
+        suggest_nearest(problem, name.text, names);
+    }
     return fail(std::move(problem));
 }
 
