@@ -108,6 +108,26 @@ done
 run doc --private -o other
 has other/modules/stock.items.html '<p>Is private.</p>'
 
+# A folder stands for its project, or else for all sources below it.
+mkdir -p src/.hidden empty
+echo 'func (' >src/.hidden/broken.jan
+echo 'func alone() do end' >src/unused.jan
+pages() { LC_ALL=C ls "$1/modules" | xargs; }
+run doc src/ -o all
+expect_code 0
+has all/index.html '<h1>src</h1>'
+has all/modules/main.html 'item: <a href="stock.items.html#Item">Item</a>'
+[ "$(pages all)" = "main.html stock.items.html unused.html" ] || fail "the pages: $(pages all)"
+cd empty
+run doc .. -o ../project
+has ../project/index.html '<h1>shop</h1>'
+[ "$(pages ../project)" = "main.html stock.items.html" ] || fail "the pages: $(pages ../project)"
+run check ..
+expect_code 1 "../src/stock/items.jan:" undefined_name
+run doc .
+expect_code 2 "the folder '.' contains no .jan file"
+cd ..
+
 # The page of a removed module goes, and the user's own files stay.
 echo mine >doc/modules/notes.html
 echo 'func main() do end' >src/main.jan

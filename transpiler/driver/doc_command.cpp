@@ -2,6 +2,7 @@
 #include "driver/building/output_file.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
+#include "driver/named_folders.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -77,12 +78,27 @@ int write_pages(fs::path const& folder, std::vector<documentation::Page> const& 
     return 0;
 }
 
+/// Returns the name of the project, or else that of the first folder or file.
+std::string title_of(CommandLine const& line, documentation::Outline const& first_module)
+{
+    std::string const& first = line.options.load.files.front();
+    if (!line.executable.empty()) {
+        return line.executable;
+    }
+    return Disk{}.is_directory(first) ? fs::canonical(first).filename().string()
+                                      : first_module.name;
+}
+
 } // namespace
 
 int doc_command(CommandLine const& line)
 {
+    LoadOptions sources = line.options.load;
+    if (auto const problem = expand_folders(sources)) {
+        return fail(*problem);
+    }
     Result result{line.options.policy};
-    load(Disk{}, line.options.load, result.loaded, result.diagnostics);
+    load(Disk{}, sources, result.loaded, result.diagnostics);
     if (!result.ok()) {
         return report(result, line.json);
     }
@@ -92,8 +108,7 @@ int doc_command(CommandLine const& line)
             source, *result.loaded.modules[source.id()].syntax, line.includes_private));
         outlines.back().imports = visible_modules(result.loaded, source.id());
     }
-    // In a project, `executable` is the project's name.
-    std::string const& title = line.executable.empty() ? outlines.front().name : line.executable;
+    std::string const title = title_of(line, outlines.front());
     return write_pages(line.out_folder.empty() ? "doc" : line.out_folder,
                        documentation::render_pages(title, outlines));
 }

@@ -20,25 +20,44 @@ static bool uses_project(Command command)
     return std::ranges::find(commands, command) != commands.end();
 }
 
-static void apply(Project const& project, CommandLine& line)
+/// Applies the project in `folder`, which is empty for the working folder.
+static void apply(Project const& project, std::filesystem::path const& folder, CommandLine& line)
 {
     LoadOptions& load = line.options.load;
-    load.include_folders = joined(load.include_folders, project.imports);
+    for (std::string const& imports : project.imports) {
+        load.include_folders.push_back((folder / imports).string());
+    }
     if (!load.files.empty()) {
         return;
     }
-    load.files = {project.entry};
+    load.files = {(folder / project.entry).string()};
     if (line.executable.empty()) {
         line.executable = project.name;
+    }
+}
+
+/// Applies the project whose folder is the only operand, or else that of the working folder. Only
+/// `check` and `doc` take a folder, because a program reads janus.toml in the working folder.
+static void apply_project(CommandLine& line)
+{
+    std::vector<std::string>& files = line.options.load.files;
+    if ((line.command == Command::check || line.command == Command::doc) && files.size() == 1) {
+        std::filesystem::path const folder = files.front();
+        if (std::optional<Project> const project = read_project(folder)) {
+            files.clear();
+            apply(*project, folder, line);
+            return;
+        }
+    }
+    if (std::optional<Project> const project = read_project()) {
+        apply(*project, {}, line);
     }
 }
 
 static int run(CommandLine& line)
 {
     if (uses_project(line.command)) {
-        if (std::optional<Project> const project = read_project()) {
-            apply(*project, line);
-        }
+        apply_project(line);
         if (line.options.load.files.empty()) {
             return fail("name a FILE, or run this in a folder whose janus.toml has a [project] "
                         "table; `janusc new NAME` makes one");

@@ -169,7 +169,7 @@ void add_doc(CLI::App& app, CommandLine& line)
     LoadOptions& load = line.options.load;
     command
         .add_option("FILE", load.files,
-                    "The Janus sources of one program (default: from janus.toml)")
+                    "The sources of one program, or folders with them (default: from janus.toml)")
         ->type_name("");
     command.add_option("-o,--out-dir", line.out_folder, "The folder for the pages (default: doc)")
         ->type_name("DIR");
