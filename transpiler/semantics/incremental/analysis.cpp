@@ -11,54 +11,99 @@ namespace janus::semantics {
 
 namespace {
 
+/// Finds the spans around a position by binary search, because a file may have thousands of both
+/// errors and broken bodies. The spans may overlap.
+class SpanSearch {
+public:
+    struct Entry {
+        Span span;
+        CheckedBody const* body = nullptr;
+        std::uint32_t max_end = 0; // of this entry and the earlier ones in its file
+    };
+
+    SpanSearch() = default;
+    explicit SpanSearch(std::vector<Entry> entries) : entries_(std::move(entries))
+    {
+        std::ranges::sort(entries_, {}, start_of);
+        Entry before;
+        for (Entry& entry : entries_) {
+            bool const has_same_file = before.span.file == entry.span.file;
+            entry.max_end = std::max(entry.span.end, has_same_file ? before.max_end : 0);
+            before = entry;
+        }
+    }
+
+    /// Returns whether a span contains the start of `place`, and its body passes the test.
+    template <class Test> [[nodiscard]] bool any_around(Span place, Test const& test) const
+    {
+        auto at = std::ranges::upper_bound(entries_, start_of({place}), {}, start_of);
+        while (at != entries_.begin() && (--at)->span.file == place.file &&
+               at->max_end >= place.begin) {
+            if (at->span.end >= place.begin && test(at->body)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+private:
+    static std::pair<std::uint32_t, std::uint32_t> start_of(Entry const& entry)
+    {
+        return {entry.span.file, entry.span.begin};
+    }
+
+    std::vector<Entry> entries_;
+};
+
 /// Recognises the diagnostics that only follow from another error.
 class FollowOnFilter {
 public:
     FollowOnFilter(Environment const& environment, std::vector<ModuleInput> const& inputs)
     {
+        std::vector<SpanSearch::Entry> lines;
+        std::vector<SpanSearch::Entry> bodies;
         for (ModuleInput const& input : inputs) {
             for (Span const line : input.syntax->unfinished) {
-                unfinished_.emplace(line.file, line);
+                lines.push_back({line});
             }
         }
         for (CheckedBody const& body : environment.bodies) {
             if (!body.found.is_broken) {
                 continue;
             }
-            broken_.emplace(body.extent.file, &body);
-            if (body.function && body.function->declaration.file != body.extent.file) {
-                broken_.emplace(body.function->declaration.file, &body);
+            bodies.push_back({body.extent, &body});
+            if (body.function) {
+                bodies.push_back({body.function->declaration, &body});
             }
-            for (std::size_t at = 0; body.syntax && at < body.syntax->unfinished.size(); ++at) {
-                unfinished_.emplace(body.extent.file, body.syntax->unfinished[at]);
+            if (body.syntax) {
+                for (Span const line : body.syntax->unfinished) {
+                    lines.push_back({line});
+                }
             }
         }
+        unfinished_ = SpanSearch(std::move(lines));
+        broken_ = SpanSearch(std::move(bodies));
     }
 
     [[nodiscard]] bool is_follow_on(Diagnostic const& problem, Reliability reliability) const
     {
         Span const start{problem.span.file, problem.span.begin, problem.span.begin};
-        auto const lines = unfinished_.equal_range(start.file);
-        if (std::any_of(lines.first, lines.second,
-                        [&](auto const& line) { return line.second.contains(start); })) {
+        if (unfinished_.any_around(start, [](CheckedBody const*) { return true; })) {
             return true;
         }
         // The rest of an unfinished line may yet return a value or decide a type.
         bool const lacks_code = problem.code == Code::S0010 || problem.code == Code::S2002;
-        auto const bodies = broken_.equal_range(start.file);
-        return std::any_of(bodies.first, bodies.second, [&](auto const& entry) {
-            CheckedBody const& body = *entry.second;
+        return broken_.any_around(start, [&](CheckedBody const* body) {
             return reliability == Reliability::unless_broken
-                       ? body.covers(problem.span)
-                       : lacks_code && body.syntax && !body.syntax->unfinished.empty() &&
-                             body.syntax->span.contains(start);
+                       ? body->covers(problem.span)
+                       : lacks_code && body->syntax && !body->syntax->unfinished.empty() &&
+                             body->syntax->span.contains(start);
         });
     }
 
 private:
-    // Both are keyed by the number of the file.
-    std::multimap<std::uint32_t, Span> unfinished_;
-    std::multimap<std::uint32_t, CheckedBody const*> broken_;
+    SpanSearch unfinished_;
+    SpanSearch broken_;
 };
 
 } // namespace
