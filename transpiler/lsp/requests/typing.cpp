@@ -12,12 +12,18 @@ namespace {
 
 Array parameter_labels(Client const& client, ide::Signature const& signature)
 {
+    // Eglot counts these offsets in characters even if positions are in bytes, so the text of each
+    // parameter is sent if the two differ.
+    std::string const text = signature.text();
+    bool const has_offsets =
+        client.has_parameter_offsets &&
+        column_count(text, client.encoding) == column_count(text, Encoding::utf16);
     Array labels;
     std::uint32_t begin = column_count(signature.before, client.encoding);
     for (std::string const& parameter : signature.parameters) {
         std::uint32_t const end = begin + column_count(parameter, client.encoding);
-        labels.push_back(client.has_parameter_offsets ? Object{{"label", Array{begin, end}}}
-                                                      : Object{{"label", parameter}});
+        labels.push_back(has_offsets ? Object{{"label", Array{begin, end}}}
+                                     : Object{{"label", parameter}});
         begin = end + column_count(", ", client.encoding);
     }
     return labels;
