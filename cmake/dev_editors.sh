@@ -80,6 +80,7 @@ test_editors() { # CTEST-ARGUMENT...
     set_up
     create_environment "$tools/native" gdb=18.1 nvim=0.12.2 helix=25.07.1 &&
         create_environment "$tools/oldest-gdb" gdb=14.2 &&
+        create_environment "$tools/emacs" emacs=30.2 &&
         create_environment "$tools/vscode" code-server=4.114.0 || return 1
     # The environment of code-server has a recent Node.
     export PATH="$root/build/dev/bin:$tools/vscode/bin:$PATH" JANUS_EDITOR_TOOLS="$tools"

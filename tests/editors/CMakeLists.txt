@@ -14,6 +14,7 @@ if(TARGET janusc AND TARGET janus_runtime)
   janus_add_editor_test(textmate node "${here}/textmate.js")
   janus_add_editor_test(neovim bash "${here}/neovim.sh")
   janus_add_editor_test(helix python3 "${here}/helix.py")
+  janus_add_editor_test(emacs bash "${here}/emacs.sh")
   janus_add_editor_test(vscode node "${here}/vscode.js")
   set(session bash -c [[JANUS_GDB=$JANUS_EDITOR_TOOLS/$1/bin/gdb JANUS_CXX=$2 python3 "$0"]]
     "${here}/debugging.py")
