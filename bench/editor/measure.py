@@ -4,10 +4,12 @@
 
 Nothing closes brackets or blocks for the typist, so most versions of the text are broken. A
 keystroke lasts until the server publishes the diagnostics of that version. After each `.`, the
-typist asks for completions.
+typist asks for completions. N keystrokes go into bodies, and then a fiftieth as many into
+declarations, which are reported separately because each of them may take a full check.
 """
 
 import argparse
+import itertools
 import json
 import os
 import random
@@ -21,6 +23,7 @@ from pathlib import Path
 import projects
 
 EDITS_PER_FULL_CHECK = 500
+EDITS_PER_DECLARATION_EDIT = 50
 
 
 class Server:
@@ -115,10 +118,11 @@ def timed(times, action, *arguments, **options):
 
 
 class Typist:
-    def __init__(self, server, project):
-        self.server, self.project = server, project
+    """Types snippets, and keeps their times. `documents` has the open files by their paths."""
+
+    def __init__(self, server, project, documents):
+        self.server, self.project, self.documents = server, project, documents
         self.random = random.Random(1)
-        self.documents = {}
         self.keystrokes, self.completions = [], []
         self.broken_versions = self.empty_completions = 0
 
@@ -158,25 +162,29 @@ def measure(title, root, project, serve, check, edits):
     print(f"{title}: {len(project.parts)} files, {lines} lines, load {os.getloadavg()[0]:.1f}")
     first, full = [], []
     begun = time.perf_counter()
-    typist = Typist(Server(serve, root), project)
+    typist = Typist(Server(serve, root), project, {})
     assert not typist.open(project.parts[-1]).errors
     first.append((time.perf_counter() - begun) * 1000)
     # The full checks are spread over the run, so that they see the same machine as the keystrokes.
-    snippet_count = 0
+    snippets = itertools.cycle(project.body_snippets)
     while len(typist.keystrokes) < edits:
         if len(full) * EDITS_PER_FULL_CHECK <= len(typist.keystrokes):
             timed(full, subprocess.run, check, cwd=root, check=True, stdout=subprocess.DEVNULL)
-        typist.type_snippet(project.snippets[snippet_count % len(project.snippets)])
-        snippet_count += 1
-    count, limit = len(typist.keystrokes), statistics.median(full) / 10
-    quick = sum(one <= limit for one in typist.keystrokes)
+        typist.type_snippet(next(snippets))
+    declarer = Typist(typist.server, project, typist.documents)
+    while len(declarer.keystrokes) * EDITS_PER_DECLARATION_EDIT < edits:
+        for snippet in project.declaration_snippets:
+            declarer.type_snippet(snippet)
     print(f"  first diagnostics  {first[0]:.0f} ms after the start")
     print(f"  full check         median {statistics.median(full):.0f} ms, best {min(full):.0f} ms")
-    print(f"  keystroke          {summary(typist.keystrokes)}")
+    print(f"  in a body          {summary(typist.keystrokes)}")
+    print(f"  in a declaration   {summary(declarer.keystrokes)}")
     print(f"  completion         {summary(typist.completions)}")
     print(f"  peak memory        {typist.server.peak_megabytes():.0f} MB")
-    print(f"  {quick / count:.2%} of {count} keystrokes took at most a tenth of a full check")
-    print(f"  {typist.broken_versions} keystrokes left an error")
+    for place, times in ("bodies", typist.keystrokes), ("declarations", declarer.keystrokes):
+        share = sum(one <= statistics.median(full) / 10 for one in times) / len(times)
+        print(f"  within a tenth of a full check: {share:.2%} of {len(times)} edits in {place}")
+    print(f"  {typist.broken_versions} keystrokes in bodies left an error")
     print(f"  {typist.empty_completions} of {len(typist.completions)} completions were empty")
     typist.server.process.terminate()
     typist.server.process.wait()

@@ -26,7 +26,8 @@ class Project:
     language: str
     parts: list
     base: Path
-    snippets: list
+    body_snippets: list
+    declaration_snippets: list
 
 
 def parts_of(template, number, qualifier=""):
@@ -61,7 +62,7 @@ def janus_project(root):
         + "end\n",
     )
     base = write(root / "base.jan", (HERE / "base.jan.in").read_text())
-    return Project("janus", parts, base, JANUS_SNIPPETS)
+    return Project("janus", parts, base, JANUS_SNIPPETS, JANUS_DECLARATIONS)
 
 
 def go_project(root):
@@ -75,7 +76,7 @@ def go_project(root):
         text = parts_of("part.go.in", number, f"{other}." if is_foreign else "")
         parts.append(write(root / package / f"part{number}.go", head + text))
     base = write(root / "base" / "base.go", (HERE / "base.go.in").read_text())
-    return Project("go", parts, base, GO_SNIPPETS)
+    return Project("go", parts, base, GO_SNIPPETS, GO_DECLARATIONS)
 
 
 # The snippets go into a method, plain functions, a handler, a function that waits, a function that
@@ -101,4 +102,16 @@ GO_SNIPPETS = [
     Snippet("return order", ['order.Add("nut", base.LastOf(order.Lines).Count+order.Id)']),
     Snippet("return scaled / 100", ["scaled += (scaled + max(rate, -rate)) / 100"], True),
     Snippet("if count > 0", ["count = min(count, len(items))"], True),
+]
+
+# These snippets add a field to a struct, the signature of a function, and an arm to a handler.
+JANUS_DECLARATIONS = [
+    Snippet("discount: i64", ["weight#: i64 = 0,"]),
+    Snippet("func describe", ["func audit#(count: i64, name: String) do", "end"]),
+    Snippet("| Count { item,", ["| Count { reply } when moved > # => reply.send(0)"]),
+]
+GO_DECLARATIONS = [
+    Snippet("Discount int", ["Weight# int"]),
+    Snippet("func Describe", ["func Audit#(count int, name string) {", "}"]),
+    Snippet("case take :=", ["case <-make(chan int, #):"]),
 ]
