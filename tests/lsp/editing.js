@@ -46,6 +46,133 @@ editorTest("hints become quick fixes", {}, async (editor) => {
     }
 });
 
+// In each source, «old→new» marks what the fix changes.
+async function expectFixes(editor, sources) {
+    const change = /«([^→]*)→([^»]*)»/g;
+    for (const source of sources) {
+        const text = await fixed(editor, source.replace(change, "$1"));
+        assert.equal(text, source.replace(change, "$2"));
+    }
+}
+
+const func = (head, ...lines) => `func ${head} do\n    ${lines.join("\n    ")}\nend\n`;
+
+editorTest("the syntax of other languages is fixed", {}, (editor) =>
+    expectFixes(editor, [
+        inMain("var n = 1\n    n«++→ += 1»\n    println(n)"),
+        inMain("var n = 1\n    n«--→ -= 1»\n    println(n)"),
+        inMain(`println(«'text'→"text"»)`),
+        inMain(`let text: String = «'a'→"a"»\n    println(text)`),
+        inMain("«i64 n→let n: i64» = 1\n    println(n)"),
+        inMain("println([1].map(«n =>→|n|» n + 1))"),
+        "«type P struct→struct P» { x: i64 }\n",
+        "struct P { «var →»x: i64 }\n",
+        "«public →»func f() do end\n",
+        func("f(n«→:» i64)", "println(n)"),
+        func("f(«i64 n→n: i64»)", "println(n)"),
+        func("f() -> (i64, i64)", "return «1, 2→(1, 2)»"),
+        func("f«<T>→[T]»(x: T) -> T", "x"),
+        func("f(x: HashMap«<i64, i64>→[i64, i64]»)", "println(x)"),
+        func("f(b: bool)", "if «b→(b)» return"),
+        func("f(b: bool)", "if b do f(b)« end→»", "else f(b) end"),
+        func("f(n: i64) -> f64", "«f64(n)→(n as f64)».sqrt()"),
+        func("f(n: i64) -> f64", "«f64(n + 1)→((n + 1) as f64)»"),
+        func("f(n: i64) -> String", '«String(n)→$"{n}"»'),
+        "error E { Bad }\n" + func("f() -> !void", "«throw→fail» E.Bad"),
+        func("f(task: Task[i64])", "println(«task.await→await task»)"),
+        func("f(n: &mut i64)", "n«++→ += 1»"),
+    ]),
+);
+
+editorTest("values of the wrong type are converted", {}, (editor) => {
+    const read = func("read() -> !String", '"a"');
+    return expectFixes(editor, [
+        func("f(n: i64) -> i32", "n«→ as i32»"),
+        func("f(n: i64) -> i32", "return «n+1→(n+1) as i32»"),
+        func("f(n: [i64]) -> i32", "n[1 + 1].abs()«→ as i32»"),
+        func("f(n: i64, x: f64) -> f64", "x / n«→ as f64»"),
+        func("f(n: i64, x: f64) -> f64", "«n * 2→(n * 2) as f64» + x"),
+        func("f(n: i64) -> String", '«n→$"{n}"»'),
+        func("f(n: i64) -> String", '"n: " ++ «n→$"{n}"»'),
+        func("f(n: ?i64)", "if n«→ != null» do println(1) end"),
+        "type Id = unique i64\n" + func("f(n: i64) -> Id", "«n→Id(n)»"),
+        "type Id = unique i64\n" + func("f(id: Id) -> i64", "id«→ as i64»"),
+        read + func("f() -> ?String", "read()«→.ok()»"),
+        read + inMain("let text: String = read()«→?»\n    println(text)"),
+        read + inMain("println(read()«→?».len())"),
+        func("g() -> !i64", "1") + inMain("println(1 + g()«→?»)"),
+        func("g() -> ![i64]", "[1]") + inMain("for n in g()«→?» do println(n) end"),
+        func("f(n: i64)", "for i in «→0..<»n do println(i) end"),
+        func("f(text: String)", "for c in text«→.chars()» do println(c) end"),
+        func("f(text: String) -> String", "text.trim«→()»"),
+        "struct P { x: i64, y: i32 }\n" +
+            func("f(x: i64, y: i64) -> P", "P { «y→y: y as i32», x }"),
+    ]);
+});
+
+editorTest("statements and declarations are fixed", {}, async (editor) => {
+    const error = "error E { Bad }\n";
+    const actor = (head, member = "") => `message M { Add(i64), Get(Reply[i64]) }
+actor ${head} do
+    ${member}
+    receive do
+        | Add(n) => println(n)
+        | Get(reply) => reply.send(1)
+    end
+end
+`;
+    const counter = actor("A implements M");
+    const shape = "trait T { func f(self, n: i64) }\nstruct P { x: i64 }\n";
+    const method = "\n    func f(self, n: i64) do\n        todo()\n    end\n";
+    await expectFixes(editor, [
+        func("f()«→ -> !void»", 'println(fs.read("a")?)'),
+        func("f() -> «→!»i64", 'let text = fs.read("a")?', "text.len()"),
+        error + func("f()«→ -> void ! E»", "fail E.Bad"),
+        error + func("f() -> i64«→ ! E»", "fail E.Bad"),
+        error + inMain("«→fail »E.Bad when args().is_empty()\n    println(1)"),
+        inMain('println(«try →»fs.read("a") catch "")'),
+        inMain("var n = 1\n    n «==→=» 2\n    println(n)"),
+        func("f()", "f«→()»", "println(1)"),
+        "func f() do\n    return\n«    println(1)\n→»end\n",
+        func("f(n: i64) -> i64", "«→var n = n\n    »n += 1", "n"),
+        "struct P { x: i64 }\nimpl P { func f(«→self») -> i64 do self.x end }\n",
+        "struct P { x: i64 }\nimpl P { func f(«→self, »n: i64) -> i64 do self.x + n end }\n",
+        `${shape}impl T for P {«→${method}»}\n`,
+        `${shape}impl T for P do«\n→${method}»end\n`.replaceAll("\n", "\r\n"),
+        shape + func("f(t: «→&dyn »T)", "t.f(1)"),
+        actor("A«→ implements M»"),
+        actor("A(size: i64)«→ implements M»"),
+        actor("A implements M", "«func on_start()→on_start» do println(1) end"),
+        inMain("println(Context.new().has(.fs_rea«→d»))"),
+        counter + inMain("let a = «→spawn »A()\n    a.send(.Add(1))"),
+        counter + func("f(a: «A→ActorRef[M]»)", "a.send(.Add(1))"),
+        counter + func("f(a: ActorRef[M])", "a.«Add(1)→send(.Add(1))»"),
+        counter + func("f(a: ActorRef[M]) -> i64", "a.«Get()→ask(.Get)» ?? 0"),
+    ]);
+});
+
+editorTest("a private function is exported", { "lib.jan": "" }, async (editor) => {
+    editor.open("lib.jan", "pub func f() do end\n/// Is private.\nfunc g() do end\n");
+    editor.open("fix.jan", "use lib.{g}\n" + inMain("g()"));
+    const [{ range }] = await editor.diagnostics("fix.jan");
+    editor.apply((await actionsAt(editor, "fix.jan", range))[0].edit);
+    assert.match(editor.text("lib.jan"), /private.\npub func g/);
+    editor.change("fix.jan", editor.text("fix.jan"));
+    assert.deepEqual(await editor.diagnostics("fix.jan"), []);
+});
+
+editorTest("a fix that would break the code is not offered", {}, async (editor) => {
+    for (const text of [
+        func("f(x: f64)", "var n: i64 = 1", "n += x", "println(n)"),
+        func("f() -> String", 'fs.read("a")'),
+        inMain(`println('say "a"')`),
+    ]) {
+        editor.open("fix.jan", text);
+        const [{ range }] = await editor.diagnostics("fix.jan");
+        assert.deepEqual(await actionsAt(editor, "fix.jan", range), [], text);
+    }
+});
+
 editorTest("missing arms are added to a receive", {}, async (editor) => {
     const actor = (arms) => `message M { A, B { x: i64, y: i64 }, C(i64, Reply[i64]) }
 actor Worker implements M do

@@ -21,6 +21,23 @@ struct Edit {
     std::string text;
 };
 
+[[nodiscard]] inline Edit insert_before(source::Span span, std::string text)
+{
+    return {{span.file, span.begin, span.begin}, std::move(text)};
+}
+
+[[nodiscard]] inline Edit insert_after(source::Span span, std::string text)
+{
+    return {{span.file, span.end, span.end}, std::move(text)};
+}
+
+/// Returns the edits that replace the first and the last byte of a span, such as its quotes.
+[[nodiscard]] inline std::vector<Edit> replace_ends(source::Span span, char first, char last)
+{
+    return {{{span.file, span.begin, span.begin + 1}, {first}},
+            {{span.file, span.end - 1, span.end}, {last}}};
+}
+
 /// One error, warning or hint about the source. A compiler phase builds it with the chainable
 /// setters and passes it to `Diagnostics`.
 ///
@@ -38,7 +55,12 @@ struct Diagnostic {
     /// The text that would replace `span` if the help were followed; empty if there is none.
     std::string replacement;
     std::vector<Place> places;
+    /// The quick fix that an editor offers. The command line does not show it.
     std::vector<Edit> edits;
+    /// The title of the quick fix. If it is empty, `help` is the title.
+    std::string edits_title;
+    /// Whether `edits` are two insertions around an operand; see `enclose`.
+    bool encloses_operand = false;
     /// Whether the search for a similar name was skipped, because so many errors precede this one
     /// that it will not be shown.
     bool lacks_suggestion = false;
@@ -64,6 +86,29 @@ struct Diagnostic {
     Diagnostic&& suggest(std::string help_text, std::string new_text = {}) &&
     {
         return std::move(suggest(std::move(help_text), std::move(new_text)));
+    }
+
+    /// Sets the quick fix. It needs a title if the help names several remedies, or none.
+    Diagnostic& fix(std::vector<Edit> changes, std::string title = {}) &
+    {
+        edits = std::move(changes);
+        edits_title = std::move(title);
+        return *this;
+    }
+    Diagnostic&& fix(std::vector<Edit> changes, std::string title = {}) &&
+    {
+        return std::move(fix(std::move(changes), std::move(title)));
+    }
+
+    /// Sets a quick fix that applies a prefix or a postfix operator to an expression. The language
+    /// server adds parentheses if the expression needs them.
+    Diagnostic& enclose(source::Span operand, std::string prefix, std::string postfix,
+                        std::string title = {})
+    {
+        encloses_operand = true;
+        return fix(
+            {insert_before(operand, std::move(prefix)), insert_after(operand, std::move(postfix))},
+            std::move(title));
     }
 
     Diagnostic& at(source::Span place, std::string text) &

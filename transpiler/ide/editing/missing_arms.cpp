@@ -1,5 +1,6 @@
 #include "ide/editing/missing_arms.hpp"
 
+#include "ide/editing/layout.hpp"
 #include "ide/targets.hpp"
 #include "ide/tokens.hpp"
 #include "semantics/exhaustiveness/missing_patterns.hpp"
@@ -12,14 +13,7 @@ using namespace semantics;
 
 namespace {
 
-constexpr std::string_view indentation_step = "    ";
 constexpr std::string_view arm_body = " => todo()";
-
-std::string indentation_at(source::SourceFile const& file, std::uint32_t offset)
-{
-    std::string_view const line = file.line_text(file.position(offset).line);
-    return std::string(line.substr(0, line.find_first_not_of(" \t")));
-}
 
 /// Returns a fix that puts an arm for each pattern on its own line after the token `last`.
 Fix insert_arms(source::SourceFile const& file, Tokens const& tokens, std::uint32_t last,
@@ -31,8 +25,7 @@ Fix insert_arms(source::SourceFile const& file, Tokens const& tokens, std::uint3
     }
     auto const line_end =
         file.line_begin(line) + static_cast<std::uint32_t>(file.line_text(line).size());
-    std::string_view const line_break =
-        file.text().substr(line_end).starts_with('\r') ? "\r\n" : "\n";
+    std::string_view const line_break = line_break_of(file);
     Edit edit{{file.id(), line_end, line_end}, {}};
     for (std::string const& pattern : patterns) {
         edit.text += fmt::format("{}{}{}{}", line_break, prefix, pattern, arm_body);

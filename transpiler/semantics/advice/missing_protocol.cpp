@@ -69,6 +69,12 @@ bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
                         actor.name.text, name.text));
     } else {
         problem.suggest(fmt::format("write `implements {}` here", protocol));
+        if (actor.generics.empty() && actor.clauses.empty()) {
+            // The clause follows the name, or the `)` of the parameters.
+            Span head = actor.parameters.empty() ? actor.name.span : actor.parameters.back().span;
+            head.end += !actor.has_parameters ? 0U : actor.parameters.empty() ? 2U : 1U;
+            problem.fix({insert_after(head, fmt::format(" implements {}", protocol))});
+        }
     }
     environment.report(std::move(problem));
     return true;

@@ -31,7 +31,8 @@ Diagnostic lost_error(DroppedValue const& dropped)
                        "bind it with `let`, and close it with `defer … catch |e| …`");
     }
     if (is_error_type(value.type)) {
-        return warning("this error is dropped", "write `fail` before it to fail with it");
+        return warning("this error is dropped", "write `fail` before it to fail with it")
+            .fix({insert_before(value.span, "fail ")});
     }
     if (value.kind == ExprKind::spawn_task) {
         return warning("the error of this task is ignored", "keep the task and `await` it");
@@ -58,10 +59,16 @@ Diagnostic unused_value(Expr const& value)
                              : value.kind == ExprKind::function_reference
                                  ? "to call the function, write `(…)` after its name"
                                  : "use the value, or remove the expression";
-    return Diagnostic{
-        Code::W0024, value.span,
-        fmt::format("this `{}` is not used, and computing it has no effect", to_string(value.type))}
-        .suggest(help);
+    Diagnostic problem{Code::W0024, value.span,
+                       fmt::format("this `{}` is not used, and computing it has no effect",
+                                   to_string(value.type))};
+    if (compares) {
+        Span const left = as<Binary>(value).left->span;
+        problem.fix({{{left.file, left.end, as<Binary>(value).right->span.begin}, " = "}});
+    } else if (value.kind == ExprKind::function_reference && value.type->arguments.size() == 1) {
+        problem.fix({insert_after(value.span, "()")}, "call the function");
+    }
+    return problem.suggest(help);
 }
 
 } // namespace

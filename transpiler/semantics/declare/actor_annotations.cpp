@@ -339,7 +339,8 @@ void warn_of_misspelt_capability(Environment& environment, std::string_view name
         if (edit_distance(name, known) == 1) {
             environment.report(
                 Diagnostic{Code::W0011, span, fmt::format("`.{}` is not a known capability", name)}
-                    .suggest(fmt::format("did you mean `.{}`?", known)));
+                    .suggest(fmt::format("did you mean `.{}`?", known))
+                    .fix({{span, fmt::format(".{}", known)}}));
         }
     }
 }

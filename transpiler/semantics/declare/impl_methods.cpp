@@ -47,7 +47,9 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
     report(environment,
            Diagnostic{Code::S0010, span,
                       fmt::format("`{}` does not implement `{}` of trait `{}`",
-                                  to_string(impl.type), wanted.name, impl.trait->name)},
+                                  to_string(impl.type), wanted.name, impl.trait->name)}
+               .fix({insert_after(span, method_of_impl(environment, impl, wanted))},
+                    fmt::format("add the method `{}`", wanted.name)),
            impl, wanted);
 }
 

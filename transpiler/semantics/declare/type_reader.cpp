@@ -1,6 +1,7 @@
 #include "semantics/declare/type_reader.hpp"
 
 #include "semantics/advice/candidates.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/declare/array_size.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
@@ -177,8 +178,10 @@ TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
 TypeRef TypeReader::read_named(ast::NamedType const& type)
 {
     if (type.angle_brackets) {
-        environment_.report(Diagnostic{Code::W0004, type.span, "type arguments in `<…>`"}.suggest(
-            "write them in square brackets"));
+        Span const brackets{type.span.file, type.path.back().span.end, type.span.end};
+        environment_.report(Diagnostic{Code::W0004, type.span, "type arguments in `<…>`"}
+                                .suggest("write them in square brackets")
+                                .fix(diagnostics::replace_ends(brackets, '[', ']')));
     }
     std::vector<TypeRef> arguments;
     for (ast::Type const* argument : type.arguments) {
@@ -339,16 +342,19 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
         } else {
             problem.suggest("a reference to it is an `ActorRef` of its message type");
         }
+        offer_actor_reference(problem, *symbol.actor);
         environment_.report(std::move(problem));
         return environment_.error_type();
     }
     default: {
         std::string const name{symbol.trait ? symbol.trait->name : std::string_view{}};
         environment_.report(
-            Diagnostic{Code::S2001, span, "a trait is not the type of a value"}.suggest(
-                fmt::format("write `&dyn {0}` for any value that implements it, or use a type "
-                            "parameter: `[T: {0}]`",
-                            name)));
+            Diagnostic{Code::S2001, span, "a trait is not the type of a value"}
+                .suggest(
+                    fmt::format("write `&dyn {0}` for any value that implements it, or use a type "
+                                "parameter: `[T: {0}]`",
+                                name))
+                .fix({insert_before(span, "&dyn ")}, fmt::format("write `&dyn {}`", name)));
         return environment_.error_type();
     }
     }

@@ -23,6 +23,8 @@ namespace janus::semantics {
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;
+using diagnostics::insert_after;
+using diagnostics::insert_before;
 
 /// The prelude's types that the language itself refers to.
 struct Builtins {

@@ -56,7 +56,10 @@ ast::If* Builder::if_parts(std::vector<NodeView> const& parts, std::size_t at, s
                 diagnostics::Diagnostic(Code::P0006, value->span,
                                         "the condition of an `if` without a block needs "
                                         "parentheses")
-                    .suggest("write `if (…)`, or use `do … end`"));
+                    .suggest("write `if (…)`, or use `do … end`")
+                    .fix({diagnostics::insert_before(value->span, "("),
+                          diagnostics::insert_after(value->span, ")")},
+                         "put the condition in parentheses"));
         }
     } else {
         result->then = block(branch);

@@ -158,7 +158,8 @@ ast::List<ast::GenericParameter> Builder::generics(NodeView node)
     if (is(node.first(), T::less)) {
         diagnostics_.add(
             diagnostics::Diagnostic(Code::W0004, span(node), "generics are written in `[…]`")
-                .suggest("write `[T]` for `<T>`"));
+                .suggest("write `[T]` for `<T>`")
+                .fix(diagnostics::replace_ends(span(node), '[', ']')));
     }
     std::vector<ast::GenericParameter> result;
     for (NodeView const child : node) {

@@ -153,9 +153,12 @@ void Lexer::lex_character()
     if (quote < line_end) {
         at_ = static_cast<std::uint32_t>(quote) + 1;
         result_.damaged.push_back(begin);
-        diagnostics_.add(diagnostics::Diagnostic(Code::L0003, {file_.id(), begin, at_},
-                                                 "a character literal holds exactly one character")
-                             .suggest("write text in double quotes"));
+        diagnostics::Diagnostic problem(Code::L0003, {file_.id(), begin, at_},
+                                        "a character literal holds exactly one character");
+        if (text_.substr(begin, at_ - begin).find('"') == std::string_view::npos) {
+            problem.fix(diagnostics::replace_ends(problem.span, '"', '"'));
+        }
+        diagnostics_.add(problem.suggest("write text in double quotes"));
         return append(TokenKind::string, begin); // the author meant a string
     } else {
         report(Code::L0003, begin, begin + 1, "character literal is never closed with `'`");

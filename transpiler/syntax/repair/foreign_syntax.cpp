@@ -8,6 +8,8 @@ namespace janus::syntax {
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;
+using diagnostics::insert_after;
+using diagnostics::insert_before;
 using T = TokenKind;
 
 namespace {
@@ -32,8 +34,10 @@ public:
                         : not_janus(at_ - 1, at_, "write `!=`", "!=");
         }
         if (auto const sign = increment_operator(); sign != 0) {
-            return not_janus(sign, kind(sign) == T::minus ? sign + 1 : sign,
-                             kind(sign) == T::minus ? "write `-= 1`" : "write `+= 1`");
+            bool const is_minus = kind(sign) == T::minus;
+            auto const last = is_minus ? sign + 1 : sign;
+            return not_janus(sign, last, is_minus ? "write `-= 1`" : "write `+= 1`")
+                .fix({{span(sign, last), is_minus ? " -= 1" : " += 1"}});
         }
         if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
             kind(at_ + 1) == T::paren_open) {
@@ -87,6 +91,12 @@ private:
             --token;
         }
         return token;
+    }
+
+    /// Returns the edit that removes a token and the space after it.
+    [[nodiscard]] diagnostics::Edit removal(std::uint32_t token) const
+    {
+        return {{file_.id(), list_.tokens[token].begin, list_.tokens[token + 1].begin}, ""};
     }
 
     Diagnostic not_janus(std::uint32_t first, std::uint32_t last, std::string help,
@@ -156,7 +166,9 @@ private:
                              "every file is already a module; remove `defmodule` and its `end`");
         }
         if (word == "type" && kind(at_) == T::keyword_struct) {
-            return not_janus(first, at_, fmt::format("write `struct {}`", text(at_ - 1, at_ - 1)));
+            std::string const head = fmt::format("struct {}", text(at_ - 1, at_ - 1));
+            return not_janus(first, at_, fmt::format("write `{}`", head))
+                .fix({{span(first, at_), head}});
         }
         bool const binding = kind(first) == T::keyword_let || kind(first) == T::keyword_var;
         if (kind(at_) == T::keyword_else && binding) {
@@ -187,8 +199,11 @@ private:
         }
         if (kind(at_) == T::keyword_else && at_ == first && at_ > 1 &&
             kind(at_ - 2) == T::keyword_end) {
+            source::Span end = span(at_ - 2, at_ - 2);
+            end.begin = list_.first_on_line(at_ - 2) ? end.begin : list_.tokens[at_ - 3].end;
             return Diagnostic(Code::P0001, span(at_ - 2, at_ - 2), "this `end` closes the `if`")
                 .suggest("remove it, because `else` comes before the `end`")
+                .fix({{end, ""}}, "remove this `end`")
                 .at(span(at_, at_), "`else` has no `if`");
         }
         if (word == "class") {
@@ -205,7 +220,8 @@ private:
             return not_janus(first, first, "write `func name(x: Type) do … end`", "func");
         }
         if (word == "public" || word == "private" || word == "protected" || word == "static") {
-            return not_janus(first, first, "remove it; `pub` makes a name visible to other files");
+            return not_janus(first, first, "remove it; `pub` makes a name visible to other files")
+                .fix({removal(first)}, fmt::format("remove `{}`", word));
         }
         return std::nullopt;
     }
@@ -240,11 +256,7 @@ private:
         }
         if (kind(at_) == T::equal && at_ == line() + 2 && is_name(kind(at_ - 1)) &&
             is_name(kind(at_ - 2))) {
-            std::string const type = text(at_ - 2, at_ - 2);
-            return Diagnostic(Code::P0018, span(at_ - 2, at_ - 1),
-                              "a variable needs `let` or `var`")
-                .suggest(fmt::format("write `let {}{} = …`", text(at_ - 1, at_ - 1),
-                                     type == "auto" ? "" : fmt::format(": {}", type)));
+            return without_let();
         }
         if (kind(at_) == T::comma && at_ == line() + 1 && is_name(kind(at_ - 1))) {
             return Diagnostic(Code::P0018, span(at_, at_),
@@ -263,7 +275,8 @@ private:
         bool const field = kind(at_) == T::keyword_var || kind(at_) == T::keyword_let;
         if (field && error_.expected == std::string_view("`:` and the type of the field")) {
             return not_janus(at_, at_,
-                             "remove it; fields are mutable when the struct is in a `var`");
+                             "remove it; fields are mutable when the struct is in a `var`")
+                .fix({removal(at_)}, fmt::format("remove `{}`", text(at_, at_)));
         }
         if (touches(at_, T::string) && text(at_ - 1, at_ - 1) == "f") {
             return not_janus(at_ - 1, at_ - 1, "write `$`", "$");
@@ -278,9 +291,33 @@ private:
         bool const closure =
             kind(at_) == T::keyword_fn && (error_.code == Code::P0002 || kind(at_ + 1) == T::arrow);
         if (arrow || closure) {
-            return not_janus(at_, at_, "write a closure as `|x| x + 1`");
+            return foreign_closure();
         }
         return std::nullopt;
+    }
+
+    /// Reports `i64 n = 1` and `auto n = 1`.
+    [[nodiscard]] Diagnostic without_let() const
+    {
+        std::string const type = text(at_ - 2, at_ - 2);
+        std::string const head = fmt::format("let {}{}", text(at_ - 1, at_ - 1),
+                                             type == "auto" ? "" : fmt::format(": {}", type));
+        return Diagnostic(Code::P0018, span(at_ - 2, at_ - 1), "a variable needs `let` or `var`")
+            .suggest(fmt::format("write `{} = …`", head))
+            .fix({{span(at_ - 2, at_ - 1), head}});
+    }
+
+    /// Reports an arrow function, or a closure that begins with `fn`.
+    [[nodiscard]] Diagnostic foreign_closure() const
+    {
+        Diagnostic problem = not_janus(at_, at_, "write a closure as `|x| x + 1`");
+        T const before = kind(at_ - 2);
+        if (kind(at_) == T::fat_arrow && is_name(kind(at_ - 1)) &&
+            (before == T::paren_open || before == T::equal)) {
+            std::string const head = fmt::format("|{}|", text(at_ - 1, at_ - 1));
+            problem.fix({{span(at_ - 1, at_), head}}, fmt::format("write `{}`", head));
+        }
+        return problem;
     }
 
     /// Recognises `[x * 2 for x in xs]`, `a if b else c`, `%{a: 1}`, `return a, b` and `chan int`.
@@ -299,9 +336,16 @@ private:
             return not_janus(at_, at_, "a map is written `{\"a\": 1}`");
         }
         if (kind(at_) == T::comma && kind(line()) == T::keyword_return) {
+            auto last = at_;
+            while (kind(last + 1) != T::newline && kind(last + 1) != T::end_of_file &&
+                   kind(last + 1) != T::keyword_when && kind(last + 1) != T::keyword_unless) {
+                ++last;
+            }
+            source::Span const values = span(line() + 1, last);
             return Diagnostic(Code::P0018, span(at_, at_),
                               "several results must be returned as a tuple")
-                .suggest("write `return (a, b)`");
+                .suggest("write `return (a, b)`")
+                .fix({insert_before(values, "("), insert_after(values, ")")}, "return a tuple");
         }
         if (text(at_ - 1, at_ - 1) == "chan") {
             return not_janus(at_ - 1, at_ - 1, "write `Channel[i64].new()`");
@@ -361,9 +405,12 @@ private:
         if (type == "map") {
             type = "Map[…]";
         }
-        return Diagnostic(Code::P0006, span(at_, at_),
-                          fmt::format("expected `:` before the type, found `{}`", text(at_, at_)))
-            .suggest(fmt::format("write `{}: {}`", name, type));
+        Diagnostic problem(Code::P0006, span(at_, at_),
+                           fmt::format("expected `:` before the type, found `{}`", text(at_, at_)));
+        if (type != "Map[…]") {
+            problem.fix({{span(at_ - 1, at_), fmt::format("{}: {}", name, type)}});
+        }
+        return problem.suggest(fmt::format("write `{}: {}`", name, type));
     }
 
     /// Recognises a declaration without a name, such as `actor do` or `test do`.

@@ -1,5 +1,6 @@
 #include "semantics/check/body/final_types.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 
@@ -34,10 +35,11 @@ void FinalTypes::check_widening(Convert& made)
     bool const numbers = made.conversion == Conversion::widen && is_integer(from);
     if (numbers && is_integer(made.type) && from != made.type &&
         !parts_.coercions.widens(from, made.type)) {
-        report(Diagnostic{
+        Diagnostic problem{
             Code::S2001, made.operand->span,
-            fmt::format("expected `{}`, found `{}`", to_string(made.type), to_string(from))}
-                   .suggest(fmt::format("convert it with `as {}`", to_string(made.type))));
+            fmt::format("expected `{}`, found `{}`", to_string(made.type), to_string(from))};
+        offer_cast(problem, problem.span, made.type);
+        report(problem.suggest(fmt::format("convert it with `as {}`", to_string(made.type))));
     }
 }
 

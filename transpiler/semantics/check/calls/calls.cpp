@@ -1,5 +1,6 @@
 #include "semantics/check/calls/calls.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <fmt/format.h>
@@ -145,7 +146,8 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
     if (symbol.kind == SymbolKind::actor || symbol.kind == SymbolKind::supervisor) {
         return fail(Diagnostic{Code::S2001, name.span,
                                fmt::format("`{}` cannot be called like a function", name.text)}
-                        .suggest(fmt::format("start it with `spawn {}(…)`", name.text)));
+                        .suggest(fmt::format("start it with `spawn {}(…)`", name.text))
+                        .fix({insert_before(name.span, "spawn ")}));
     }
     if (symbol.is_type()) {
         return call_type(expression, name,
@@ -209,6 +211,7 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
                        fmt::format("`{}` is a type, not a function", name.text)};
     if (type == environment_.string()) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
+        offer_conversion(problem, environment_, expression, type);
     } else if (type && type->kind == TypeKind::structure && type->structure->builtin) {
         problem.suggest(fmt::format("create one with `{}`",
                                     constructor_hint(environment_.prelude, type, name.text)));
@@ -247,7 +250,7 @@ Expr* Calls::method_as_function(ast::Call const& expression, ast::Name name, Typ
         inference_.poison(receiver->type, environment_.error_type());
     }
     check_each(rest);
-    return parts_.lookup.undefined(name, Role::callee);
+    return parts_.lookup.undefined(name, Role::callee, &expression);
 }
 
 Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)

@@ -118,7 +118,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
         return call_method(whole, name, arguments.on(whole), expected);
     }
     check_for_errors_only(arguments);
-    return parts_.members.no_member(receiver, name);
+    return parts_.members.no_member(receiver, name, arguments.span);
 }
 
 /// Calls a free function that takes the receiver first, or returns null if there is none. A

@@ -1,5 +1,6 @@
 #include "semantics/check/control/errors.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <fmt/format.h>
@@ -62,9 +63,11 @@ Expr* Errors::propagated(Expr* operand, Span span)
     }
     TypeRef const function_error = parts_.jumps.function_error_type(true);
     if (!function_error) {
+        Diagnostic problem{Code::S2001, span, "`?` outside a function returning an error union"};
+        offer_error_result(problem, environment_, frame ? frame->function : nullptr,
+                           environment_.open_error());
         return fail(
-            Diagnostic{Code::S2001, span, "`?` outside a function returning an error union"}
-                .suggest("handle the error with `catch`, or declare the result as `T ! Error`"));
+            problem.suggest("handle the error with `catch`, or declare the result as `T ! Error`"));
     }
     if (!parts_.coercions.error_fits(type->arguments[1], function_error)) {
         return fail(Diagnostic{Code::S2001, span,
@@ -106,11 +109,15 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
     TypeRef const value = ok ? type->arguments[0] : environment_.error_type();
     TypeRef const error = ok ? type->arguments[1] : environment_.error_type();
     if (!ok && type->kind != TypeKind::error) {
-        report(Diagnostic{Code::S0005, expression.operand->span,
-                          fmt::format("nothing to catch: {} is not an error union", show(type))}
-                   .suggest(expression.operand->kind == ast::ExprKind::try_
-                                ? "remove `try`, which propagates the error before `catch` sees it"
-                                : ""));
+        Span const span = expression.operand->span;
+        Diagnostic problem{Code::S0005, span,
+                           fmt::format("nothing to catch: {} is not an error union", show(type))};
+        if (expression.operand->kind == ast::ExprKind::try_) {
+            Span const tried = static_cast<ast::Wrapped const*>(expression.operand)->operand->span;
+            problem.suggest("remove `try`, which propagates the error before `catch` sees it")
+                .fix({{{span.file, span.begin, tried.begin}, ""}}, "remove `try`");
+        }
+        report(std::move(problem));
     }
     auto* made = node<Catch>(ExprKind::catch_, expression.span, value);
     made->operand = operand;

@@ -1,5 +1,6 @@
 #include "semantics/check/control/jumps.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
@@ -25,6 +26,20 @@ bool Jumps::errors_escape() const
 {
     Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
     return frame && (frame->task || (!frame->closure && !frame->function && body_.actor));
+}
+
+void Jumps::offer_propagation(Diagnostic& problem, Expr const& value)
+{
+    TypeRef const type = resolve(value.type);
+    if (type->kind != TypeKind::result || body_.frames.empty()) {
+        return;
+    }
+    TypeRef const allowed = function_error_type();
+    if (errors_escape() || body_.frames.back()->script ||
+        (allowed &&
+         (allowed->kind == TypeKind::open_error || allowed == resolve(type->arguments[1])))) {
+        problem.enclose(value.span, "", "?", "propagate the error with `?`");
+    }
 }
 
 Expr* Jumps::jump(ast::Jump const& expression)
@@ -203,9 +218,11 @@ Expr* Jumps::fail_(ast::Jump const& expression)
                 .suggest("write a `for` loop, in which `fail` leaves the enclosing function"));
     }
     if (!function_error) {
-        return fail(Diagnostic{Code::S2001, expression.span,
-                               "`fail` outside a function returning an error union"}
-                        .suggest(fmt::format("declare the result as `T ! {}`", to_string(type))));
+        Diagnostic problem{Code::S2001, expression.span,
+                           "`fail` outside a function returning an error union"};
+        offer_error_result(problem, environment_, frame ? frame->function : nullptr, type);
+        return fail(
+            problem.suggest(fmt::format("declare the result as `T ! {}`", to_string(type))));
     }
     // Coercing to the whole result type would turn the error into a success for `E ! E`.
     made->value = convert(Conversion::fail, coerce(made->value, function_error), frame->result);

@@ -16,6 +16,8 @@ public:
     TypeRef function_error_type(bool failing = false);
     /// Returns whether any error may leave the current body, as it may in a task, an arm or a hook.
     bool errors_escape() const;
+    /// Sets the quick fix that appends `?` to the value, if its error may leave the current body.
+    void offer_propagation(Diagnostic& problem, Expr const& value);
     Expr* jump(ast::Jump const& expression);
     /// Returns the value of a bare `return`: success for `void ! E`, and null for `void`. Reports
     /// an error if the function must return a value.

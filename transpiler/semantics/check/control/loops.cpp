@@ -44,11 +44,13 @@ TypeRef Statements::iterated(Expr*& iterable, std::size_t)
     Diagnostic problem{Code::S0005, iterable->span,
                        fmt::format("{} cannot be iterated over", show(type))};
     if (is_integer(type) || type->kind == TypeKind::variable) {
-        problem.suggest("count with a range: `0..<n`");
+        problem.suggest("count with a range: `0..<n`").enclose(iterable->span, "0..<", "");
     } else if (type == environment_.string()) {
-        problem.suggest("iterate over its `chars()` or `bytes()`");
+        problem.suggest("iterate over its `chars()` or `bytes()`")
+            .enclose(iterable->span, "", ".chars()", "iterate over its `chars()`");
     } else {
         problem.suggest(unwrap_help(type));
+        parts_.jumps.offer_propagation(problem, *iterable);
     }
     report(std::move(problem));
     return environment_.error_type();

@@ -1,5 +1,6 @@
 #include "semantics/check/expressions/operators.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
@@ -180,13 +181,31 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
                                    show(right->type))};
     if (is_numeric(resolve(left->type)) && is_numeric(resolve(right->type))) {
         problem.suggest("convert one of them with `as`");
+        // Only the conversion of an integer to a float is offered, because the others lose more.
+        if (is_integer(resolve(left->type)) && is_float(resolve(right->type))) {
+            offer_cast(problem, left->span, resolve(right->type));
+        } else if (is_float(resolve(left->type)) && is_integer(resolve(right->type))) {
+            offer_cast(problem, right->span, resolve(left->type));
+        }
     } else if (std::string help = operand_help(environment_, op, inference_.shown(left->type),
                                                inference_.shown(right->type));
                !help.empty()) {
         problem.suggest(std::move(help));
+        parts_.jumps.offer_propagation(problem, *right);
+        parts_.jumps.offer_propagation(problem, *left);
+        if (op == BinaryOp::concatenate && is_numeric(inference_.shown(left->type)) &&
+            resolve(right->type)->kind == TypeKind::void_) {
+            // The statement after `n++` was parsed as the right operand.
+            problem.fix({{{span.file, left->span.end, left->span.end + 2}, " += 1"}});
+        }
     } else if (resolve(left->type) == environment_.string() ||
                resolve(right->type) == environment_.string()) {
         problem.suggest("convert the other operand to a string: `$\"{value}\"`");
+        bool const is_left_string = resolve(left->type) == environment_.string();
+        if ((op == BinaryOp::concatenate || op == BinaryOp::add) &&
+            resolve(left->type) != resolve(right->type)) {
+            offer_interpolation(problem, (is_left_string ? right : left)->span);
+        }
     }
     parts_.narrowing.explain_null(problem, left);
     parts_.narrowing.explain_null(problem, right);

@@ -1,5 +1,6 @@
 #include "semantics/check/expressions/coercions.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
@@ -262,28 +263,35 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
             Diagnostic{Code::S2001, expression->span, fmt::format("{} is never null", show(to))}
                 .suggest(fmt::format("to allow `null`, use the type `?{}`", to_string(to))));
     }
+    Span const span = expression->span;
     Diagnostic problem{
-        Code::S2001, expression->span,
+        Code::S2001, span,
         fmt::format("expected {}, found {}", show(expected), show(expression->type))};
     if (to->kind == TypeKind::boolean && from->kind == TypeKind::option) {
         problem.suggest("test it with `!= null`, or unwrap it with `if let Some(x) = …`");
+        problem.enclose(span, "", " != null", "test it with `!= null`");
     } else if (from->kind == TypeKind::result && to->kind == TypeKind::option) {
-        problem.suggest("add `.ok()` to turn an error into `null`");
+        problem.suggest("add `.ok()` to turn an error into `null`").enclose(span, "", ".ok()");
     } else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
                resolve(from->arguments.back())->kind == TypeKind::result &&
                resolve(to->arguments.back())->kind == TypeKind::option) {
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
     } else if (is_numeric(from) && is_numeric(to)) {
         problem.suggest(fmt::format("convert it with `as {}`", to_string(to)));
+        offer_cast(problem, span, to);
     } else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0])) {
         problem.suggest(fmt::format("wrap it with `{}(…)`", to_string(to)));
+        problem.fix({insert_before(span, to_string(to) + "("), insert_after(span, ")")});
     } else if (from->kind == TypeKind::unique && is_coercible(from->arguments[0], to)) {
         problem.suggest(fmt::format("unwrap it with `as {}`", to_string(to)));
+        offer_cast(problem, span, to);
     } else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to)) {
         problem.suggest(unwrap_help(from));
+        parts_.jumps.offer_propagation(problem, *expression);
     } else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
                from->kind != TypeKind::void_) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
+        offer_interpolation(problem, span);
     }
     if (to->kind == TypeKind::option && is_open_closure_result(to)) {
         inference_.poison(to, environment_.error_type());

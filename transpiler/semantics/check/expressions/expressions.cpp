@@ -30,9 +30,9 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         if (TypeRef const wanted = expected ? resolve(expected) : nullptr;
             wanted && wanted->kind == TypeKind::structure &&
             wanted->structure == environment_.builtins.string) {
-            return fail(
-                Diagnostic{Code::S2001, span, "expected `String`, found a character"}.suggest(
-                    "write it in double quotes"));
+            return fail(Diagnostic{Code::S2001, span, "expected `String`, found a character"}
+                            .suggest("write it in double quotes")
+                            .fix(diagnostics::replace_ends(span, '"', '"')));
         }
         auto* made =
             node<Integer>(ExprKind::integer, span, inference_.fresh(VariableKind::integer, span));

@@ -24,7 +24,8 @@ public:
     /// Returns the type that a path such as `Color`, `Map[String, i64]` or `shapes.Circle` names,
     /// or null.
     TypeRef path_type(ast::Expr const* expression);
-    Expr* undefined(ast::Name name, Role role);
+    /// Reports an undefined name. `syntax` is the call of a callee, if the caller has it.
+    Expr* undefined(ast::Name name, Role role, ast::Call const* syntax = nullptr);
     /// Reports a call `module.name(…)` of a function that the module does not have.
     Expr* no_function_of_module(ModuleScope const& module, ast::Name name);
     /// Reports a use `module.name` of a name that the module does not have.

@@ -194,7 +194,7 @@ Expr* Members::element_of(Expr* base, ast::TupleIndex const& expression)
     return made;
 }
 
-Expr* Members::no_member(Expr* base, ast::Name name)
+Expr* Members::no_member(Expr* base, ast::Name name, Span call)
 {
     TypeRef const type = inference_.shown(resolve(base->type));
     if (body_.context.scope->is_poisoned(name.text)) {
@@ -221,24 +221,48 @@ Expr* Members::no_member(Expr* base, ast::Name name)
         methods.empty()
             ? fmt::format("{} has no field or method `{}`", show(type), name.text)
             : fmt::format("`{}` is a method of {}; call it with `()`", name.text, show(type))};
+    if (methods.size() == 1 && methods.front()->parameters.size() == 1) {
+        problem.fix({insert_after(name.span, "()")}, fmt::format("call `{}()`", name.text));
+    }
+    suggest_member(problem, *base, name, !methods.empty(), call);
+    parts_.narrowing.explain_null(problem, base);
+    return fail(std::move(problem));
+}
+
+/// Explains how to send the message that was written like a method.
+static void suggest_sending(Diagnostic& problem, Case const& message, ast::Name name, Span call)
+{
+    bool const has_reply = message.reply_field >= 0;
+    bool const has_fields = message.fields.size() > (has_reply ? 1U : 0U);
+    std::string const head = fmt::format("{}(.{}", has_reply ? "ask" : "send", name.text);
+    problem.suggest(
+        fmt::format("to send this message, write `.{}{})`", head, has_fields ? "(…)" : ""));
+    if (!has_fields) {
+        problem.fix({{call.empty() ? name.span : Span{name.span.file, name.span.begin, call.end},
+                      head + ")"}});
+    } else if (!call.empty()) {
+        problem.fix({{name.span, head}, insert_after(call, ")")});
+    }
+}
+
+void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name name, bool is_method,
+                             Span call)
+{
+    TypeRef const type = resolve(base.type);
     bool const actor =
         type->kind == TypeKind::structure && type->structure == environment_.builtins.actor_ref;
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
-    bool const near = methods.empty() && deserves_suggestion(environment_, problem) &&
+    bool const near = !is_method && deserves_suggestion(environment_, problem) &&
                       suggest_nearest(problem, name.text, member_names(environment_, type));
     if (!near && type->kind == TypeKind::option) {
         problem.suggest("it may be null: use `?.`, `match` or `if let`");
     } else if (!near && type->kind == TypeKind::result) {
         problem.suggest(unwrap_help(type));
+        parts_.jumps.offer_propagation(problem, base);
     } else if (Case const* message = protocol && protocol->kind == TypeKind::variants
                                          ? parts_.cases.find_case(protocol, name.text)
                                          : nullptr) {
-        problem.suggest(
-            fmt::format("to send this message, write `.{}(.{}{})`",
-                        message->reply_field<0 ? "send" : "ask", name.text, message->fields.size()>(
-                            message->reply_field < 0 ? 0 : 1)
-                            ? "(…)"
-                            : ""));
+        suggest_sending(problem, *message, name, call);
     } else if (type->kind == TypeKind::void_ && begins_like_type(name.text)) {
         problem.suggest(fmt::format(
             "a line that begins with `.` continues the previous line; write `Type.{}` instead",
@@ -247,12 +271,12 @@ Expr* Members::no_member(Expr* base, ast::Name name)
         problem.suggest(name.text == "call" ? "write `ask`" : "write `send`");
         problem.edits = {{name.span, name.text == "call" ? "ask" : "send"}};
     } else if (!near && name.text == "await") {
-        problem.suggest("write `await` before the call");
+        problem.suggest("write `await` before the call")
+            .fix({insert_before(base.span, "await "),
+                  {{name.span.file, name.span.begin - 1, name.span.end}, ""}});
     } else if (!near && actor && environment_.state_names.contains(name.text)) {
         problem.suggest("the state of an actor is private; ask for it with a message");
     }
-    parts_.narrowing.explain_null(problem, base);
-    return fail(std::move(problem));
 }
 
 } // namespace janus::semantics

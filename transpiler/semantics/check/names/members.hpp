@@ -16,7 +16,8 @@ public:
     /// Returns the type of a field, with the type arguments of `owner` substituted.
     TypeRef field_type(TypeRef owner, Field const& field);
     Expr* tuple_index(ast::TupleIndex const& expression);
-    Expr* no_member(Expr* base, ast::Name name);
+    /// Reports an unknown member. `call` is the span of the whole call, if the member is called.
+    Expr* no_member(Expr* base, ast::Name name, Span call = {});
     Expr* index(ast::Index const& expression, TypeRef expected);
     /// Returns an array's length as a constant. The array expression is evaluated only if it may
     /// have side effects.
@@ -32,6 +33,8 @@ public:
     bool view_if_mutated(Expr& receiver, std::string_view method);
 
 private:
+    void suggest_member(Diagnostic& problem, Expr const& base, ast::Name name, bool is_method,
+                        Span call);
     Expr* element_of(Expr* base, ast::TupleIndex const& expression);
     Expr* index_of(Expr* base, ast::Index const& expression, TypeRef expected);
     Expr* slice_with_step(Expr* part, ast::Expr const* step);

@@ -2,6 +2,7 @@
 #include "semantics/check/names/lookup.hpp"
 
 #include "semantics/advice/candidates.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/advice/foreign_words.hpp"
 #include "semantics/check/body/parts.hpp"
 
@@ -69,7 +70,7 @@ std::vector<std::string_view> Lookup::names_here(bool call)
     return own;
 }
 
-Expr* Lookup::undefined(ast::Name name, Role role)
+Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
 {
     bool const call = role == Role::callee;
     if (body_.context.scope->is_poisoned(name.text)) {
@@ -83,18 +84,23 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     // The user may have written a conversion as a call, such as `i64("3")` or `string(3)`.
     if (call && name.text.front() >= 'a') {
         if (TypeRef const type = types().find_named(name.text, {}, name.span)) {
+            Diagnostic problem{Code::S0002, name.span,
+                               fmt::format("`{}` is a type, not a function", name.text)};
+            if (syntax) {
+                offer_conversion(problem, environment_, *syntax, type);
+            }
             return fail(
-                Diagnostic{Code::S0002, name.span,
-                           fmt::format("`{}` is a type, not a function", name.text)}
-                    .suggest(type == environment_.string()
-                                 ? "to convert a value to a string, write `$\"{value}\"`"
-                                 : fmt::format("convert a number with `as {}`", name.text)));
+                problem.suggest(type == environment_.string()
+                                    ? "to convert a value to a string, write `$\"{value}\"`"
+                                    : fmt::format("convert a number with `as {}`", name.text)));
         }
     }
     Diagnostic problem{
         call ? Code::S0002 : Code::S0001, name.span,
         fmt::format("undefined {} `{}`", call ? "function" : "identifier", name.text)};
     if (name.text == "self" && body_.context.self && !body_.actor) {
+        offer_self_parameter(problem, environment_,
+                             body_.frames.empty() ? nullptr : body_.frames.front()->function);
         return fail(problem.suggest("write `self` as the first parameter"));
     }
     if (is_member(environment_, body_.context.self, name.text)) {
@@ -134,6 +140,9 @@ void Lookup::suggest_name(Diagnostic& problem, ast::Name name, Role role)
         }
     } else if (std::string_view const advice = advice_for(name.text); !advice.empty()) {
         problem.suggest(std::string(advice));
+        if (name.text == "throw" || name.text == "raise") {
+            problem.fix({{name.span, "fail"}}, "write `fail`");
+        }
     } else if (role == Role::target) {
         problem.suggest(fmt::format("declare it: `let {} = …`{}", name.text,
                                     body_.actor ? ", or as a `var` of the actor" : ""));

@@ -1,0 +1,114 @@
+#include "semantics/advice/fixes.hpp"
+
+#include <fmt/format.h>
+
+namespace janus::semantics {
+
+/// Returns null if the function has no declaration of its own, or if a trait fixes its signature.
+static ast::Function const* changeable_signature(Environment const& environment,
+                                                 Function const* function)
+{
+    auto const found = environment.function_syntax.find(function);
+    return found == environment.function_syntax.end() || function->implements
+               ? nullptr
+               : found->second.syntax;
+}
+
+void offer_cast(Diagnostic& problem, Span value, TypeRef type)
+{
+    std::string const cast = fmt::format("as {}", to_string(type));
+    problem.enclose(value, "", " " + cast, fmt::format("convert it with `{}`", cast));
+}
+
+void offer_interpolation(Diagnostic& problem, Span value)
+{
+    problem.fix({insert_before(value, "$\"{"), insert_after(value, "}\"")},
+                "convert the value to a string");
+}
+
+void offer_conversion(Diagnostic& problem, Environment& environment, ast::Call const& call,
+                      TypeRef type)
+{
+    if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
+        return;
+    }
+    Span const value = call.arguments[0].value->span;
+    if (type == environment.string()) {
+        offer_interpolation(problem, value);
+    } else if (is_numeric(type) && call.arguments[0].value->kind != ast::ExprKind::string_literal) {
+        offer_cast(problem, value, type);
+        // The parentheses stay, because the call may be the operand of something else.
+        problem.edits.front().text = "(";
+        problem.edits.back().text += ")";
+    } else {
+        return;
+    }
+    problem.edits.front().span.begin = call.span.begin;
+    problem.edits.back().span.end = call.span.end;
+}
+
+void offer_error_result(Diagnostic& problem, Environment const& environment,
+                        Function const* function, TypeRef error)
+{
+    ast::Function const* const syntax = changeable_signature(environment, function);
+    if (!syntax || !syntax->body) {
+        return;
+    }
+    bool const is_open = error->kind == TypeKind::open_error;
+    std::string const prefix = is_open ? "!" : "";
+    std::string const suffix = is_open ? "" : fmt::format(" ! {}", to_string(error));
+    std::string const title = "add the error to the function's result type";
+    if (syntax->result) {
+        Span const result = syntax->result->span;
+        problem.fix({is_open ? insert_before(result, prefix) : insert_after(result, suffix)},
+                    title);
+    } else if (function->result && function->result->kind == TypeKind::void_) {
+        problem.fix(
+            {insert_before(syntax->body->span, fmt::format("-> {}void{} ", prefix, suffix))},
+            title);
+    }
+}
+
+void offer_actor_reference(Diagnostic& problem, Actor const& actor)
+{
+    if (!actor.module) {
+        return;
+    }
+    // The protocol is read from the syntax, because the actor's signature may not be resolved yet.
+    for (ast::Item const& item : actor.module->syntax->items) {
+        auto const* const declared = ast::get_if<ast::DeclStmt>(item.statement);
+        auto const* const syntax =
+            declared ? ast::get_if<ast::Actor>(declared->declaration) : nullptr;
+        if (!syntax || syntax->name.text != actor.name || syntax->clauses.empty()) {
+            continue;
+        }
+        ast::Clause const& clause = syntax->clauses.front();
+        auto const* const protocol =
+            clause.kind == ast::ClauseKind::implements && clause.types.size() == 1
+                ? ast::get_if<ast::NamedType>(clause.types.front())
+                : nullptr;
+        if (protocol && protocol->path.size() == 1 && protocol->arguments.empty()) {
+            std::string const type = fmt::format("{}[{}]", actor.grain ? "GrainRef" : "ActorRef",
+                                                 protocol->path.front().text);
+            problem.fix({{problem.span, type}}, fmt::format("write `{}`", type));
+        }
+    }
+}
+
+void offer_self_parameter(Diagnostic& problem, Environment const& environment,
+                          Function const* function)
+{
+    ast::Function const* const syntax = changeable_signature(environment, function);
+    if (!syntax) {
+        return;
+    }
+    std::string const title = "add `self` as the first parameter";
+    if (!syntax->parameters.empty()) {
+        problem.fix({insert_before(syntax->parameters.front().span, "self, ")}, title);
+    } else if (syntax->generics.empty()) {
+        Span const name = syntax->name.span;
+        problem.fix({insert_after({name.file, name.begin, name.end + 1}, "self")}, title);
+    }
+}
+
+} // namespace janus::semantics
