@@ -2,6 +2,7 @@
 #include "semantics/check/names/lookup.hpp"
 
 #include "semantics/advice/candidates.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/advice/foreign_words.hpp"
 #include "semantics/check/body/parts.hpp"
 
@@ -69,7 +70,7 @@ std::vector<std::string_view> Lookup::names_here(bool call)
     return own;
 }
 
-Expr* Lookup::undefined(ast::Name name, Role role)
+Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
 {
     bool const call = role == Role::callee;
     if (body_.context.scope->is_poisoned(name.text)) {
@@ -83,21 +84,23 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     // The user may have written a conversion as a call, such as `i64("3")` or `string(3)`.
     if (call && name.text.front() >= 'a') {
         if (TypeRef const type = types().find_named(name.text, {}, name.span)) {
+            Diagnostic problem{Code::S0002, name.span,
+                               fmt::format("`{}` is a type, not a function", name.text)};
+            if (syntax) {
+                offer_conversion(problem, environment_, *syntax, type);
+            }
             return fail(
-                Diagnostic{Code::S0002, name.span,
-                           fmt::format("`{}` is a type, not a function", name.text)}
-                    .suggest(type == environment_.string()
-                                 ? "to convert a value to a string, write `$\"{value}\"`"
-                                 : fmt::format("convert a number with `as {}`", name.text)));
+                problem.suggest(type == environment_.string()
+                                    ? "to convert a value to a string, write `$\"{value}\"`"
+                                    : fmt::format("convert a number with `as {}`", name.text)));
         }
     }
-    Names const own = names_here(call);
-    Names names =
-        call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
     Diagnostic problem{
         call ? Code::S0002 : Code::S0001, name.span,
         fmt::format("undefined {} `{}`", call ? "function" : "identifier", name.text)};
     if (name.text == "self" && body_.context.self && !body_.actor) {
+        offer_self_parameter(problem, environment_,
+                             body_.frames.empty() ? nullptr : body_.frames.front()->function);
         return fail(problem.suggest("write `self` as the first parameter"));
     }
     if (is_member(environment_, body_.context.self, name.text)) {
@@ -118,13 +121,28 @@ Expr* Lookup::undefined(ast::Name name, Role role)
     }
     problem.note(call ? "no function with this name is in scope"
                       : "no binding with this name is in scope");
-    if (std::string const near{nearest_name(name.text, own, names)}; !near.empty()) {
+    if (deserves_suggestion(environment_, problem)) {
+        suggest_name(problem, name, role);
+    }
+    return fail(std::move(problem));
+}
+
+/// Suggests a similar name, or else what to write instead.
+void Lookup::suggest_name(Diagnostic& problem, ast::Name name, Role role)
+{
+    bool const call = role == Role::callee;
+    Names const names =
+        call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
+    if (std::string const near{nearest_name(name.text, names_here(call), names)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near), near);
         if (Local const* local = body_.scopes.find(near)) {
             problem.at(local->span, fmt::format("`{}` bound here", near));
         }
     } else if (std::string_view const advice = advice_for(name.text); !advice.empty()) {
         problem.suggest(std::string(advice));
+        if (name.text == "throw" || name.text == "raise") {
+            problem.fix({{name.span, "fail"}}, "write `fail`");
+        }
     } else if (role == Role::target) {
         problem.suggest(fmt::format("declare it: `let {} = …`{}", name.text,
                                     body_.actor ? ", or as a `var` of the actor" : ""));
@@ -132,10 +150,10 @@ Expr* Lookup::undefined(ast::Name name, Role role)
             problem.edits = {{name.span, fmt::format("let {}", name.text)}};
         }
     }
-    return fail(std::move(problem));
 }
 
-Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
+/// Returns the names of the functions of a module that other modules can see.
+static Names visible_functions(ModuleScope const& module)
 {
     Names names;
     for (auto const& [known, overloads] : module.functions) {
@@ -143,10 +161,17 @@ Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
             names.push_back(known);
         }
     }
+    return names;
+}
+
+Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
+{
     Diagnostic problem{
         Code::S0002, name.span,
         fmt::format("module `{}` has no function `{}`", module_name(module), name.text)};
-    suggest_nearest(problem, name.text, names);
+    if (deserves_suggestion(environment_, problem)) {
+        suggest_nearest(problem, name.text, visible_functions(module));
+    }
     return fail(std::move(problem));
 }
 
@@ -155,21 +180,18 @@ Expr* Lookup::no_value_of_module(ModuleScope const& module, ast::Name name)
     if (module.is_poisoned(name.text)) {
         return error_node(name.span);
     }
-    Names names;
-    for (auto const& [known, symbol] : module.names) {
-        if (symbol.kind != SymbolKind::module && (symbol.visible || !module.uses_visibility)) {
-            names.push_back(known);
-        }
-    }
-    for (auto const& [known, overloads] : module.functions) {
-        if (overloads.front()->visible || !module.uses_visibility) {
-            names.push_back(known);
-        }
-    }
     Diagnostic problem{
         Code::S0001, name.span,
         fmt::format("module `{}` has no member `{}`", module_name(module), name.text)};
-    suggest_nearest(problem, name.text, names);
+    if (deserves_suggestion(environment_, problem)) {
+        Names names = visible_functions(module);
+        for (auto const& [known, symbol] : module.names) {
+            if (symbol.kind != SymbolKind::module && (symbol.visible || !module.uses_visibility)) {
+                names.push_back(known);
+            }
+        }
+        suggest_nearest(problem, name.text, names);
+    }
     return fail(std::move(problem));
 }
 
