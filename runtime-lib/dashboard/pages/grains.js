@@ -13,7 +13,7 @@ export function busiestGrains(cluster, limit) {
   // A grain with few but expensive calls would otherwise be cut off.
   const shown = grains.filter((one, index) => index < limit || one.cores >= 0.1);
   const calls = (one) => meter(one.messages_per_second / grains[0].messages_per_second, format.rate(one.messages_per_second));
-  return card("Busiest grains", "Estimated from samples.", table(shown, (one) => one.node + one.grain.name, [
+  return card("Busiest grains", "Estimated from samples.", table(shown, (one) => one.grain.name, [
     { title: "Grain", class: "wide", cell: (one) => grainLink(one.grain) },
     { title: "Node", cell: (one) => nodeName(one.node) },
     { title: "Calls/s", class: "number", cell: calls },
@@ -24,7 +24,7 @@ export function busiestGrains(cluster, limit) {
 export function longMailboxes(cluster, limit) {
   const mailboxes = cluster.all("long_mailboxes", "messages").slice(0, limit);
   const scale = Math.max(mailboxes[0]?.messages, 100);
-  return card("Long mailboxes", null, table(mailboxes, (one) => one.node + (one.actor ?? one.grain.name), [
+  return card("Long mailboxes", null, table(mailboxes, (one) => one.grain?.name ?? one.node + one.actor, [
     { title: "Actor", class: "wide", cell: (one) => one.grain ? grainLink(one.grain) : h("span", { class: "name" }, one.actor) },
     { title: "Node", cell: (one) => nodeName(one.node) },
     { title: "Messages", class: "number", cell: (one) => meter(one.messages / scale, format.count(one.messages), "warning") },
