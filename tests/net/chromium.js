@@ -16,7 +16,10 @@ let unread = "";
 browser.stdio[4].setEncoding("utf8").on("data", (text) => {
   const messages = (unread + text).split("\0");
   unread = messages.pop();
-  for (const message of messages.map(JSON.parse)) message.id ? waiting[message.id](message.result) : events.push(message);
+  for (const message of messages.map(JSON.parse)) {
+    if (message.method === "Inspector.targetCrashed") throw new Error("A window of Chromium has crashed.");
+    message.id ? waiting[message.id](message.result) : events.push(message);
+  }
 });
 const call = (method, params, sessionId) => new Promise((done) =>
   browser.stdio[3].write(JSON.stringify({ id: waiting.push(done) - 1, method, params, sessionId }) + "\0"));

@@ -42,6 +42,8 @@ tests({
     assert.equal(a.link, `${a.url}/`);
     assert.doesNotMatch(await run(`market --admin-token ${token} --print-config`), new RegExp(token));
     assert.match(await run("JANUS_ADMIN_TOKEN=hunter2 market"), /^(?!.*hunter2).*--admin-token: needs at least 16.*JANUS_ADMIN_TOKEN/s);
+    // Rebalancing leaves a grain alone for a minute after it has migrated.
+    for (const node of ["a", "b"]) await api(a, "POST", "migrate", { ...cart, node });
   },
   async "without the token, the page shows all nodes but no key"() {
     window = await open(a.port);
@@ -73,9 +75,9 @@ tests({
     await window.until("document.querySelector('.figure .value').innerText.match(/^[1-9]/) !== null");
     await look("overview");
     await activate("#busiest-grains a", customer);
-    await sees("#state", "spent");
+    await sees("#state", "From the grain's memory");
     await look("grain");
-    assert.match(await window.value("state.innerText"), /From the grain's memory.*card_number\s+secret/s);
+    assert.match(await window.value("state.innerText"), /spent.*card_number\s+secret/s);
     assert.equal(await window.value("page.querySelectorAll('img, b').length"), 0);
     assert.doesNotMatch((await api(a, "GET", "grain", cart)).text, /4242-/);
   },
@@ -183,7 +185,7 @@ tests({
     await activate("nav a", "Overview");
     c.kill("SIGSTOP");
     await nodeIs("c", "not responding|dead"); // a slow browser may miss the first
-    await nodeIs("b", "active");
+    await nodeIs("b", "active|no store"); // c may have been stopped while it held SQLite's lock
     await look("hanging");
     c.kill("SIGKILL");
     await nodeIs("c", "dead");
