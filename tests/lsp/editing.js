@@ -77,7 +77,7 @@ editorTest("the syntax of other languages is fixed", {}, (editor) =>
         func("f(b: bool)", "if b do f(b)« end→»", "else f(b) end"),
         func("f(n: i64) -> f64", "«f64(n)→(n as f64)».sqrt()"),
         func("f(n: i64) -> f64", "«f64(n + 1)→((n + 1) as f64)»"),
-        func("f(n: i64) -> String", '«String(n)→$"{n}"»'),
+        func("f(n: i64) -> String", '«str(n)→$"{n}"»'),
         "error E { Bad }\n" + func("f() -> !void", "«throw→fail» E.Bad"),
         func("f(task: Task[i64])", "println(«task.await→await task»)"),
         func("f(n: &mut i64)", "n«++→ += 1»"),
@@ -161,11 +161,17 @@ editorTest("a private function is exported", { "lib.jan": "" }, async (editor) =
     assert.deepEqual(await editor.diagnostics("fix.jan"), []);
 });
 
-editorTest("a fix that would break the code is not offered", {}, async (editor) => {
+editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
     for (const text of [
         func("f(x: f64)", "var n: i64 = 1", "n += x", "println(n)"),
         func("f() -> String", 'fs.read("a")'),
         inMain(`println('say "a"')`),
+        func("f(n: i64 ! Error) -> String", "n"),
+        func("f(n: ?i64) -> String", "n"),
+        func("f(data: Bytes) -> String", '"data: " + data'),
+        func("f(data: Bytes) -> String", "String(data)"),
+        func("f(data: Bytes) -> String", "str(data)"),
+        func("f(text: String) -> i64", "i64(text)"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

@@ -29,13 +29,10 @@ void offer_interpolation(Diagnostic& problem, Span value)
 void offer_conversion(Diagnostic& problem, Environment& environment, ast::Call const& call,
                       TypeRef type)
 {
-    if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
-        return;
-    }
     Span const value = call.arguments[0].value->span;
     if (type == environment.string()) {
         offer_interpolation(problem, value);
-    } else if (is_numeric(type) && call.arguments[0].value->kind != ast::ExprKind::string_literal) {
+    } else if (is_numeric(type)) {
         offer_cast(problem, value, type);
         // The parentheses stay, because the call may be the operand of something else.
         problem.edits.front().text = "(";

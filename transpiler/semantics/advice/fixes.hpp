@@ -9,10 +9,11 @@ namespace janus::semantics {
 /// Converts the expression with `as`.
 void offer_cast(Diagnostic& problem, Span value, TypeRef type);
 
-/// Converts the expression to a string.
+/// Converts a number to a string. The text of another value, such as an error union or a list, is
+/// seldom the string that the author wants.
 void offer_interpolation(Diagnostic& problem, Span value);
 
-/// Converts the argument of a call such as `f64(n)` or `String(n)`, which names a type.
+/// Converts the number in a call such as `f64(n)` or `str(n)`, which names a type.
 void offer_conversion(Diagnostic& problem, Environment& environment, ast::Call const& call,
                       TypeRef type);
 

@@ -1,6 +1,5 @@
 #include "semantics/check/calls/calls.hpp"
 
-#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <fmt/format.h>
@@ -211,7 +210,6 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
                        fmt::format("`{}` is a type, not a function", name.text)};
     if (type == environment_.string()) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
-        offer_conversion(problem, environment_, expression, type);
     } else if (type && type->kind == TypeKind::structure && type->structure->builtin) {
         problem.suggest(fmt::format("create one with `{}`",
                                     constructor_hint(environment_.prelude, type, name.text)));
@@ -238,6 +236,7 @@ Expr* Calls::method_as_function(ast::Call const& expression, ast::Name name, Typ
         return parts_.lookup.undefined(name, Role::callee);
     }
     ast::List<ast::Argument> rest = expression.arguments;
+    bool takes_number = false;
     if (!rest.empty() && rest[0].value && !rest[0].name &&
         rest[0].value->kind != ast::ExprKind::closure &&
         rest[0].value->kind != ast::ExprKind::enum_literal) {
@@ -247,10 +246,11 @@ Expr* Calls::method_as_function(ast::Call const& expression, ast::Name name, Typ
             return parts_.methods.call_method(receiver, name, {receiver, rest, expression.span},
                                               expected);
         }
+        takes_number = rest.empty() && is_numeric(inference_.shown(receiver->type));
         inference_.poison(receiver->type, environment_.error_type());
     }
     check_each(rest);
-    return parts_.lookup.undefined(name, Role::callee, &expression);
+    return parts_.lookup.undefined(name, Role::callee, takes_number ? &expression : nullptr);
 }
 
 Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)

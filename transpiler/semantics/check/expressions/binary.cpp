@@ -201,10 +201,10 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
     } else if (resolve(left->type) == environment_.string() ||
                resolve(right->type) == environment_.string()) {
         problem.suggest("convert the other operand to a string: `$\"{value}\"`");
-        bool const is_left_string = resolve(left->type) == environment_.string();
+        Expr const* const other = resolve(left->type) == environment_.string() ? right : left;
         if ((op == BinaryOp::concatenate || op == BinaryOp::add) &&
-            resolve(left->type) != resolve(right->type)) {
-            offer_interpolation(problem, (is_left_string ? right : left)->span);
+            is_numeric(inference_.shown(other->type))) {
+            offer_interpolation(problem, other->span);
         }
     }
     parts_.narrowing.explain_null(problem, left);

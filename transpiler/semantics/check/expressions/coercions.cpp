@@ -291,7 +291,9 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     } else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
                from->kind != TypeKind::void_) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
-        offer_interpolation(problem, span);
+        if (is_numeric(inference_.shown(from))) {
+            offer_interpolation(problem, span);
+        }
     }
     if (to->kind == TypeKind::option && is_open_closure_result(to)) {
         inference_.poison(to, environment_.error_type());

@@ -24,7 +24,7 @@ public:
     /// Returns the type that a path such as `Color`, `Map[String, i64]` or `shapes.Circle` names,
     /// or null.
     TypeRef path_type(ast::Expr const* expression);
-    /// Reports an undefined name. `syntax` is the call of a callee, if the caller has it.
+    /// Reports an undefined name. `syntax` is its call, if the only argument is a number.
     Expr* undefined(ast::Name name, Role role, ast::Call const* syntax = nullptr);
     /// Reports a call `module.name(…)` of a function that the module does not have.
     Expr* no_function_of_module(ModuleScope const& module, ast::Name name);
