@@ -172,6 +172,8 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f(data: Bytes) -> String", "String(data)"),
         func("f(data: Bytes) -> String", "str(data)"),
         func("f(text: String) -> i64", "i64(text)"),
+        func("f(sum: i64, n: i64) -> f64", "sum / n"),
+        func("f(part: i64, all: i64, x: f64) -> f64", "part / all * 100 * x"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

@@ -20,6 +20,23 @@ void offer_cast(Diagnostic& problem, Span value, TypeRef type)
     problem.enclose(value, "", " " + cast, fmt::format("convert it with `{}`", cast));
 }
 
+static bool has_division(Expr const& value)
+{
+    if (value.kind != ExprKind::binary) {
+        return false;
+    }
+    Binary const& binary = as<Binary>(value);
+    return binary.op == BinaryOp::divide || has_division(*binary.left) ||
+           has_division(*binary.right);
+}
+
+void offer_cast(Diagnostic& problem, Expr const& number, TypeRef type)
+{
+    if (!is_float(type) || !has_division(number)) {
+        offer_cast(problem, number.span, type);
+    }
+}
+
 void offer_interpolation(Diagnostic& problem, Span value)
 {
     problem.fix({insert_before(value, "$\"{"), insert_after(value, "}\"")},

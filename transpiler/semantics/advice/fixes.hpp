@@ -9,6 +9,10 @@ namespace janus::semantics {
 /// Converts the expression with `as`.
 void offer_cast(Diagnostic& problem, Span value, TypeRef type);
 
+/// Converts a number with `as`, but not a quotient to a float, because the author probably wants to
+/// keep its fraction.
+void offer_cast(Diagnostic& problem, Expr const& number, TypeRef type);
+
 /// Converts a number to a string. The text of another value, such as an error union or a list, is
 /// seldom the string that the author wants.
 void offer_interpolation(Diagnostic& problem, Span value);

@@ -183,9 +183,9 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
         problem.suggest("convert one of them with `as`");
         // Only the conversion of an integer to a float is offered, because the others lose more.
         if (is_integer(resolve(left->type)) && is_float(resolve(right->type))) {
-            offer_cast(problem, left->span, resolve(right->type));
+            offer_cast(problem, *left, resolve(right->type));
         } else if (is_float(resolve(left->type)) && is_integer(resolve(right->type))) {
-            offer_cast(problem, right->span, resolve(left->type));
+            offer_cast(problem, *right, resolve(left->type));
         }
     } else if (std::string help = operand_help(environment_, op, inference_.shown(left->type),
                                                inference_.shown(right->type));

@@ -278,7 +278,7 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
     } else if (is_numeric(from) && is_numeric(to)) {
         problem.suggest(fmt::format("convert it with `as {}`", to_string(to)));
-        offer_cast(problem, span, to);
+        offer_cast(problem, *expression, to);
     } else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0])) {
         problem.suggest(fmt::format("wrap it with `{}(…)`", to_string(to)));
         problem.fix({insert_before(span, to_string(to) + "("), insert_after(span, ")")});
