@@ -95,6 +95,7 @@ editorTest("values of the wrong type are converted", {}, (editor) => {
         func("f(n: i64) -> String", '«n→$"{n}"»'),
         func("f(n: i64) -> String", '"n: " ++ «n→$"{n}"»'),
         func("f(n: ?i64)", "if n«→ != null» do println(1) end"),
+        func("f(n: ?i64) -> bool", "not «n→(n != null)»"),
         "type Id = unique i64\n" + func("f(n: i64) -> Id", "«n→Id(n)»"),
         "type Id = unique i64\n" + func("f(id: Id) -> i64", "id«→ as i64»"),
         read + func("f() -> ?String", "read()«→.ok()»"),
@@ -174,6 +175,7 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f(text: String) -> i64", "i64(text)"),
         func("f(sum: i64, n: i64) -> f64", "sum / n"),
         func("f(part: i64, all: i64, x: f64) -> f64", "part / all * 100 * x"),
+        func("f(b: ?bool)", "if b do println(1) end"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

@@ -64,6 +64,13 @@ bool binds_tightly(source::SourceFile const& file, Span expression)
     return true;
 }
 
+bool follows_negation(source::SourceFile const& file, Span expression)
+{
+    Tokens const tokens{file};
+    std::uint32_t const before = tokens.first_from(expression.begin) - 1;
+    return tokens.text(before) == "not" || tokens.text(before) == "!";
+}
+
 /// Extends a deletion to its whole line, if nothing else would remain there.
 Span with_emptied_line(std::string_view text, Span deleted)
 {
@@ -99,6 +106,12 @@ std::optional<Fix> follow_hint(driver::Workspace& program, Diagnostic const& pro
         !binds_tightly(file, {file.id(), fix.edits[0].span.end, fix.edits[1].span.begin})) {
         fix.edits[0].text += "(";
         fix.edits[1].text.insert(0, 1, ')');
+    }
+    // `not` binds more tightly than a comparison.
+    if (problem.encloses_operand && fix.edits[1].text.ends_with("!= null") &&
+        follows_negation(file, fix.edits[0].span)) {
+        fix.edits[0].text.insert(0, 1, '(');
+        fix.edits[1].text += ")";
     }
     if (fix.edits.size() == 2 && fix.edits[0].span.file == file.id()) {
         expand_shorthand(program, fix.edits[0]);

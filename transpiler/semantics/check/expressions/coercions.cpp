@@ -269,7 +269,10 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
         fmt::format("expected {}, found {}", show(expected), show(expression->type))};
     if (to->kind == TypeKind::boolean && from->kind == TypeKind::option) {
         problem.suggest("test it with `!= null`, or unwrap it with `if let Some(x) = …`");
-        problem.enclose(span, "", " != null", "test it with `!= null`");
+        // For a `?bool`, the test would also be true for `false`.
+        if (resolve(from->arguments[0])->kind != TypeKind::boolean) {
+            problem.enclose(span, "", " != null", "test it with `!= null`");
+        }
     } else if (from->kind == TypeKind::result && to->kind == TypeKind::option) {
         problem.suggest("add `.ok()` to turn an error into `null`").enclose(span, "", ".ok()");
     } else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
