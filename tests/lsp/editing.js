@@ -134,7 +134,6 @@ end
         inMain('println(«try →»fs.read("a") catch "")'),
         inMain("var n = 1\n    n «==→=» 2\n    println(n)"),
         func("f()", "f«→()»", "println(1)"),
-        "func f() do\n    return\n«    println(1)\n→»end\n",
         func("f(n: i64) -> i64", "«→var n = n\n    »n += 1", "n"),
         "struct P { x: i64 }\nimpl P { func f(«→self») -> i64 do self.x end }\n",
         "struct P { x: i64 }\nimpl P { func f(«→self, »n: i64) -> i64 do self.x + n end }\n",
@@ -176,6 +175,7 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f(sum: i64, n: i64) -> f64", "sum / n"),
         func("f(part: i64, all: i64, x: f64) -> f64", "part / all * 100 * x"),
         func("f(b: ?bool)", "if b do println(1) end"),
+        func("f()", "return", "println(1)"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

@@ -78,9 +78,8 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                            TypeRef expected)
 {
     if (ast::Stmt const* const unreachable = first_unreachable(statements)) {
-        report(Diagnostic{Code::W0025, unreachable->span, "this statement never runs"}
-                   .suggest("remove it, or give the jump above it a condition with `when`")
-                   .fix({{unreachable->span, ""}}, "remove this statement"));
+        report(Diagnostic{Code::W0025, unreachable->span, "this statement never runs"}.suggest(
+            "remove it, or give the jump above it a condition with `when`"));
     }
     body_.scopes.push();
     ModuleScope* const around = parts_.nested_declarations.enter_declarations(statements);
