@@ -176,6 +176,7 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f(part: i64, all: i64, x: f64) -> f64", "part / all * 100 * x"),
         func("f(b: ?bool)", "if b do println(1) end"),
         func("f()", "return", "println(1)"),
+        "struct P { x: i64 }\n" + func("f(p: P)", "p.x = 1"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

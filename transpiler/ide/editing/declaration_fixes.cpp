@@ -58,8 +58,12 @@ std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& pr
         return Fix{fmt::format("Declare `{}` with `var`", tokens.text(declared)),
                    {{tokens.span(declared - 1), "var"}}};
     }
-    // After a call such as `list.push(1)`, the author may expect the caller to see the change.
-    return problem.help.starts_with("copy") ? copy_parameter(file, tokens, declared) : std::nullopt;
+    // After `list.push(1)` or `point.x = 1`, the author may expect the caller to see the change.
+    std::uint32_t const next = tokens.first_from(problem.span.begin) + 1;
+    bool const changes_part = tokens.is_dot(next) || tokens.kind(next) == TokenKind::square_open;
+    return problem.help.starts_with("copy") && !changes_part
+               ? copy_parameter(file, tokens, declared)
+               : std::nullopt;
 }
 
 std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
