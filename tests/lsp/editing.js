@@ -159,6 +159,9 @@ editorTest("a private function is exported", { "lib.jan": "" }, async (editor) =
     assert.match(editor.text("lib.jan"), /private.\npub func g/);
     editor.change("fix.jan", editor.text("fix.jan"));
     assert.deepEqual(await editor.diagnostics("fix.jan"), []);
+
+    editor.change("lib.jan", "pub func f() do end\nfunc other() do end; func g() do end\n");
+    assert.deepEqual(await actionsAt(editor, "fix.jan", range), []);
 });
 
 editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {

@@ -74,8 +74,12 @@ std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& pro
     }
     Span const declared = problem.places.front().span;
     Tokens const tokens{program.sources()[declared.file]};
-    Span const first = tokens.span(tokens.first_on_line(tokens.first_from(declared.begin)));
-    return Fix{"Add `pub` to the declaration", {insert_before(first, "pub ")}};
+    std::uint32_t const name = tokens.first_from(declared.begin);
+    std::uint32_t const first = tokens.first_on_line(name);
+    if (find_on_line(tokens, first, TokenKind::semicolon) < name) {
+        return std::nullopt;
+    }
+    return Fix{"Add `pub` to the declaration", {insert_before(tokens.span(first), "pub ")}};
 }
 
 std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
