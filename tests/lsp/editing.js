@@ -180,6 +180,7 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f(b: ?bool)", "if b do println(1) end"),
         func("f()", "return", "println(1)"),
         "struct P { x: i64 }\n" + func("f(p: P)", "p.x = 1"),
+        "message M { Stop }\n" + func("f(a: ActorRef[M])", "a.Stop(1)"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

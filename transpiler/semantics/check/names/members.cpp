@@ -237,10 +237,11 @@ static void suggest_sending(Diagnostic& problem, Case const& message, ast::Name 
     std::string const head = fmt::format("{}(.{}", has_reply ? "ask" : "send", name.text);
     problem.suggest(
         fmt::format("to send this message, write `.{}{})`", head, has_fields ? "(…)" : ""));
-    if (!has_fields) {
+    bool const has_arguments = call.end > name.span.end + 2; // more than `()` follows the name
+    if (!has_fields && !has_arguments) {
         problem.fix({{call.empty() ? name.span : Span{name.span.file, name.span.begin, call.end},
                       head + ")"}});
-    } else if (!call.empty()) {
+    } else if (has_fields && !call.empty()) {
         problem.fix({{name.span, head}, insert_after(call, ")")});
     }
 }
