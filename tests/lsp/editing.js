@@ -181,6 +181,7 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f()", "return", "println(1)"),
         "struct P { x: i64 }\n" + func("f(p: P)", "p.x = 1"),
         "message M { Stop }\n" + func("f(a: ActorRef[M])", "a.Stop(1)"),
+        func("f()", "static var n = 0", "n += 1"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

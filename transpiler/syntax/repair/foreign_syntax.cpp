@@ -220,8 +220,7 @@ private:
             return not_janus(first, first, "write `func name(x: Type) do … end`", "func");
         }
         if (word == "public" || word == "private" || word == "protected" || word == "static") {
-            return not_janus(first, first, "remove it; `pub` makes a name visible to other files")
-                .fix({removal(first)}, fmt::format("remove `{}`", word));
+            return foreign_modifier(first);
         }
         return std::nullopt;
     }
@@ -294,6 +293,19 @@ private:
             return foreign_closure();
         }
         return std::nullopt;
+    }
+
+    /// Reports a word such as `public` or `static` before a declaration.
+    [[nodiscard]] Diagnostic foreign_modifier(std::uint32_t token) const
+    {
+        std::string const word = text(token, token);
+        Diagnostic problem =
+            not_janus(token, token, "remove it; `pub` makes a name visible to other files");
+        // Without `static`, a variable would no longer keep its value between calls.
+        if (word != "static" || kind(token + 1) == T::keyword_func) {
+            problem.fix({removal(token)}, fmt::format("remove `{}`", word));
+        }
+        return problem;
     }
 
     /// Reports `i64 n = 1` and `auto n = 1`.
