@@ -182,6 +182,9 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         "struct P { x: i64 }\n" + func("f(p: P)", "p.x = 1"),
         "message M { Stop }\n" + func("f(a: ActorRef[M])", "a.Stop(1)"),
         func("f()", "static var n = 0", "n += 1"),
+        func("f(n: &mut i64)", "println(n++)"),
+        inMain(`println('it\\'s')`),
+        func("f() -> (i64, i64)", "return 1,", "    2"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

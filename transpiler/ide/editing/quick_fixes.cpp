@@ -137,16 +137,17 @@ std::optional<Fix> follow_hint(driver::Workspace& program, Diagnostic const& pro
     return fix;
 }
 
-std::size_t count_syntax_errors(source::SourceFile const& file, std::string text)
+diagnostics::Diagnostics syntax_problems(source::SourceFile const& file, std::string text)
 {
     source::SourceFile const copy{file.id(), file.path(), file.module_path(), std::move(text)};
     diagnostics::Diagnostics found;
     static_cast<void>(syntax::parse(copy, found));
-    return found.error_count();
+    return found;
 }
 
-/// Returns whether the edits are in order and in one file, and add no syntax error to it. The
-/// checker derives edits from spans alone, so it may propose `n as f64 += x`, for example.
+/// Returns whether the edits are in order and in one file, add no syntax error to it, and leave
+/// none in the changed text. The checker derives edits from spans alone, so it may propose `n as
+/// f64 += x`, for example.
 bool fits_syntax(source::SourceSet const& sources, std::vector<Edit> const& edits)
 {
     if (edits.front().span.file >= sources.size()) {
@@ -163,9 +164,16 @@ bool fits_syntax(source::SourceSet const& sources, std::vector<Edit> const& edit
         text.append(file.text().substr(copied, span.begin - copied)).append(inserted);
         copied = span.end;
     }
+    auto const is_in_change = [begin = edits.front().span.begin,
+                               end = text.size()](Diagnostic const& problem) {
+        return problem.severity == diagnostics::Severity::error && begin <= problem.span.begin &&
+               problem.span.begin < end;
+    };
     text.append(file.text().substr(copied));
-    std::size_t const errors = count_syntax_errors(file, std::move(text));
-    return errors == 0 || errors <= count_syntax_errors(file, std::string(file.text()));
+    diagnostics::Diagnostics const after = syntax_problems(file, std::move(text));
+    return after.error_count() == 0 ||
+           (std::ranges::none_of(after.sorted(), is_in_change) &&
+            after.error_count() <= syntax_problems(file, std::string(file.text())).error_count());
 }
 
 std::optional<Fix> change_declaration(driver::Workspace& program, Diagnostic const& problem)

@@ -332,6 +332,23 @@ private:
         return problem;
     }
 
+    /// Reports `return a, b`.
+    [[nodiscard]] Diagnostic several_results() const
+    {
+        auto last = at_;
+        while (kind(last + 1) != T::newline && kind(last + 1) != T::end_of_file &&
+               kind(last + 1) != T::keyword_when && kind(last + 1) != T::keyword_unless) {
+            ++last;
+        }
+        Diagnostic problem(Code::P0018, span(at_, at_),
+                           "several results must be returned as a tuple");
+        if (kind(last) != T::comma) { // After a comma, the values continue on the next line.
+            source::Span const values = span(line() + 1, last);
+            problem.fix({insert_before(values, "("), insert_after(values, ")")}, "return a tuple");
+        }
+        return problem.suggest("write `return (a, b)`");
+    }
+
     /// Recognises `[x * 2 for x in xs]`, `a if b else c`, `%{a: 1}`, `return a, b` and `chan int`.
     [[nodiscard]] std::optional<Diagnostic> foreign_collection() const
     {
@@ -348,16 +365,7 @@ private:
             return not_janus(at_, at_, "a map is written `{\"a\": 1}`");
         }
         if (kind(at_) == T::comma && kind(line()) == T::keyword_return) {
-            auto last = at_;
-            while (kind(last + 1) != T::newline && kind(last + 1) != T::end_of_file &&
-                   kind(last + 1) != T::keyword_when && kind(last + 1) != T::keyword_unless) {
-                ++last;
-            }
-            source::Span const values = span(line() + 1, last);
-            return Diagnostic(Code::P0018, span(at_, at_),
-                              "several results must be returned as a tuple")
-                .suggest("write `return (a, b)`")
-                .fix({insert_before(values, "("), insert_after(values, ")")}, "return a tuple");
+            return several_results();
         }
         if (text(at_ - 1, at_ - 1) == "chan") {
             return not_janus(at_ - 1, at_ - 1, "write `Channel[i64].new()`");
