@@ -77,7 +77,7 @@ editorTest("the syntax of other languages is fixed", {}, (editor) =>
         func("f(b: bool)", "if b do f(b)« end→»", "else f(b) end"),
         func("f(n: i64) -> f64", "«f64(n)→(n as f64)».sqrt()"),
         func("f(n: i64) -> f64", "«f64(n + 1)→((n + 1) as f64)»"),
-        func("f(n: i64) -> String", '«String(n)→$"{n}"»'),
+        func("f(n: i64) -> String", '«str(n)→$"{n}"»'),
         "error E { Bad }\n" + func("f() -> !void", "«throw→fail» E.Bad"),
         func("f(task: Task[i64])", "println(«task.await→await task»)"),
         func("f(n: &mut i64)", "n«++→ += 1»"),
@@ -95,6 +95,7 @@ editorTest("values of the wrong type are converted", {}, (editor) => {
         func("f(n: i64) -> String", '«n→$"{n}"»'),
         func("f(n: i64) -> String", '"n: " ++ «n→$"{n}"»'),
         func("f(n: ?i64)", "if n«→ != null» do println(1) end"),
+        func("f(n: ?i64) -> bool", "not «n→(n != null)»"),
         "type Id = unique i64\n" + func("f(n: i64) -> Id", "«n→Id(n)»"),
         "type Id = unique i64\n" + func("f(id: Id) -> i64", "id«→ as i64»"),
         read + func("f() -> ?String", "read()«→.ok()»"),
@@ -133,7 +134,6 @@ end
         inMain('println(«try →»fs.read("a") catch "")'),
         inMain("var n = 1\n    n «==→=» 2\n    println(n)"),
         func("f()", "f«→()»", "println(1)"),
-        "func f() do\n    return\n«    println(1)\n→»end\n",
         func("f(n: i64) -> i64", "«→var n = n\n    »n += 1", "n"),
         "struct P { x: i64 }\nimpl P { func f(«→self») -> i64 do self.x end }\n",
         "struct P { x: i64 }\nimpl P { func f(«→self, »n: i64) -> i64 do self.x + n end }\n",
@@ -159,13 +159,32 @@ editorTest("a private function is exported", { "lib.jan": "" }, async (editor) =
     assert.match(editor.text("lib.jan"), /private.\npub func g/);
     editor.change("fix.jan", editor.text("fix.jan"));
     assert.deepEqual(await editor.diagnostics("fix.jan"), []);
+
+    editor.change("lib.jan", "pub func f() do end\nfunc other() do end; func g() do end\n");
+    assert.deepEqual(await actionsAt(editor, "fix.jan", range), []);
 });
 
-editorTest("a fix that would break the code is not offered", {}, async (editor) => {
+editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
     for (const text of [
         func("f(x: f64)", "var n: i64 = 1", "n += x", "println(n)"),
         func("f() -> String", 'fs.read("a")'),
         inMain(`println('say "a"')`),
+        func("f(n: i64 ! Error) -> String", "n"),
+        func("f(n: ?i64) -> String", "n"),
+        func("f(data: Bytes) -> String", '"data: " + data'),
+        func("f(data: Bytes) -> String", "String(data)"),
+        func("f(data: Bytes) -> String", "str(data)"),
+        func("f(text: String) -> i64", "i64(text)"),
+        func("f(sum: i64, n: i64) -> f64", "sum / n"),
+        func("f(part: i64, all: i64, x: f64) -> f64", "part / all * 100 * x"),
+        func("f(b: ?bool)", "if b do println(1) end"),
+        func("f()", "return", "println(1)"),
+        "struct P { x: i64 }\n" + func("f(p: P)", "p.x = 1"),
+        "message M { Stop }\n" + func("f(a: ActorRef[M])", "a.Stop(1)"),
+        func("f()", "static var n = 0", "n += 1"),
+        func("f(n: &mut i64)", "println(n++)"),
+        inMain(`println('it\\'s')`),
+        func("f() -> (i64, i64)", "return 1,", "    2"),
     ]) {
         editor.open("fix.jan", text);
         const [{ range }] = await editor.diagnostics("fix.jan");

@@ -58,8 +58,12 @@ std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& pr
         return Fix{fmt::format("Declare `{}` with `var`", tokens.text(declared)),
                    {{tokens.span(declared - 1), "var"}}};
     }
-    // After a call such as `list.push(1)`, the author may expect the caller to see the change.
-    return problem.help.starts_with("copy") ? copy_parameter(file, tokens, declared) : std::nullopt;
+    // After `list.push(1)` or `point.x = 1`, the author may expect the caller to see the change.
+    std::uint32_t const next = tokens.first_from(problem.span.begin) + 1;
+    bool const changes_part = tokens.is_dot(next) || tokens.kind(next) == TokenKind::square_open;
+    return problem.help.starts_with("copy") && !changes_part
+               ? copy_parameter(file, tokens, declared)
+               : std::nullopt;
 }
 
 std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
@@ -70,8 +74,12 @@ std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& pro
     }
     Span const declared = problem.places.front().span;
     Tokens const tokens{program.sources()[declared.file]};
-    Span const first = tokens.span(tokens.first_on_line(tokens.first_from(declared.begin)));
-    return Fix{"Add `pub` to the declaration", {insert_before(first, "pub ")}};
+    std::uint32_t const name = tokens.first_from(declared.begin);
+    std::uint32_t const first = tokens.first_on_line(name);
+    if (find_on_line(tokens, first, TokenKind::semicolon) < name) {
+        return std::nullopt;
+    }
+    return Fix{"Add `pub` to the declaration", {insert_before(tokens.span(first), "pub ")}};
 }
 
 std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)

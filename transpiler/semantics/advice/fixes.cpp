@@ -20,6 +20,23 @@ void offer_cast(Diagnostic& problem, Span value, TypeRef type)
     problem.enclose(value, "", " " + cast, fmt::format("convert it with `{}`", cast));
 }
 
+static bool has_division(Expr const& value)
+{
+    if (value.kind != ExprKind::binary) {
+        return false;
+    }
+    Binary const& binary = as<Binary>(value);
+    return binary.op == BinaryOp::divide || has_division(*binary.left) ||
+           has_division(*binary.right);
+}
+
+void offer_cast(Diagnostic& problem, Expr const& number, TypeRef type)
+{
+    if (!is_float(type) || !has_division(number)) {
+        offer_cast(problem, number.span, type);
+    }
+}
+
 void offer_interpolation(Diagnostic& problem, Span value)
 {
     problem.fix({insert_before(value, "$\"{"), insert_after(value, "}\"")},
@@ -29,13 +46,10 @@ void offer_interpolation(Diagnostic& problem, Span value)
 void offer_conversion(Diagnostic& problem, Environment& environment, ast::Call const& call,
                       TypeRef type)
 {
-    if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
-        return;
-    }
     Span const value = call.arguments[0].value->span;
     if (type == environment.string()) {
         offer_interpolation(problem, value);
-    } else if (is_numeric(type) && call.arguments[0].value->kind != ast::ExprKind::string_literal) {
+    } else if (is_numeric(type)) {
         offer_cast(problem, value, type);
         // The parentheses stay, because the call may be the operand of something else.
         problem.edits.front().text = "(";

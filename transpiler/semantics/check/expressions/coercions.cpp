@@ -269,7 +269,10 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
         fmt::format("expected {}, found {}", show(expected), show(expression->type))};
     if (to->kind == TypeKind::boolean && from->kind == TypeKind::option) {
         problem.suggest("test it with `!= null`, or unwrap it with `if let Some(x) = …`");
-        problem.enclose(span, "", " != null", "test it with `!= null`");
+        // For a `?bool`, the test would also be true for `false`.
+        if (resolve(from->arguments[0])->kind != TypeKind::boolean) {
+            problem.enclose(span, "", " != null", "test it with `!= null`");
+        }
     } else if (from->kind == TypeKind::result && to->kind == TypeKind::option) {
         problem.suggest("add `.ok()` to turn an error into `null`").enclose(span, "", ".ok()");
     } else if (from->kind == TypeKind::function && to->kind == TypeKind::function &&
@@ -278,7 +281,7 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
     } else if (is_numeric(from) && is_numeric(to)) {
         problem.suggest(fmt::format("convert it with `as {}`", to_string(to)));
-        offer_cast(problem, span, to);
+        offer_cast(problem, *expression, to);
     } else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0])) {
         problem.suggest(fmt::format("wrap it with `{}(…)`", to_string(to)));
         problem.fix({insert_before(span, to_string(to) + "("), insert_after(span, ")")});
@@ -291,7 +294,9 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     } else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
                from->kind != TypeKind::void_) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
-        offer_interpolation(problem, span);
+        if (is_numeric(inference_.shown(from))) {
+            offer_interpolation(problem, span);
+        }
     }
     if (to->kind == TypeKind::option && is_open_closure_result(to)) {
         inference_.poison(to, environment_.error_type());
