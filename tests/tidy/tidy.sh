@@ -328,7 +328,8 @@ check_layers() {
         find_in_code '^ *#include *[<"]janus/' 'the transpiler needs nothing of the runtime'
 }
 
-# Checks that libraries which are slow to compile are included only by the few designated files.
+# Checks that libraries which are slow to compile are included only by the few designated files,
+# and that no file relies on an include that a newer version of its library has dropped.
 check_libraries() {
     own_files transpiler tests -- .cpp .hpp |
         grep -v -e '^transpiler/syntax/parser\.cpp$' -e '^transpiler/syntax/grammar/' \
@@ -343,6 +344,8 @@ check_libraries() {
             'a public header with a library its readers need not have'
     own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/http/' |
         find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
+    own_files . -- .cpp .hpp | xargs -r grep -L '<fmt/ranges.h>' |
+        find_in_code 'fmt::join' 'fmt::join without <fmt/ranges.h>, where fmt 11 has moved it'
 }
 
 # Checks that everything nondeterministic is behind a seam, so that the simulator can replace it.

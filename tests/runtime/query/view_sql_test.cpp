@@ -3,6 +3,7 @@
 #include <catch2.hpp>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "../store/postgresql_clients.hpp"
 #include "sample_view.hpp"
@@ -371,7 +372,8 @@ TEST_CASE("a role that may not add the columns is shown the statement", "[store]
     client.sql("CREATE ROLE clerk LOGIN");
     client.sql("GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO clerk");
     std::string const url = client.server.url() + "&user=clerk";
-    CHECK_THROWS_WITH(janus::open_store(url, "test"), Catch::Contains(add_field_columns_sql));
+    CHECK_THROWS_WITH(janus::open_store(url, "test"),
+                      Catch::Matchers::ContainsSubstring(add_field_columns_sql));
     client.sql(add_field_columns_sql);
     CHECK_NOTHROW(janus::open_store(url, "test"));
 }

@@ -3,6 +3,7 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "store/postgresql/connection_url.hpp"
 #include "values/assertion.hpp"

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "store/checksum.hpp"
 #include "store/postgresql/stored_keys.hpp"
