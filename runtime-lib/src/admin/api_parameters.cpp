@@ -76,7 +76,8 @@ std::int64_t ApiParameters::number(char const* name) const
 
 StoreKey ApiParameters::grain(GrainHost const& host) const
 {
-    GrainType const& type = type_named_by_operator(host, text("type"));
+    std::string const type_name = text("type");
+    GrainType const& type = type_named_by_operator(host, type_name);
     std::vector<std::string> words = values("key");
     words.insert(words.begin(), std::string(type.name));
     StoreKey const named = has("id") ? StoreKey{words.front(), schema::from_hexadecimal(text("id"))}

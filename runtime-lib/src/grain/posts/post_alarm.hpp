@@ -11,7 +11,9 @@ namespace janus::detail {
 
 class PostAlarm {
 public:
-    explicit PostAlarm(GrainContext const& grain) : grain_(grain) { back_off(); }
+    explicit PostAlarm(GrainContext const& grain)
+        : grain_(grain), countdown_(std::in_place, grain, delay_)
+    {}
 
     /// Sets the alarm again, with twice the delay.
     void back_off()
@@ -35,7 +37,7 @@ private:
     static constexpr Duration max_delay = minutes(1);
 
     GrainContext const& grain_;
-    Duration delay_;
+    Duration delay_ = min_delay;
     std::optional<Countdown> countdown_;
 };
 
