@@ -136,8 +136,9 @@ class JanusActors:
         # Read only this field, because a whole Worker exceeds gdb's max-value-size.
         offset = next(field.bitpos // 8 for field in worker.fields() if field.name == "running")
         runnable = janus_type("Runnable")
+        # Names are compared, because in some sessions gdb 18 finds these two types unequal.
         inside = next(field.bitpos // 8 for field in janus_type("Cell").fields()
-                      if field.is_base_class and field.type.strip_typedefs() == runnable)
+                      if field.is_base_class and field.type.name == runnable.name)
         place = workers["places_"].address.cast(worker.pointer().pointer().pointer()).dereference()
         for at in range(int(janus_held(workers["count_"]))):
             running = gdb.Value(int((place + at).dereference()) + offset)
