@@ -344,7 +344,7 @@ check_libraries() {
             'a public header with a library its readers need not have'
     own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/http/' |
         find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
-    own_files . -- .cpp .hpp | xargs -r grep -L '<fmt/ranges.h>' |
+    own_files . -- .cpp .hpp | { xargs -r grep -L '<fmt/ranges.h>' || true; } |
         find_in_code 'fmt::join' 'fmt::join without <fmt/ranges.h>, where fmt 11 has moved it'
 }
 

@@ -57,6 +57,7 @@ put runtime-lib/include/janus/asio.hpp '#include <boost/asio.hpp>'
 put runtime-lib/include/janus/actor.hpp '#include <boost/asio.hpp>'
 put runtime-lib/include/janus/text.hpp '#include <fmt/format.h>'
 put runtime-lib/src/actor/io.hpp '#include <boost/asio.hpp>'
+put runtime-lib/src/actor/join.cpp 'auto x = fmt::join(words, ", ");'
 put runtime-lib/src/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
 put runtime-lib/src/actor/lock.cpp 'std::mutex m;'
 put runtime-lib/src/actor/thread.cpp 'std::thread t;'
@@ -85,6 +86,7 @@ runtime-lib/src/actor/aligned.cpp:3
 runtime-lib/src/actor/clock.cpp:1
 runtime-lib/src/actor/detail_upwards.cpp:1
 runtime-lib/src/actor/io.hpp:1
+runtime-lib/src/actor/join.cpp:1
 runtime-lib/src/actor/lock.cpp:1
 runtime-lib/src/actor/public_upwards.cpp:1
 runtime-lib/src/actor/random.cpp:1
