@@ -1,5 +1,6 @@
 #include "ide/editing/former_names.hpp"
 
+#include "ide/editing/layout.hpp"
 #include "ide/navigation/outline.hpp"
 #include "ide/targets.hpp"
 #include "semantics/declare/declarations.hpp"
@@ -137,8 +138,7 @@ std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile c
     source::Position const start = file.position(entry.span.begin);
     std::string_view const indentation = file.line_text(start.line).substr(0, start.column - 1);
     bool const begins_line = indentation.find_first_not_of(" \t") == indentation.npos;
-    std::string_view const line_break =
-        file.text().find("\r\n") == std::string::npos ? "\n" : "\r\n";
+    std::string_view const line_break = line_break_of(file);
     std::vector<Edit> edits{
         {{entry.span.file, entry.span.begin, entry.span.begin},
          fmt::format("@{}(\"{}.{}\"){}{}", has_columns ? "name" : "was", file.module_path(),
