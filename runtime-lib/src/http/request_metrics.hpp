@@ -52,7 +52,8 @@ private:
     };
     static constexpr std::string_view other_method = "other";
 
-    // Of the three metrics of a request, this one is enabled last.
+    // `Metrics::enable` turns the metrics on in the order of their declarations. `http_in_flight`
+    // follows the other two that this class uses, so all three are enabled once it is.
     bool is_enabled() const noexcept { return runtime_.metrics.http_in_flight.is_enabled(); }
 
     // Most responses on a connection have the same method and status as the previous one.
