@@ -64,11 +64,12 @@ tests({
     await sees("header button", "Lock");
   },
   async "a report that cannot be drawn does not end the refreshing"() {
+    const earlierEvents = events.length;
     await window.value("sort = Array.prototype.toSorted; Array.prototype.toSorted = () => { throw new Error('planted'); }");
     await sees(".banner", "This report cannot be shown: planted");
     await window.value("dispatchEvent(new Event('refresh')); Array.prototype.toSorted = sort");
     await sees("#grain-types", "Cart");
-    events.length = 0;
+    events.length = earlierEvents; // The last step must not find the planted errors.
   },
   async "the operator finds the hot grain, whose key is shown as text and whose secret is hidden"() {
     await window.until(`${find("#busiest-grains tbody a")}?.innerText === ${JSON.stringify(`Cart("${customer}")`)}`);
