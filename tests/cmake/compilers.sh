@@ -12,7 +12,7 @@ configure() { # ID VERSION ARGUMENT...
     if configure_project "$TEST_FOLDER/compilers" "$build" "-DPRETEND_ID=$id" \
         "-DPRETEND_VERSION=$version" "$@" >"$WORK/compilers.log" 2>&1; then
         echo accepted
-    elif tr -s ' \n' ' ' <"$WORK/compilers.log" | grep -q \
+    elif tr -s ' \n' ' ' <"$WORK/compilers.log" | grep >/dev/null \
         "needs g++ 12 or clang 16, or newer .* by $id $version .* -DCMAKE_CXX_COMPILER=g++"; then
         echo refused
     else

@@ -5,7 +5,7 @@ set -eu
 
 version="$("$CXX_COMPILER" -dumpversion)"
 gcov="gcov-${version%%.*}"
-if ! "$CXX_COMPILER" --version | grep -q "Free Software Foundation" ||
+if [[ "$("$CXX_COMPILER" --version)" != *"Free Software Foundation"* ]] ||
     ! command -v "$gcov" >/dev/null; then
     echo "skipped: this needs g++ and $gcov"
     exit 77

@@ -96,7 +96,7 @@ TEXT
 expect_lines() {
     local at=1 found
     for text in "$@"; do
-        found=$(tail -n "+$at" output | grep -nF -m 1 -- "$text" | cut -d: -f1)
+        found=$(grep -nF -m 1 -- "$text" <(tail -n "+$at" output) | cut -d: -f1)
         if [ -z "$found" ]; then
             fail "$called: nothing from line $at on says: $text"
             cat output error

@@ -34,7 +34,7 @@ expect_code 1 'error[P0016]'
 run check open.jan
 expect_code 1 'open.jan:'
 
-{ printf 'func main() do\n'; yes try | head -n 80000; } >tries.jan
+{ printf 'func main() do\n'; head -n 80000 <(yes try); } >tries.jan
 run check tries.jan
 expect_code 1 'tries.jan:'
 

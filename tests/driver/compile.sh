@@ -19,7 +19,7 @@ grep -qF '#include <chat/room.jan.hpp>' out/app.jan.hpp out/app.jan.cpp ||
 printf 'out/a\\ b\\#$$.stamp: \\\n  %s/src/app.jan \\\n  %s/src/chat/room.jan\n' \
     "$work" "$work" >wanted.d
 diff wanted.d out/app.d || fail "the depfile differs"
-ls -A out | grep -q tmp && fail "a temporary file stays behind"
+grep -q tmp <(ls -A out) && fail "a temporary file stays behind"
 
 # A module that is translated on its own must be told that a method of its trait may change `self`.
 cat >src/service.jan <<'JAN'

@@ -9,7 +9,7 @@ export JANUS_STORE=vault.db
 # may occur by chance inside a timestamp.
 expect_masked() {
     for text in "$@"; do
-        cat output error | grep -qF -- "$text" || fail "$called does not say: $text"
+        grep -qF -- "$text" output error || fail "$called does not say: $text"
     done
     ! grep -iE 'hunter|68756e746572|(^|[^0-9])7391($|[^0-9])' output error ||
         fail "$called shows a secret"

@@ -6,7 +6,7 @@ set -uo pipefail
 
 expect_lines() {
     for text in "$@"; do
-        tr -s ' ' <output | grep -qF -- "$text" || fail "$called does not print: $text"
+        grep -qF -- "$text" <(tr -s ' ' <output) || fail "$called does not print: $text"
     done
 }
 

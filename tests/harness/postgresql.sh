@@ -37,7 +37,7 @@ kill)
     processes="$first $(pgrep -P "$first" | xargs)"
     # shellcheck disable=SC2086
     kill -KILL $processes
-    while ps -o stat= -p "$processes" | grep -qv Z; do :; done
+    while grep -qv Z <(ps -o stat= -p "$processes"); do :; done
     ipcrm -m "$(awk 'NR == 7 { print $2 }' "$folder/data/postmaster.pid")"
     rm -f "$folder/data/postmaster.pid" "$folder"/.s.PGSQL.*
     ;;

@@ -410,6 +410,18 @@ check_alignment() {
         }'
 }
 
+# A reader that exits early ends the writer with SIGPIPE if that is still running. Under `pipefail`
+# the pipeline then fails, which happens mostly on a busy machine.
+check_pipelines() {
+    local readers='grep( +-[A-Za-z]+)* +(-[A-Za-z]*[qm]|--quiet)|head( |$|[)])|sed +[0-9]*q'
+    own_files . -- .sh dev | grep -v '^tests/tidy/' | xargs -r awk -v readers="$readers" '
+        /^ *#/ { next }
+        (continued $0) ~ "[^|][|]&? *(" readers ")" {
+            print FILENAME ":" FNR ": a pipe into a command that exits early; use <(...) instead"
+        }
+        { continued = /[^|][|]$/ ? " |" : "" }'
+}
+
 check_leftovers() {
     own_files . -- .cpp .hpp .sh .cmake .in .txt dev | grep -v '^tests/tidy/' |
         xargs -r awk '/(^|[^A-Za-z])(TODO|FIXME|XXX)([^A-Za-z]|$)/ &&
@@ -423,7 +435,7 @@ check_leftovers() {
 }
 
 checks=(lengths function_lengths class_sizes names layers architecture libraries seams platform
-    alignment leftovers)
+    alignment pipelines leftovers)
 (($# == 0)) || checks=("$@")
 
 complaints=""

@@ -71,6 +71,7 @@ put runtime-lib/src/seams/assembly.cpp 'asm volatile("pause");'
 put transpiler/source/linux_path.cpp 'auto x = "/proc/self/exe";'
 put runtime-lib/src/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
 put tests/unit/sleep_test.cpp 'std::this_thread::sleep_for(x);'
+put tests/unit/pipes.sh 'a | grep -F -q b\na || grep -q b c\na |\n  head -1\na | grep b'
 put transpiler/source/todo.cpp '// TODO later'
 put transpiler/source/todo_with_issue.cpp '// TODO(#12) later'
 put templates/cpp/used.cpp.in ''
@@ -99,6 +100,8 @@ runtime-lib/src/seams/linux_call.cpp:1
 runtime-lib/src/seams/linux_header.cpp:1
 runtime-lib/src/seams/linux_name.cpp:1
 templates/cpp/unused.cpp.in:1
+tests/unit/pipes.sh:1
+tests/unit/pipes.sh:4
 tests/unit/sleep_test.cpp:1
 transpiler/emit/sideways.cpp:1
 transpiler/odd/layer.cpp:1

@@ -7,8 +7,8 @@ cd "$1" || exit 2
 
 failed=0
 for code in $(sed -nE 's/^JANUS_CODE\(([A-Z][0-9]+),.*/\1/p' transpiler/diagnostics/codes.def); do
-    if ! grep -rlE "Code::$code\b|\[$code\]" transpiler --include=*.cpp --include=*.hpp |
-        grep -qv explanations; then
+    if ! grep -rqE "Code::$code\b|\[$code\]" transpiler --include=*.cpp --include=*.hpp \
+        --exclude='*explanations*'; then
         echo "nothing reports $code; take it out of codes.def"
         failed=1
     elif [ "$code" != C0002 ] && ! grep -qE "\[$code\]" tests/ui/*.stderr tests/driver/*.sh; then
