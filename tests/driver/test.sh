@@ -81,6 +81,11 @@ expect_output 'counted with ["one", "two"]
 ok    actors answer
 1 passed, 0 failed, 1 filtered out'
 
+for mode in '' --sim; do
+    run test sums.jan --filter actros $mode
+    expect_code 1 "no test has 'actros' in its name"
+done
+
 # Outside of test mode, `test` blocks are ignored.
 run run sums.jan
 expect_code 0

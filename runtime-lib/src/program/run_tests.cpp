@@ -149,6 +149,12 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
     std::erase_if(tests, [&filter](TestCase const& test) {
         return test.title.find(filter) == std::string_view::npos;
     });
+    if (tests.empty() && !filter.empty()) {
+        eprintln(
+            fmt::format("{}: no test has '{}' in its name; leave out --filter to run all tests",
+                        options.program, filter));
+        return 1;
+    }
     if (simulation.on) {
         simulation.filter = filter;
         simulation.setting_flags = settings.given_flags();
