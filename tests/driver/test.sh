@@ -156,4 +156,30 @@ expect_code 0
 run test --sim --faults sleepy simulable.jan
 expect_code 2 "'sleepy' is not a kind of fault; write all, mild, none, or some of yield,wake,late"
 
+# In a project, the tests of all modules run, including those of modules that nothing imports.
+mkdir -p project/{src/deep,tests,other,.hidden} && cd project || exit 2
+printf '[project]\nentry = "src/main.jan"\n' | tee other/janus.toml >janus.toml
+printf 'import sums\nfunc main() do end\ntest "entry" do end\n' >src/main.jan
+printf 'func two() -> i64 do 3 end\ntest "imported" do assert(two() == 2) end\n' >src/sums.jan
+echo 'test "foreign" do nonsense end' | tee other/skipped.jan >.hidden/skipped.jan
+echo 'println("a script, and not a test ", "")' >src/script.jan
+run test
+expect_code 1
+grep -q '^FAIL  imported (src/sums.jan:2)' output || fail "$called: $(cat output)"
+run test --sim --seeds 1
+grep -qx 'to reproduce: janusc test --sim --seed 1 --filter imported' output ||
+    fail "$called: $(cat output)"
+printf 'import sums\ntest "apart" do assert(two() == 3) end\n' |
+    tee tests/main.jan >src/deep/unused.jan
+run test --filter apart
+expect_code 0
+expect_output 'ok    apart
+ok    apart
+2 passed, 0 failed, 2 filtered out'
+echo 'test "unfinished" do assert(' >tests/broken.jan
+run check
+expect_code 1 tests/broken.jan
+run check src/main.jan
+expect_code 0
+
 finish

@@ -50,11 +50,14 @@ await 'down two'
 wait $watcher || fail "janusc ends with exit code $?"
 
 save sums.jan 'test "sum" do assert(1 + 1 == 3) end'
-watch test sums.jan
+printf '[project]\nentry = "sums.jan"\n' >janus.toml
+watch test
 await '0 passed, 1 failed'
 await 'ended (exit code 1)'
 save sums.jan 'test "sum" do assert(1 + 1 == 2) end'
 await '1 passed, 0 failed'
+save added.jan 'test "added" do end'
+await '2 passed, 0 failed'
 kill $watcher
 wait
 

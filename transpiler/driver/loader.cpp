@@ -30,7 +30,7 @@ public:
     Loader(source::FileSystem const& files, LoadOptions const& options, Loaded& loaded,
            diagnostics::Diagnostics& diagnostics, ParseFile const& parse)
         : files_(files), options_(options), loaded_(loaded), diagnostics_(diagnostics),
-          parse_(parse)
+          parse_(parse), include_folders_(options.include_folders)
     {}
 
     void run()
@@ -45,8 +45,9 @@ public:
             return;
         }
         mark_named();
-        for (std::size_t index = 0; index < loaded_.modules.size(); ++index) {
-            follow_imports(index);
+        follow_imports_from(0);
+        if (options_.project_tests) {
+            add_tests(*options_.project_tests);
         }
         for (semantics::ModuleInput& module : loaded_.modules) {
             module.to_emit = module.to_emit || options_.emit_imports;
@@ -83,6 +84,28 @@ private:
         }
         add(file, root, std::move(*text));
         loaded_.modules.back().to_emit = to_emit;
+    }
+
+    /// Runs after the program is loaded, so that tests cannot change the names of its modules.
+    void add_tests(ProjectTests const& tests)
+    {
+        std::size_t const first = loaded_.modules.size();
+        include_folders_.insert(include_folders_.begin(), roots_.front());
+        for (std::string const& file : tests.files) {
+            if (find(file)) {
+                continue;
+            }
+            auto const root =
+                std::ranges::find_if(include_folders_, [&](std::string const& folder) {
+                    return is_below(absolute(folder), absolute(file));
+                });
+            if (std::optional<std::string> text = files_.read(file)) {
+                add(file, root == include_folders_.end() ? tests.folder : *root, std::move(*text));
+            } else {
+                loaded_.unreadable.push_back(why_unreadable(file));
+            }
+        }
+        follow_imports_from(first);
     }
 
     [[nodiscard]] std::string why_unreadable(std::string const& file) const
@@ -123,6 +146,13 @@ private:
         loaded_.modules.push_back(std::move(module));
         loaded_.read_files.push_back(file);
         roots_.push_back(root);
+    }
+
+    void follow_imports_from(std::size_t first)
+    {
+        for (std::size_t index = first; index < loaded_.modules.size(); ++index) {
+            follow_imports(index);
+        }
     }
 
     void follow_imports(std::size_t index)
@@ -240,7 +270,7 @@ private:
             places.push_back({folder, its_root});
         };
         add(root, root);
-        for (std::string const& folder : options_.include_folders) {
+        for (std::string const& folder : include_folders_) {
             add(folder, is_below(absolute(root), absolute(folder)) ? root : folder);
         }
         return places;
@@ -268,6 +298,7 @@ private:
     Loaded& loaded_;
     diagnostics::Diagnostics& diagnostics_;
     ParseFile const& parse_;
+    std::vector<std::string> include_folders_;
     std::map<std::string, int> by_file_; // by absolute path
     std::vector<std::string> roots_;     // the module root of each module
 };

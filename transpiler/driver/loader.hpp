@@ -9,10 +9,17 @@
 
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace janus::driver {
+
+/// The files with tests in a project. Those that the program does not import are loaded too.
+struct ProjectTests {
+    std::string folder; // the folder of janus.toml
+    std::vector<std::string> files;
+};
 
 struct LoadOptions {
     std::vector<std::string> files;           // the files to translate, as the user wrote them
@@ -22,6 +29,7 @@ struct LoadOptions {
     std::string working_folder;               // used to detect that two paths name the same file
     bool no_main = false;
     bool emit_imports = false; // also translate the imported modules
+    std::optional<ProjectTests> project_tests;
 };
 
 /// The parsed files. It must not be moved, because `modules` points into `sources` and `syntax`.

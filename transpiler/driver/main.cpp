@@ -2,6 +2,7 @@
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
 #include "driver/project.hpp"
+#include "driver/project_tests.hpp"
 #include "lsp/server.hpp"
 
 #include <algorithm>
@@ -31,6 +32,11 @@ static void apply(Project const& project, std::filesystem::path const& folder, C
         return;
     }
     load.files = {(folder / project.entry).string()};
+    if (line.options.analyze.tests) {
+        std::string const top = folder.empty() ? "." : folder.string();
+        load.project_tests = ProjectTests{top, find_test_files(top)};
+        line.options.analyze.tests_of_imports = true;
+    }
     if (line.executable.empty()) {
         line.executable = project.name;
     }

@@ -26,18 +26,19 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
     hash.add(toolchain.identity).add(options.load.working_folder).add(options.load.module_root);
     char const* const header_path = std::getenv("CPLUS_INCLUDE_PATH");
     hash.add(options.analyze.profile).add(header_path ? header_path : "");
-    for (auto const* list :
-         {&options.load.files, &options.load.siblings, &options.load.include_folders}) {
+    ProjectTests const tests = options.load.project_tests.value_or(ProjectTests{});
+    for (auto const* list : {&options.load.files, &options.load.siblings,
+                             &options.load.include_folders, &tests.files}) {
         hash.add(static_cast<std::uint64_t>(list->size()));
         for (std::string const& word : *list) {
             hash.add(word);
         }
     }
     semantics::AnalyzeOptions const& analyze = options.analyze;
-    for (bool flag :
-         {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
-          analyze.implicit_interpolation, analyze.tests, options.test_main, options.load.no_main,
-          line.json, line.simulates, options.policy.warnings_are_errors}) {
+    for (bool flag : {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
+                      analyze.implicit_interpolation, analyze.tests, analyze.tests_of_imports,
+                      options.test_main, options.load.no_main, line.json, line.simulates,
+                      options.policy.warnings_are_errors}) {
         hash.add(std::uint64_t{flag});
     }
     for (auto const* codes :
@@ -69,7 +70,9 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
     }
     return any([](semantics::Module const* module) { return !module->tests.empty(); })
                ? ""
-               : fmt::format("nothing to test: there is no `test \"name\" do … end` in '{}'", file);
+               : fmt::format("nothing to test: there is no `test \"name\" do … end` in {}",
+                             line.options.load.project_tests ? "this project"
+                                                             : fmt::format("'{}'", file));
 }
 
 /// Returns the search path for headers of `use cpp`: the sources' folders, then the -I folders.

@@ -1,12 +1,14 @@
 #include "driver/commands.hpp"
 #include "driver/gdb.hpp"
 #include "driver/prepare_program.hpp"
+#include "driver/project_tests.hpp"
 #include "driver/watch.hpp"
 #include "platform/platform.hpp"
 
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
+#include <utility>
 
 namespace janus::driver {
 
@@ -52,7 +54,8 @@ int start(CommandLine const& line, Executable const& program)
         for (std::string const& file : line.options.load.files) {
             files += (files.empty() ? "" : " ") + file;
         }
-        arguments.insert(arguments.end(), {"--repeat-as", files});
+        arguments.insert(arguments.end(),
+                         {"--repeat-as", line.options.load.project_tests ? "" : files});
     }
     arguments.insert(arguments.end(), line.program_arguments.begin(), line.program_arguments.end());
     if (line.mode == BuildMode::debug) {
@@ -63,13 +66,25 @@ int start(CommandLine const& line, Executable const& program)
     return fail(exec_program(program.path(), arguments));
 }
 
+int watch_program(CommandLine line)
+{
+    auto const rescan = [&tests = line.options.load.project_tests] {
+        if (!tests) {
+            return false;
+        }
+        auto const before = std::exchange(tests->files, find_test_files(tests->folder));
+        return tests->files != before;
+    };
+    return watch([&] { return prepare_program(line); },
+                 [&](Executable const& program) { return start(line, program); }, rescan);
+}
+
 } // namespace
 
 int run_command(CommandLine const& line)
 {
     if (line.watches) {
-        return watch([&] { return prepare_program(line); },
-                     [&](Executable const& program) { return start(line, program); });
+        return watch_program(line);
     }
     PreparedProgram const program = prepare_program(line);
     if (program.executable && line.only_builds) {

@@ -104,7 +104,7 @@ private:
 } // namespace
 
 int watch(std::function<PreparedProgram()> const& prepare,
-          std::function<int(Executable const&)> const& start)
+          std::function<int(Executable const&)> const& start, std::function<bool()> const& rescan)
 {
     end_on_signals();
     WatchedProgram running;
@@ -123,13 +123,14 @@ int watch(std::function<PreparedProgram()> const& prepare,
                              ? "the old program is still running; waiting for a change"
                              : "waiting for a change");
         }
-        while (!stop_requested && program.inputs.are_unchanged()) {
+        while (!stop_requested && program.inputs.are_unchanged() && !rescan()) {
             if (auto const how = running.end()) {
                 print_status(fmt::format("ended ({}); waiting for a change", *how));
             }
             pause_for(poll_milliseconds);
         }
         pause_for(20); // some editors empty a file before they write it
+        rescan();
     }
     return 0;
 }

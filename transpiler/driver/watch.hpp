@@ -9,9 +9,10 @@
 namespace janus::driver {
 
 /// Calls `prepare` after each change, and then `start` in a child process. `start` must exec the
-/// program or return an exit code. Returns after SIGINT, SIGTERM or SIGHUP, once the program has
-/// exited too.
+/// program or return an exit code. `rescan` updates the list of files that `prepare` starts from,
+/// and returns whether that list has changed. Returns after SIGINT, SIGTERM or SIGHUP, once the
+/// program has exited too.
 int watch(std::function<PreparedProgram()> const& prepare,
-          std::function<int(Executable const&)> const& start);
+          std::function<int(Executable const&)> const& start, std::function<bool()> const& rescan);
 
 } // namespace janus::driver

@@ -61,7 +61,7 @@ std::string quoted_for_shell(std::string_view word)
 std::string command_for(SimRun const& run, std::string const& filter)
 {
     SimSettings const& settings = *run.settings;
-    bool const by_janusc = !settings.repeat_as.empty();
+    bool const by_janusc = settings.repeat_as.has_value();
     std::string line = by_janusc ? "janusc test" : run.options->program;
     line += fmt::format(" --sim --seed {}", run.seed);
     line += settings.nodes == 1 ? "" : fmt::format(" --nodes {}", settings.nodes);
@@ -72,7 +72,7 @@ std::string command_for(SimRun const& run, std::string const& filter)
         line += " --inject " + run.plan->to_text();
     }
     line += filter.empty() ? "" : " --filter " + quoted_for_shell(filter);
-    line += by_janusc ? " " + settings.repeat_as : "";
+    line += by_janusc && !settings.repeat_as->empty() ? " " + *settings.repeat_as : "";
     bool const has_arguments = !run.options->arguments.is_empty();
     line += by_janusc && (has_arguments || !settings.setting_flags.empty()) ? " --" : "";
     for (std::string const& flag : settings.setting_flags) {
@@ -247,7 +247,8 @@ void describe_simulation(CLI::App& app, SimSettings& settings)
                        : "";
         })
         ->group(group);
-    app.add_option("--repeat-as", settings.repeat_as, "")->group("");
+    auto const repeat_as = [&settings](std::string const& files) { settings.repeat_as = files; };
+    app.add_option_function<std::string>("--repeat-as", repeat_as)->group("");
 }
 
 int simulate(SimSettings const& settings, Options const& options, std::vector<SimJob> const& jobs)

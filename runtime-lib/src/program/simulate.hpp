@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,8 +29,10 @@ struct SimSettings {
     std::string faults = "none";
     std::string inject; // a FaultPlan, which replaces `faults` unless it is empty
     Duration time = default_sim_time;
-    std::string filter;    // has selected the tests, and is repeated in the command of a report
-    std::string repeat_as; // the files given to janusc, for the command that reproduces a failure
+    std::string filter; // has selected the tests, and is repeated in the command of a report
+    // The files given to janusc, for the command that reproduces a failure. The string is empty
+    // for a project, and absent if janusc did not start the program.
+    std::optional<std::string> repeat_as;
     std::vector<std::string> setting_flags; // the program's settings, for that command too
 };
 
