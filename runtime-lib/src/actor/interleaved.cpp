@@ -61,7 +61,6 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
         outer.untouched = cold_state.grain->begin_interleaved();
     }
     cold_state.interrupted.push_back(outer);
-    count_in(cell, *envelope);
     count_taken(cell, level_of(*envelope));
     envelope->next = cell.queue;
     cell.queue = envelope;

@@ -4,25 +4,12 @@
 #include <new>
 #include <utility>
 
+#include "memory/block_checks.hpp"
 #include "memory/memory_region.hpp"
 #include "platform/prefetch.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
-
-#if JANUS_SANITIZED
-
-void* allocate_small(std::size_t index)
-{
-    return ::operator new((index + 1) * block_class_size);
-}
-
-void free_small(void* block, std::size_t) noexcept
-{
-    ::operator delete(block);
-}
-
-#else
 
 namespace {
 
@@ -80,9 +67,12 @@ private:
     {
         Magazine* const magazine = new_empty();
         std::size_t const size = (index + 1) * block_class_size;
-        auto* slab = static_cast<char*>(memory_.cut(size * magazine_size));
+        auto* slab =
+            checks_addresses ? nullptr : static_cast<char*>(memory_.cut(size * magazine_size));
         for (std::size_t i = 0; i < magazine_size; ++i) {
-            magazine->bottom()[magazine_size - 1 - i] = slab + i * size;
+            // AddressSanitizer finds overruns and leaks only of separate allocations.
+            magazine->bottom()[magazine_size - 1 - i] =
+                checks_addresses ? ::operator new(size) : slab + i* size;
         }
         magazine->count = magazine_size;
         return magazine;
@@ -146,6 +136,14 @@ struct ReturnAtExit {
 
 thread_local ReturnAtExit return_at_exit;
 
+// Returns the block in a slot that has just been popped from a magazine.
+[[gnu::always_inline]] inline void* hand_out(void*& slot, std::size_t index) noexcept
+{
+    mark_allocated(slot, (index + 1) * block_class_size);
+    // A pointer that stayed in the magazine would hide a leak of the block.
+    return checks_addresses ? std::exchange(slot, nullptr) : slot;
+}
+
 // Both slow paths make the active magazine the spare, and use the old spare or exchange it at the
 // depot. They also finish the operation, so that the fast path can tail-call them and needs no
 // stack frame.
@@ -162,7 +160,7 @@ thread_local ReturnAtExit return_at_exit;
         next = depot().take_filled(index);
     }
     stock.load(next);
-    return *--stock.top;
+    return hand_out(*--stock.top, index);
 }
 
 [[gnu::noinline]] void spill_and_put(std::size_t index, void* block)
@@ -191,11 +189,19 @@ void* allocate_small(std::size_t index)
     }
     void** const taken = --stock.top;
     prefetch_for_write(taken[-static_cast<std::ptrdiff_t>(ahead)]);
-    return *taken;
+    return hand_out(*taken, index);
 }
 
 void free_small(void* block, std::size_t index) noexcept
 {
+    mark_freed(block, (index + 1) * block_class_size);
+#if JANUS_CHECKS_ADDRESSES
+    static constinit std::array<Quarantine, block_class_count> quarantines{};
+    block = quarantines[index].exchange(block);
+    if (block == nullptr) {
+        return;
+    }
+#endif
     Stock& stock = thread_stocks[index];
     if (stock.top == stock.limit) [[unlikely]] {
         spill_and_put(index, block);
@@ -203,8 +209,6 @@ void free_small(void* block, std::size_t index) noexcept
     }
     *stock.top++ = block;
 }
-
-#endif
 
 void* allocate_large(std::size_t size)
 {

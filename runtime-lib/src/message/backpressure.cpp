@@ -56,12 +56,20 @@ bool has_capacity(Address address, Level more) noexcept
     if (&cell == cell.runtime->congested_store.load() && !address.is_grain()) [[unlikely]] {
         return false;
     }
-    std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
-    return cell.generation.load(std::memory_order_relaxed) != address.generation ||
-           (word & closed) != 0 ||
-           !cell.kind.load(std::memory_order_relaxed)
-                ->limits.are_exceeded_by(inbox_level(word) + more +
-                                         cell.backlog.load(std::memory_order_relaxed));
+    for (;;) {
+        std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
+        if (cell.generation.load(std::memory_order_relaxed) != address.generation ||
+            (word & closed) != 0 ||
+            !cell.kind.load(std::memory_order_relaxed)
+                 ->limits.are_exceeded_by(inbox_level(word) + more +
+                                          cell.backlog.load(std::memory_order_relaxed))) {
+            return true;
+        }
+        // The level may have come from an envelope whose memory has been reused.
+        if (cell.inbox.load(std::memory_order_acquire) == word) {
+            return false;
+        }
+    }
 }
 
 bool pauses_for(Cell const* sender, Address target) noexcept
@@ -135,11 +143,7 @@ void pause_before_next_message(Address target) noexcept
 
 void release_senders(Cell& target) noexcept
 {
-    // Sanitizer builds count a message before refusing it, so even an empty mailbox may look full
-    // for a moment.
-    bool const is_empty = JANUS_SANITIZED && target.queue == nullptr &&
-                          newest(target.inbox.load(std::memory_order_seq_cst)) == nullptr;
-    if (is_empty || target.phase.load(std::memory_order_relaxed) == Phase::dead ||
+    if (target.phase.load(std::memory_order_relaxed) == Phase::dead ||
         has_capacity(address_of(target))) {
         target.runtime->release_waiting_senders(target);
     }

@@ -81,7 +81,6 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     for (;;) {
         if ((word & closed) != 0) {
-            count_refused(cell, *envelope);
             return Delivery::dead;
         }
         Level const level = level_with(word, *envelope);
@@ -99,7 +98,6 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 if (kind.limits.policy == MailboxPolicy::drop_oldest) {
                     return keep_newest(cell, envelope);
                 }
-                count_refused(cell, *envelope);
                 return outcome;
             }
         }
@@ -127,7 +125,6 @@ Delivery deliver_there(Address to, Envelope* envelope, Limit limit) noexcept
         return Delivery::delivered;
     }
     envelope->generation = to.generation;
-    count_in(*to.cell, *envelope);
     return push(*to.cell, envelope, limit);
 }
 
@@ -213,7 +210,6 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
     }
     envelope->generation = to.generation;
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
-    count_in(cell, *envelope);
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     Level const level = level_with(word, *envelope);
     Level const total = level + cell.backlog.load(std::memory_order_relaxed);
@@ -226,7 +222,6 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
     }
     // Try only once, because keeping the state for a retry would slow down every message.
     if (!can_accept || !put_in(cell, envelope, word, level)) [[unlikely]] {
-        count_refused(cell, *envelope);
         return FastPath::not_taken;
     }
     if ((word & receiving) != 0) {

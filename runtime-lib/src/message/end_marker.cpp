@@ -41,7 +41,7 @@ struct EndMarker final : ReplySlot {
 // Sends the signal to the watcher once the messages now in `mailbox` have left it.
 void post_behind(Address mailbox, Address watcher, std::unique_ptr<Signal> signal) noexcept
 {
-    auto* const envelope = ::new (allocate_block(sizeof(Envelope))) Envelope(no_payload);
+    auto* const envelope = ::new (allocate_stable_block(sizeof(Envelope))) Envelope(no_payload);
     ReplySlot* const marker = new EndMarker(watcher, std::move(signal));
     envelope->slot = reinterpret_cast<std::uintptr_t>(marker);
     post_unlimited(mailbox, envelope);

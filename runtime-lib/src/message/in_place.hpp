@@ -45,7 +45,7 @@ inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope)
         envelope->next = nullptr;
         free_envelope(before);
     }
-    count_in_place(cell, *envelope);
+    count_in_place(*envelope);
     cell.request = slot; // the cell takes over the envelope's reference to the reply slot
     envelope->slot = is_open;
     cell.in_place = envelope;

@@ -35,44 +35,20 @@ inline constexpr Level long_inbox = 512 * one_message;
 // A ring of the most recent envelopes, indexed by their position modulo its size.
 using RecentEnvelopes = std::array<Envelope*, 16>;
 
-#if JANUS_SANITIZED
-
-// Reading the newest envelope can race with freeing it, which a sanitizer would report. Sanitizer
-// builds therefore count all messages in the cell.
-inline void count_in(Cell& cell, Envelope const& envelope) noexcept
+// Reads a field of the newest envelope of an inbox, which the receiver may have freed meanwhile.
+// The memory is still mapped, because envelopes are stable blocks, but the value is meaningless if
+// the inbox has changed. This is the only access that is hidden from the sanitizers.
+template <class T>
+__attribute__((no_sanitize("address", "thread"))) inline T read_speculatively(T& field) noexcept
 {
-    cell.backlog.fetch_add(level_of(envelope), std::memory_order_relaxed);
-}
-inline void count_out(Cell& cell, Envelope const& envelope) noexcept
-{
-    cell.backlog.fetch_sub(level_of(envelope), std::memory_order_relaxed);
-}
-inline void count_refused(Cell& cell, Envelope const& envelope) noexcept
-{
-    count_out(cell, envelope);
-}
-inline void count_taken(Cell&, Level) noexcept {}
-inline void count_in_place(Cell& cell, Envelope& envelope) noexcept
-{
-    count_out(cell, envelope);
-}
-inline void count_consumed(Cell& cell, Envelope const& envelope) noexcept
-{
-    count_out(cell, envelope);
-}
-inline Level inbox_level(std::uintptr_t) noexcept
-{
-    return 0;
-}
-inline Level level_with(std::uintptr_t, Envelope const&) noexcept
-{
-    return 0;
+    if constexpr (JANUS_SANITIZED) {
+        // ThreadSanitizer would check an atomic load despite the attribute.
+        return static_cast<T volatile&>(field);
+    } else {
+        return std::atomic_ref(field).load(std::memory_order_relaxed);
+    }
 }
 
-#else
-
-inline void count_in(Cell&, Envelope const&) noexcept {}
-inline void count_refused(Cell&, Envelope const&) noexcept {}
 inline void count_taken(Cell& cell, Level level) noexcept
 {
     cell.backlog.store(cell.backlog.load(std::memory_order_relaxed) + level,
@@ -93,14 +69,14 @@ inline void count_consumed(Cell& cell, Envelope const& envelope) noexcept
     }
 }
 // The message no longer counts, although the next sender still finds it in the inbox.
-inline void count_in_place(Cell&, Envelope& envelope) noexcept
+inline void count_in_place(Envelope& envelope) noexcept
 {
     set_level(envelope, 0);
 }
 inline Level inbox_level(std::uintptr_t word) noexcept
 {
     Envelope* const top = newest(word);
-    return top == nullptr ? 0 : std::atomic_ref(top->level).load(std::memory_order_relaxed);
+    return top == nullptr ? 0 : read_speculatively(top->level);
 }
 // Returns the level of the inbox with the envelope added, and sets the envelope's jump pointer. The
 // owner may be removing the previous envelope concurrently.
@@ -111,11 +87,9 @@ inline Level level_with(std::uintptr_t word, Envelope& envelope) noexcept
         envelope.ahead = nullptr;
         return level_of(envelope);
     }
-    envelope.ahead = std::atomic_ref(top->next).load(std::memory_order_relaxed);
-    return std::atomic_ref(top->level).load(std::memory_order_relaxed) + level_of(envelope);
+    envelope.ahead = read_speculatively(top->next);
+    return read_speculatively(top->level) + level_of(envelope);
 }
-
-#endif
 
 // Pushes the envelope if the inbox still equals `word`. Otherwise updates `word` and returns false.
 inline bool put_in(Cell& cell, Envelope* envelope, std::uintptr_t& word, Level level) noexcept

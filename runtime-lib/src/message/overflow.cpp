@@ -66,8 +66,9 @@ Markers& markers()
 // Pushes a new marker and returns it, or returns null if the mailbox is closed.
 Envelope* put_marker_in(Cell& cell, std::uintptr_t word) noexcept
 {
-    auto* const marker = ::new (allocate_block(overflow_marker.offset + overflow_marker.size))
-        Envelope(overflow_marker);
+    auto* const marker =
+        ::new (allocate_stable_block(overflow_marker.offset + overflow_marker.size))
+            Envelope(overflow_marker);
     Overflow& overflow = *::new (marker->payload()) Overflow;
     marker->generation = cell.generation.load(std::memory_order_relaxed) - 1;
     marker->ahead = nullptr;
@@ -106,7 +107,6 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
         bool const is_on_top = known != all.newest.end() && known->second == newest(word);
         Envelope* const marker = is_on_top ? known->second : put_marker_in(cell, word);
         if (marker == nullptr || (word & closed) != 0) {
-            count_refused(cell, *envelope);
             return Delivery::dead;
         }
         all.newest[&cell] = marker;
@@ -122,7 +122,6 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
     }
     while (dropped.oldest != nullptr) {
         Envelope* const oldest = dropped.take_oldest();
-        count_refused(cell, *oldest);
         drop_undelivered(address_of(cell), oldest, Delivery::full);
     }
     return Delivery::delivered;

@@ -30,14 +30,6 @@ constinit PayloadOperations const stop_marker = marker_operations("stop");
 
 namespace {
 
-// Accounts for an envelope that leaves the inbox without entering the private queue.
-void count_left(Cell& cell, Envelope const& envelope) noexcept
-{
-    if constexpr (JANUS_SANITIZED) {
-        count_out(cell, envelope);
-    }
-}
-
 // Prefetches an envelope, so that its cache miss overlaps with the handling of the current message.
 // The pointer may be null or dangling.
 inline void fetch_soon(Envelope const* envelope) noexcept
@@ -54,7 +46,6 @@ inline void fetch_soon(Envelope const* envelope) noexcept
         return open_overflow(cell, envelope);
     }
     Envelope* const older = envelope->next;
-    count_left(cell, *envelope);
     Address const former{&cell, envelope->generation};
     if (former.is_grain()) {
         post_unlimited(former, envelope); // the grain may have another cell now
@@ -78,7 +69,6 @@ inline void fetch_soon(Envelope const* envelope) noexcept
             continue;
         }
         Envelope* const dropped = std::exchange(envelope, envelope->next);
-        count_left(cell, *dropped);
         if (dropped->operations == &stop_marker) {
             free_envelope(dropped);
         } else {
@@ -87,7 +77,6 @@ inline void fetch_soon(Envelope const* envelope) noexcept
     }
     while (later != nullptr) {
         Envelope* const dropped = std::exchange(later, later->next);
-        count_left(cell, *dropped);
         drop_undelivered(address_of(cell), dropped, Delivery::dead);
     }
 }
@@ -118,7 +107,6 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
             continue;
         }
         if (envelope->operations == &stop_marker) [[unlikely]] {
-            count_left(cell, *envelope);
             free_envelope(envelope);
             cell.runtime->life().stop_was_requested(cell);
             close_after(cell, std::exchange(first, nullptr));

@@ -88,7 +88,7 @@ void request_stop(Address address, ExitReason reason) noexcept
 {
     // The marker separates earlier messages from later ones, and the signal starts the stop
     // timeout.
-    void* const block = allocate_block(sizeof(Envelope));
+    void* const block = allocate_stable_block(sizeof(Envelope));
     post_unlimited(address, ::new (block) Envelope(stop_marker));
     auto signal = std::make_unique<Signal>(Signal::Kind::stop);
     signal->reason = std::move(reason);

@@ -91,7 +91,6 @@ void MigrationTarget::prepend_transferred_messages()
     for (; !transferred_.empty(); transferred_.pop_back()) {
         Envelope* const envelope = transferred_.back().release();
         envelope->generation = address_of(cell).generation;
-        count_in(cell, *envelope);
         count_taken(cell, level_of(*envelope));
         envelope->next = std::exchange(cell.queue, envelope);
     }

@@ -79,7 +79,7 @@ void read_sender_span(ValueReader& reader, Envelope& envelope)
 Envelope* make_default(WireMessage const& type)
 {
     PayloadOperations const& payload = type.payload;
-    void* const block = allocate_block(std::size_t{payload.offset} + payload.size);
+    void* const block = allocate_stable_block(std::size_t{payload.offset} + payload.size);
     auto* const envelope = ::new (block) Envelope(payload);
     try {
         type.create(envelope->payload());

@@ -53,7 +53,6 @@ InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller)
     if (SimulationObserver* const sim_observer = cell.runtime->sim_observer()) {
         sim_observer->overtakes(*envelope);
     }
-    count_in(cell, *envelope);
     count_taken(cell, level_of(*envelope));
     envelope->next = cell.queue;
     cell.queue = envelope;

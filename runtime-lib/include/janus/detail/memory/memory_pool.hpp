@@ -2,8 +2,7 @@
 // The allocator for coroutine frames, envelopes and actor bodies. Blocks of up to 1 KiB come from
 // per-thread free lists in size classes of 32 bytes, and larger blocks from operator new. Any
 // thread may free a block. Pooled memory is never returned to the system, so that a reader that
-// loses a race still reads mapped memory. Sanitizer builds use operator new for every block, so
-// that the sanitizer can track its lifetime.
+// loses a race still reads mapped memory.
 
 #include <cstddef>
 #include <new>
@@ -39,11 +38,14 @@ void* allocate_small(std::size_t index);
 void free_small(void* block, std::size_t index) noexcept;
 void* allocate_large(std::size_t size);
 void free_large(void* block) noexcept;
+// `size` must exceed `largest_block`.
+void* allocate_large_stable(std::size_t size);
+void free_large_stable(void* block, std::size_t size) noexcept;
 
 // Throws std::bad_alloc. It is inline so that the size class is computed at compile time.
 inline void* allocate_block(std::size_t size)
 {
-    if (JANUS_SANITIZED || size > largest_block || size == 0) {
+    if (size > largest_block || size == 0) {
         return allocate_large(size);
     }
     return allocate_small((size - 1) / block_class_size);
@@ -51,10 +53,25 @@ inline void* allocate_block(std::size_t size)
 
 inline void free_block(void* block, std::size_t size) noexcept
 {
-    if (JANUS_SANITIZED || size > largest_block || size == 0) {
+    if (size > largest_block || size == 0) {
         free_large(block);
     } else {
         free_small(block, (size - 1) / block_class_size);
+    }
+}
+
+// Allocates a block of any size above 0 whose memory stays readable after it has been freed.
+inline void* allocate_stable_block(std::size_t size)
+{
+    return size > largest_block ? allocate_large_stable(size) : allocate_block(size);
+}
+
+inline void free_stable_block(void* block, std::size_t size) noexcept
+{
+    if (size > largest_block) {
+        free_large_stable(block, size);
+    } else {
+        free_block(block, size);
     }
 }
 

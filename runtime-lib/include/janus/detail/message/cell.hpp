@@ -85,7 +85,7 @@ enum Idleness : std::uint8_t {
 struct alignas(64) CellFront {
     std::atomic<std::uintptr_t> inbox{closed};
     // The level of the messages that were taken from `inbox` but not yet received. It may lag; see
-    // `Consumption`. In sanitizer builds it covers all messages.
+    // `Consumption`.
     std::atomic<Level> backlog{0};
     std::atomic<ActorKind const*> kind{nullptr};
     std::atomic<std::uint32_t> generation{1};

@@ -1,7 +1,8 @@
 #pragma once
 // An Envelope carries one message. The payload follows the header in the same pooled block. The
 // header points to the payload's operations, so one mailbox can hold messages of several protocols
-// and a sender needs to know only its own.
+// and a sender needs to know only its own. The block must come from `allocate_stable_block`,
+// because a sender may read the header after the receiver has freed it.
 
 #include <atomic>
 #include <cstddef>
@@ -148,7 +149,7 @@ template <class M, class P> Envelope* make_envelope(P&& content)
     static_assert(alignof(M) <= block_alignment,
                   "a message cannot be aligned to more than 16 bytes; send a pointer to it");
     constexpr std::size_t size = payload_offset<M> + sizeof(M);
-    void* block = allocate_block(size);
+    void* block = allocate_stable_block(size);
     auto* envelope = ::new (block) Envelope(payload_operations<M>);
     envelope->weight = weight_of_bytes(size + footprint(content));
     void* const payload = payload_of<M>(envelope);
@@ -165,7 +166,7 @@ inline void free_envelope(Envelope* envelope) noexcept
 {
     std::size_t const size = envelope->operations->offset + envelope->operations->size;
     envelope->~Envelope();
-    free_block(envelope, size);
+    free_stable_block(envelope, size);
 }
 
 // Frees the envelope of a handled message of a known type. An envelope that is still in the inbox
@@ -177,7 +178,7 @@ template <class M> void free_opened(Envelope* envelope) noexcept
         return;
     }
     envelope->~Envelope();
-    free_block(envelope, payload_offset<M> + sizeof(M));
+    free_stable_block(envelope, payload_offset<M> + sizeof(M));
 }
 
 } // namespace janus::detail
