@@ -148,15 +148,17 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end)\n"
      "end\n"},
     {Code::S3011,
-     "A view of a list that is itself an element of a collection may be passed to a function\n"
-     "or bound with `let`. It cannot be stored elsewhere, because a later copy of the\n"
-     "collection would see what is written through it. Store a list, `[T]`, or borrow the\n"
-     "element with `&mut`.",
+     "A collection or a grain does not notice a write through a view of a list inside it. A\n"
+     "view of such a list, or of a borrowed list, must therefore end with the function or\n"
+     "handler that makes it, and the collection cannot be copied while a stored value holds\n"
+     "the view. Store a list, `[T]`, or borrow the element with `&mut`.",
      "struct Cursor { row: []i64 }\n"
      "func main() do\n"
      "    var grid = [[1, 2]]\n"
      "    let cursor = Cursor { row: grid[0] }\n"
-     "    println(cursor.row)\n"
+     "    let copy = grid\n"
+     "    cursor.row[0] = 5\n"
+     "    println(copy)\n"
      "end\n"},
     {Code::S3012,
      "Collections call `eq`, `compare` and `hash` while they are searched or rearranged, so these\n"

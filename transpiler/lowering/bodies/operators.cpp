@@ -268,6 +268,9 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
         if (operand.type->kind == TypeKind::array) {
             return cpp::call(type, {value(operand, use_read)});
         }
+        if (operand.is_viewed_as_copy) {
+            return cpp::call(type, {cpp::method(value(operand, use_read), "copy", {})});
+        }
         return cpp::call(type, {parts_.places.place(operand)});
     case Conversion::to_list:
         if (operand.type->kind == TypeKind::array) {

@@ -102,7 +102,8 @@ cpp::Expr Places::slice(Expr& expression)
         parts[0] = named ? whole : cpp::name(temporary("whole", made.base->type, whole));
         bounds.push_back(cpp::method(parts[0], "len", {}));
     }
-    bounds.insert(bounds.begin(), parts[0]);
+    bounds.insert(bounds.begin(),
+                  made.base->is_viewed_as_copy ? cpp::method(parts[0], "copy", {}) : parts[0]);
     return cpp::call("janus::view", std::move(bounds));
 }
 

@@ -44,6 +44,16 @@ void Targets::finish_unit(Target const& target)
     }
 }
 
+/// Returns the local that the value is or is converted from, if a view of that local may exist.
+static Local const* aliased_local(Expr const& value)
+{
+    if (value.kind == ExprKind::convert) {
+        return aliased_local(*as<Convert>(value).operand);
+    }
+    Local const* const local = value.kind == ExprKind::local ? as<LocalRef>(value).local : nullptr;
+    return local && local->has_alias && !is_small(local->type) ? local : nullptr;
+}
+
 void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
 {
     switch (target.kind) {
@@ -68,6 +78,11 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
         if (from.kind == ExprKind::local && body_.deferred.contains(as<LocalRef>(from).local) &&
             !is_small(from.type)) {
             value = cpp::call(module_.spell(from.type), {std::move(value)});
+        } else if (Local const* const viewed = aliased_local(from);
+                   viewed && value.kind == cpp::ExprKind::name &&
+                   value.text == parts_.values.spelled(*viewed, from.span).text) {
+            // C++ would move the variable, and a list that is moved keeps its views.
+            value = cpp::call(module_.spell(viewed->type), {std::move(value)});
         }
         return parts_.regions.leave(std::move(value));
     }

@@ -9,8 +9,6 @@
 
 #include <fmt/format.h>
 
-#include <unordered_set>
-
 namespace janus::semantics {
 
 using diagnostics::Code;
@@ -21,18 +19,6 @@ namespace {
 std::string_view variable_name(Path const& path)
 {
     return path.local ? path.local->name : path.global ? path.global->name : "a list";
-}
-
-/// Returns the path of the list that a slice is taken of, if that list can be changed and copies of
-/// a collection around it would share it.
-std::optional<Path> nested_list(Expr const& slice)
-{
-    Expr const* const list = slice.type->kind == TypeKind::slice ? viewed_by(slice) : nullptr;
-    if (!list || list->type->kind != TypeKind::structure || !is_changeable(*list)) {
-        return std::nullopt;
-    }
-    std::optional<Path> path = path_of(*list);
-    return path->has(PathStep::Kind::shared) ? path : std::nullopt;
 }
 
 class ExclusivityCheck final : public Visitor {
@@ -53,7 +39,6 @@ private:
 
     Program const& program_;
     diagnostics::Diagnostics& diagnostics_;
-    std::unordered_set<Expr const*> scoped_; // slices that end with a call or a block
 };
 
 void ExclusivityCheck::visit(Expr*& slot)
@@ -64,21 +49,12 @@ void ExclusivityCheck::visit(Expr*& slot)
             check_scope(as<Block>(*slot), at);
         }
     }
-    if (std::optional<Path> const list = nested_list(*slot); list && !scoped_.contains(slot)) {
-        diagnostics_.add(
-            Diagnostic{Code::S3011, slot->span,
-                       fmt::format("this view into an element of `{}` cannot be stored",
-                                   variable_name(*list))}
-                .note("copies of the collection would see what is written through the view")
-                .suggest("bind the view with `let` or pass it to a function, or keep a `[T]`"));
-    }
     for_each_child(*slot, *this);
 }
 
 void ExclusivityCheck::check_arguments(Expr const& call)
 {
     for (Expr const* argument : arguments_of(call)) {
-        scoped_.insert(argument);
         if (Expr const* const place = lent_place(call, *argument)) {
             check_loan(call, *argument, *path_of(*place));
         }
@@ -126,12 +102,10 @@ void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
         return;
     }
     auto const& let = as<Let>(*block.statements[statement]);
-    if (!let.local || !let.value) {
+    if (!let.local || !let.value || !let.local->reference) {
         return;
     }
-    scoped_.insert(let.value);
-    std::optional<Path> const path =
-        let.local->reference ? path_of(*let.value) : nested_list(*let.value);
+    std::optional<Path> const path = path_of(*let.value);
     if (!path || path->is_fixed()) {
         return;
     }
@@ -139,20 +113,7 @@ void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
     for (Stmt* later : block.statements.subspan(statement + 1)) {
         rest.add(accesses_of(*later));
     }
-    Disturbance const found = disturbance(program_, rest, *path);
-    // A slice keeps its own elements alive, so only copies matter to it.
-    let.local->is_disturbed =
-        let.local->reference ? bool(found) : found.shares && is_pinnable(*path);
-    Disturbance const seen = visible_disturbance(rest, *path);
-    if (!let.local->reference && seen.shares && (seen.moves || !is_pinnable(*path)) &&
-        visibly_accesses(rest, *path, Access::Kind::write)) {
-        diagnostics_.add(
-            Diagnostic{Code::S3011, let.value->span,
-                       fmt::format("`{}` is copied and changed while `{}` views an element of it",
-                                   variable_name(*path), let.local->name)}
-                .note("the copy would see what is written through the view")
-                .suggest("borrow the element with `&mut`, or put the view into an inner block"));
-    }
+    let.local->is_disturbed = bool(disturbance(program_, rest, *path));
 }
 
 /// The library calls `eq`, `compare` and `hash` in the middle of changing a collection.

@@ -40,13 +40,15 @@ bool may_alias_variables(Program& program, TypeRef type)
     return find_rejected_part(program.types, type, rule).has_value();
 }
 
-/// Finds out whether the initialiser of a module-level `let` may create closures with captures.
+/// Finds out whether the initialiser of a module-level `let` may create views, or closures with
+/// captures.
 class MadeByCode final : public Visitor {
 public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
         found = found || slot->kind == ExprKind::call || slot->kind == ExprKind::call_value ||
+                slot->type->kind == TypeKind::slice ||
                 (slot->kind == ExprKind::closure && !as<Closure>(*slot).captures.empty());
         if (slot->kind != ExprKind::closure) {
             for_each_child(*slot, *this);

@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -350,8 +351,12 @@ bool shares_storage(Program& program, TypeRef type)
     auto const rule = [&](ValuePart part) -> PartVerdict {
         TypeKind const kind = part.type->kind;
         auto const [first, end] = program.type_arguments.equal_range(part.type);
+        auto const has_view = [&](Impl const& impl) {
+            return impl.trait == part.type->trait && contains_view(impl.type);
+        };
         if (kind == TypeKind::slice || is_library_type(part.type, {"Iter"}) ||
-            (kind == TypeKind::dyn && part.type->trait->changes_objects) ||
+            (kind == TypeKind::dyn &&
+             (part.type->trait->changes_objects || std::ranges::any_of(program.impls, has_view))) ||
             std::any_of(first, end,
                         [&](auto const& use) { return shares_storage(program, use.second); })) {
             return RejectPart{};

@@ -12,6 +12,7 @@
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/posted_messages.hpp"
 #include "semantics/analyse/sent_values.hpp"
+#include "semantics/analyse/stored_views.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/analyse/unread_results.hpp"
 #include "semantics/check/actors/actors.hpp"
@@ -235,6 +236,7 @@ void FinalChecks::check_flow_of(OwnerResults& results)
     check_imported_methods(owner, diagnostics);
     reject_lost_writes(owner, diagnostics);
     bool const uses_indirect_accesses = check_exclusivity(program, owner, diagnostics);
+    bool const traces_views = check_stored_views(program, owner, diagnostics);
     SharingFacts sharing = warn_of_shared_variables(program, owner, diagnostics);
     results.global_changes =
         warn_of_lost_updates(inference_->function_changes(), owner, diagnostics);
@@ -247,7 +249,8 @@ void FinalChecks::check_flow_of(OwnerResults& results)
     results.flow_problems = diagnostics.take();
     results.atomic_calls = find_atomic_calls(owner);
     results.tasks = std::move(sharing.tasks);
-    results.depends_on_program = uses_indirect_accesses || sharing.uses_type_arguments;
+    results.depends_on_program =
+        uses_indirect_accesses || traces_views || sharing.uses_type_arguments;
 }
 
 void FinalChecks::find_program_facts()

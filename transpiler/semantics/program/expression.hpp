@@ -107,7 +107,8 @@ struct Expr {
     ExprKind kind{};
     Span span;
     TypeRef type = nullptr;
-    bool copies_objects = false; // the value is stored, and needs its own trait objects
+    bool copies_objects = false;    // the value is stored, and needs its own trait objects
+    bool is_viewed_as_copy = false; // the value is a list, and the view of it must view a copy
 };
 
 /// An integer, character or boolean literal, as a 128-bit two's complement number.

@@ -1,5 +1,6 @@
 #include "semantics/program/sendable.hpp"
 
+#include "semantics/program/containment.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
@@ -158,6 +159,11 @@ Reason Check::of_variants(TypeRef type)
 }
 
 } // namespace
+
+bool contains_view(TypeRef type)
+{
+    return any_part(type, [](TypeRef part) { return part->kind == TypeKind::slice; });
+}
 
 bool is_local_object(TypeRef type)
 {
