@@ -135,12 +135,13 @@ grep -q 'test' output && fail "tests without --tests"
 cat >foreign.jan <<'TEXT'
 use cpp "cmath"
 extern func cube_root(x: f64) -> f64 = "std::cbrt"
+extern func square_root(x: f64) -> f64 = "std::sqrt"
 test "a function of C++" do
-    assert(cube_root(8.0) == 2.0)
+    assert(cube_root(8.0) == square_root(4.0))
 end
 TEXT
 run test --sim --seeds 3 foreign.jan
-expect_code 2 'cannot be simulated: these functions are not marked `@simulable`: std::cbrt'
+expect_code 2 'these functions are not marked `@simulable`: std::cbrt, std::sqrt'
 sed 's/^extern/@simulable extern/' foreign.jan >simulable.jan
 # Numbers are decimal, whatever CLI11 would make of them.
 run test --sim --seed 010 simulable.jan
