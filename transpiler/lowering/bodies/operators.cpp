@@ -181,6 +181,20 @@ cpp::Expr Operators::logical(Expr& expression)
     return cpp::name(name);
 }
 
+/// Returns whether C++ could take the value for an error if its conversions were left implicit.
+static bool may_look_like_error(Expr const& value)
+{
+    if (value.kind != ExprKind::convert) {
+        return false;
+    }
+    Expr const& inner = *as<Convert>(value).operand;
+    TypeKind const kind = inner.type->kind;
+    return value.type->kind == TypeKind::result || kind == TypeKind::open_error ||
+           kind == TypeKind::parameter ||
+           (kind == TypeKind::variants && inner.type->variants->kind == VariantsKind::error) ||
+           may_look_like_error(inner);
+}
+
 cpp::Expr Operators::convert(Expr& expression, Use use)
 {
     auto& made = as<Convert>(expression);
@@ -188,7 +202,8 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
     std::string const type = module_.spell(expression.type);
     switch (made.conversion) {
     case Conversion::some: {
-        bool const nested = operand.type->kind == TypeKind::option;
+        bool const nested =
+            operand.type->kind == TypeKind::option || operand.type->kind == TypeKind::result;
         cpp::Expr inner = value(operand, {use.typed || nested, use.taken});
         return use.typed || nested ? cpp::call(type, {std::move(inner)}) : inner;
     }
@@ -197,7 +212,7 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         if (is_void(operand.type)) {
             into(operand, Target{});
         } else {
-            inner = value(operand, {use.typed, use.taken});
+            inner = value(operand, {use.typed || may_look_like_error(operand), use.taken});
         }
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
