@@ -17,8 +17,8 @@ endif()
 
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
-  set(folders unit runtime golden ui run conformance scenarios seed oracle fuzz examples docs driver
-    debugging cmake dev tidy sim soak crash faults net monitoring mixed lsp editors)
+  set(folders unit runtime golden names ui run conformance scenarios seed oracle fuzz examples docs
+    driver debugging cmake dev tidy sim soak crash faults net monitoring mixed lsp editors)
 endif()
 
 # Asking for 2.13 would refuse Catch2 3, because the package accepts only its own major version.

@@ -172,8 +172,8 @@ janus::Task<> main_()
     a.send(Clash::value_{3});
     Message value_2 = message(m);
     std::int64_t value_3 = color(3);
-    janus::String value_4 = janus_("s");
-    std::int64_t value_5 = T_<std::int64_t>(4);
+    janus::String value_4 = ::clash::janus_("s");
+    std::int64_t value_5 = ::clash::T<std::int64_t>(4);
     std::int64_t value_6 = item(1, 2);
     std::int64_t value_7 = shadow(0);
     janus::println(value_2, value_3, value_4, value_5, value_6, value_7, shadow(5));

@@ -155,8 +155,8 @@ namespace clash {
 Message message(Message const& message_2);
 std::int64_t color(std::int64_t Color_2);
 janus::String janus_(janus::String const& std_);
-template <class T>
-T T_(T const& x);
+template <class T_t>
+T_t T(T_t const& x);
 std::int64_t value();
 std::int64_t item(std::int64_t result, std::int64_t answer);
 std::int64_t shadow(std::int64_t x);
@@ -198,8 +198,8 @@ template <> struct janus::actor_traits<clash::clash> {
 
 namespace clash {
 
-template <class T>
-T T_(T const& x)
+template <class T_t>
+T_t T(T_t const& x)
 {
     return x;
 }

@@ -228,15 +228,16 @@ void chars()
 
 janus::Task<> main_()
 {
-    std::int32_t value = show<Sq>(Sq{3});
+    std::int32_t value = language::show<Sq>(Sq{3});
     std::int32_t value_2 = twice(Sq{2});
     janus::println(value, " ", value_2, " ", twice(Rc{2, 3}));
-    janus::Option<std::int64_t> value_3 = total<std::int64_t>(janus::List<std::int64_t>{3, 9, 2});
-    janus::println(value_3, total<janus::String>(janus::List<janus::String>{"b", "a"}));
+    janus::Option<std::int64_t> value_3 =
+        language::total<std::int64_t>(janus::List<std::int64_t>{3, 9, 2});
+    janus::println(value_3, language::total<janus::String>(janus::List<janus::String>{"b", "a"}));
     janus::println(depth(Node{"r", janus::List<Node>{Node{"c", janus::List<Node>{}}}}));
     Stack<std::int64_t> s{janus::List<std::int64_t>{1}};
-    put<std::int64_t>(s, std::int64_t{5});
-    janus::Option<std::int64_t> value_4 = top<std::int64_t>(s);
+    language::put<std::int64_t>(s, std::int64_t{5});
+    janus::Option<std::int64_t> value_4 = language::top<std::int64_t>(s);
     janus::println(value_4, s);
     janus::Result<std::int64_t, janus::Error> open_result = open(7);
     std::int64_t value_5{};
@@ -258,8 +259,8 @@ janus::Task<> main_()
         value_6 = -1;
     }
     janus::println(value_6);
-    janus::Option<std::uint8_t> value_7 = first_char("abc");
-    janus::println(value_7, first_char(""));
+    janus::Option<std::uint8_t> value_7 = language::first_char("abc");
+    janus::println(value_7, language::first_char(""));
     janus::Function<std::int64_t()> next = maker(5);
     std::int64_t value_8 = next();
     janus::println(value_8, next());
@@ -272,19 +273,19 @@ janus::Task<> main_()
     janus::Result<std::int64_t> go_reply_2 = co_await go_request_2;
     janus::println(go_reply_2);
     janus::String value_9 =
-        classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{0, janus::none});
+        language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{0, janus::none});
     janus::String value_10 =
-        classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{9, "nine"});
+        language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{9, "nine"});
     janus::String value_11 =
-        classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, "x"});
+        language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, "x"});
     janus::String value_12 =
-        classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, janus::none});
+        language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, janus::none});
     janus::println(
-        value_9, value_10, value_11, value_12, classify2(
+        value_9, value_10, value_11, value_12, language::classify2(
             std::tuple<std::int64_t, janus::Option<janus::String>>{1, "y"}));
-    std::int64_t value_13 = lists(janus::List<std::int64_t>{});
-    std::int64_t value_14 = lists(janus::List<std::int64_t>{4});
-    janus::println(value_13, value_14, lists(janus::List<std::int64_t>{1, 2, 3}));
+    std::int64_t value_13 = language::lists(janus::List<std::int64_t>{});
+    std::int64_t value_14 = language::lists(janus::List<std::int64_t>{4});
+    janus::println(value_13, value_14, language::lists(janus::List<std::int64_t>{1, 2, 3}));
     std::int64_t value_15 = grid();
     janus::println(value_15, " ", cleanup(4));
     chars();

@@ -76,7 +76,7 @@ janus::Task<> Grid::on_Add(janus::List<std::int64_t> row)
     janus::List<janus::List<std::int64_t>> const items = cells;
     for (janus::List<std::int64_t> const& line : items) {
         co_await turn;
-        janus::println(weighted(line));
+        janus::println(loops::weighted(line));
     }
 }
 

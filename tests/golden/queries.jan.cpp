@@ -84,7 +84,7 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> main_()
     }
     janus::println(value, value_2, *std::move(by_tier_result));
     janus::Task<janus::Result<janus::List<AccountRow>, janus::Error>> richest_task =
-        richest(janus::none);
+        queries::richest(janus::none);
     janus::Result<janus::List<AccountRow>, janus::Error> richest_result = co_await richest_task;
     if (richest_result.is_error()) {
         co_return std::move(richest_result).failure();

@@ -178,7 +178,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
     }
     janus::List<janus::String> lines = *std::move(dump_reply);
     lines.each([](janus::String const& l) { janus::println(l); });
-    janus::println(retry(3, [](std::int64_t n) -> janus::Result<std::int64_t, PayError> {
+    janus::println(till::retry(3, [](std::int64_t n) -> janus::Result<std::int64_t, PayError> {
         if (n < 2) {
             return PayError{PayError::Closed{}};
         }

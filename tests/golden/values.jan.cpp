@@ -155,9 +155,10 @@ void main_()
     Point q = p;
     move_by(q, 1.5);
     janus::println(p, " ", len2(q));
-    std::int64_t value = pick<std::int64_t>(1, 2, false);
-    janus::println(value, pick<janus::String>("a", "b", true));
-    janus::println(swap<std::int64_t, janus::String>(Pair<std::int64_t, janus::String>{1, "x"}));
+    std::int64_t value = values::pick<std::int64_t>(1, 2, false);
+    janus::println(value, values::pick<janus::String>("a", "b", true));
+    janus::println(
+        values::swap_<std::int64_t, janus::String>(Pair<std::int64_t, janus::String>{1, "x"}));
     janus::println(
         sum(
             Tree{
@@ -195,8 +196,8 @@ void main_()
     for (auto const& [k, v] : m) {
         janus::println(k, "=", v);
     }
-    std::int64_t value_3 = find(m, "k").unwrap_or(-1);
-    janus::println(value_3, " ", find(m, "nope").unwrap_or(-1));
+    std::int64_t value_3 = values::find(m, "k").unwrap_or(-1);
+    janus::println(value_3, " ", values::find(m, "nope").unwrap_or(-1));
     Level const lv = Level::Mid;
     janus::println(lv, " ", static_cast<std::int32_t>(lv));
     for (std::int64_t const n : janus::List<std::int64_t>{0, 2, 5, -3, 100}) {

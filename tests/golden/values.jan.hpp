@@ -210,7 +210,7 @@ void move_by(Point& self, double d);
 template <class T>
 T pick(T const& a, T const& b, bool first);
 template <class A, class B>
-Pair<B, A> swap(Pair<A, B> const& p);
+Pair<B, A> swap_(Pair<A, B> const& p);
 std::int64_t sum(Tree const& t);
 std::int32_t area(Shape const& s);
 janus::Result<std::int64_t, CalcError> div(std::int64_t a, std::int64_t b);
@@ -233,7 +233,7 @@ T pick(T const& a, T const& b, bool first)
 }
 
 template <class A, class B>
-Pair<B, A> swap(Pair<A, B> const& p)
+Pair<B, A> swap_(Pair<A, B> const& p)
 {
     return Pair<B, A>{p.b, p.a};
 }

@@ -18,18 +18,45 @@ ModuleContext::ModuleContext(Program const& program_, Module const& module_,
 
 std::string ModuleContext::spell_in(Module const* owner, std::string const& name) const
 {
-    std::string const space = names.name_space(owner);
-    if (global_) {
-        return fmt::format("{}::{}", space, name);
-    }
-    if (owner == &module && !hidden.contains(name)) {
+    if (owner == &module && !global_ && !hidden.contains(name)) {
         return name;
     }
+    return with_namespace(owner, name);
+}
+
+/// Returns whether a type or a namespace of this name may be visible in a specialisation of one of
+/// the runtime's templates, where it would hide the namespace of a module.
+static bool may_be_in_runtime(std::string const& name)
+{
+    static NameSet const lower_case{
+        "i128",    "u128",    "characters",  "checked", "http_prelude", "is_one_of", "key",
+        "message", "metrics", "net_prelude", "numeric", "parameters",   "returned",  "saturating"};
+    return (name[0] >= 'A' && name[0] <= 'Z') || lower_case.contains(name);
+}
+
+std::string ModuleContext::with_namespace(Module const* owner, std::string const& name) const
+{
+    std::string const& space = names.name_space(owner);
     std::string const first = space.substr(0, space.find("::"));
-    std::string const& own = names.name_space(&module);
-    bool const ambiguous = hidden.contains(first) || names.declared(&module).contains(first) ||
-                           own.find("::" + first) != std::string::npos;
+    // C++ ignores functions and variables when it looks up the name before a `::`.
+    bool const ambiguous = may_be_in_runtime(first) ||
+                           (!global_ && (hidden.contains(first) || names.is_type(&module, first) ||
+                                         names.is_inner_namespace(first)));
     return fmt::format("{}{}::{}", ambiguous ? "::" : "", space, name);
+}
+
+std::string ModuleContext::spell_callee(Function const& function) const
+{
+    auto const is_foreign = [this](TypeRef type) {
+        Entity const* const declared =
+            type->structure ? static_cast<Entity const*>(type->structure) : type->variants;
+        return type->kind >= TypeKind::void_ &&
+               !(declared && declared->module == &module && type->arguments.empty());
+    };
+    bool const needs_namespace = function.module && function.cpp_name.empty() &&
+                                 std::ranges::any_of(function.parameters, is_foreign, &Local::type);
+    return needs_namespace ? with_namespace(function.module, names.simple(&function))
+                           : spell(function);
 }
 
 std::string ModuleContext::spell(Entity const& entity) const
@@ -69,7 +96,7 @@ std::string ModuleContext::spell_class(Actor const& actor) const
 
 std::string ModuleContext::qualified(Entity const& entity) const
 {
-    return fmt::format("{}::{}", names.name_space(entity.module), names.simple(&entity));
+    return globally([&] { return with_namespace(entity.module, names.simple(&entity)); });
 }
 
 std::string ModuleContext::text_of(source::Span span) const
@@ -206,7 +233,7 @@ std::string ModuleContext::spell(TypeRef type) const
         return fmt::format("janus::Range<{}>", spell(arguments[0]));
     case TypeKind::parameter:
         return parameter_spellings.contains(type) ? parameter_spellings.at(type)
-                                                  : spell_name(type->name);
+                                                  : names.type_parameter(type->name);
     case TypeKind::variable:
     case TypeKind::error:
         break;

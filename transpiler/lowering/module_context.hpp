@@ -61,6 +61,9 @@ struct ModuleContext {
     std::string spell_result(semantics::TypeRef type) const;
     /// Returns the name by which to call a function, whether Janus or C declares it.
     std::string spell_function(semantics::Function const& function) const;
+    /// Returns the name for a call of a Janus function. It includes the namespace if an argument
+    /// could make C++ consider functions of other namespaces, such as `std::move`.
+    std::string spell_callee(semantics::Function const& function) const;
     /// Returns the class with the methods that implement `trait` for `type`: "janus::Impl<Shape,
     /// T>".
     std::string spell_impl(semantics::TypeRef trait, semantics::TypeRef type) const;
@@ -81,6 +84,7 @@ private:
     mutable bool global_ = false; // names are spelled for code outside of the namespace
 
     std::string spell_in(semantics::Module const* owner, std::string const& name) const;
+    std::string with_namespace(semantics::Module const* owner, std::string const& name) const;
     std::string spell_arguments(std::span<semantics::TypeRef const> arguments) const;
 };
 

@@ -158,7 +158,8 @@ cpp::Expr Calls::call(Expr& expression)
             callee = cpp::arrow(cpp::name(body_.actor_object), callee.text);
         }
     } else if (!is_trait_method(function)) {
-        callee = cpp::name(module_.spell(function) + type_arguments(all_type_arguments(made)));
+        callee =
+            cpp::name(module_.spell_callee(function) + type_arguments(all_type_arguments(made)));
     } else {
         callee = cpp::name(trait_method(made));
     }
@@ -424,9 +425,9 @@ cpp::Expr Calls::function_value(Expr& expression)
     bool const method =
         function.owner && !function.is_static && function.kind == FunctionKind::builtin;
     bool const foreign = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
-    std::string const name = foreign
-                                 ? foreign_name(function, made.type_arguments)
-                                 : module_.spell(function) + type_arguments(made.type_arguments);
+    std::string const name =
+        foreign ? foreign_name(function, made.type_arguments)
+                : module_.spell_callee(function) + type_arguments(made.type_arguments);
     if (TypeRef const result = expression.type->arguments.back(); is_result_of_void(result)) {
         lambda.result = function.suspends ? module_.spell_task(result) : module_.spell(result);
     }

@@ -49,7 +49,8 @@ private:
     std::string free_name(std::string name)
     {
         std::string const stem = name;
-        for (int number = 2; taken_.contains(name); ++number) {
+        NameSet const& declared = module_.names.declared(&module_.module);
+        for (int number = 2; taken_.contains(name) || declared.contains(name); ++number) {
             name = fmt::format("{}_{}", stem, number);
         }
         taken_.insert(name);
@@ -138,6 +139,7 @@ private:
                                     "that arm never waits.");
         }
         LocalNames names = names_around(module_, &actor_);
+        names.around(taken_);
         names.open();
         std::string const message = names.make("message");
         made.parameters.push_back({made_.message + "&", message, false});

@@ -421,7 +421,7 @@ private:
     {
         std::vector<std::string> names;
         for (TypeParameter const& parameter : actor_.generics) {
-            names.push_back(spell_name(parameter.name));
+            names.push_back(module_.names.type_parameter(parameter.name));
         }
         made_.template_head = template_head(names);
         for (std::string const& name : names) {

@@ -109,7 +109,7 @@ public:
         for (TypeRef parameter : declared->arguments.subspan(1)) {
             generics.push_back({parameter->name, parameter});
         }
-        make_generic(made, generics);
+        make_generic(module_, made, generics);
         made.fields.push_back(
             {{}, module_.spell(declared->arguments[0]), "value", "value", {}, true});
         unit_.types.push_back(std::move(made));
@@ -144,7 +144,7 @@ private:
         made.janus_name = std::string(entity.name);
         made.stored_name = stored_name(module_, entity.name);
         made.qualified = module_.qualified(entity);
-        make_generic(made, generics);
+        make_generic(module_, made, generics);
         return made;
     }
 

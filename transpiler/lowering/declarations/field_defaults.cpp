@@ -94,7 +94,8 @@ bool needs_function(Field const& field)
 std::string function_name(ModuleContext const& module, Field const& field, NameSet const& siblings)
 {
     std::string name = "initial_" + module.field(field);
-    while (siblings.contains(name)) {
+    while (siblings.contains(name) || module.hidden.contains(name) ||
+           module.names.declared(&module.module).contains(name)) {
         name += '_';
     }
     return name;
@@ -170,7 +171,7 @@ void lower_default(ModuleContext& module, Field const& field, NameSet const& sib
 std::vector<cpp::Function> default_functions(ModuleContext& module, Struct const& declared)
 {
     cpp::DataType type;
-    make_generic(type, declared.generics);
+    make_generic(module, type, declared.generics);
     std::vector<cpp::Function> functions;
     add_functions(module, declared.fields, module.names.simple(&declared) + type.template_arguments,
                   type.template_head, functions);
@@ -180,7 +181,7 @@ std::vector<cpp::Function> default_functions(ModuleContext& module, Struct const
 std::vector<cpp::Function> default_functions(ModuleContext& module, Variants const& declared)
 {
     cpp::DataType type;
-    make_generic(type, declared.generics);
+    make_generic(module, type, declared.generics);
     module.hidden = names_of_cases(declared);
     std::vector<cpp::Function> functions;
     for (Case const& one : declared.cases) {

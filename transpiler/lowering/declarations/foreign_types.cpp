@@ -162,7 +162,7 @@ private:
         }
         type(function.result, false);
         // The body of a template appears in the header.
-        if (!type_parameters(function).empty() && function.body) {
+        if (!template_parameters(function).empty() && function.body) {
             bool const before = std::exchange(is_template_, true);
             Expr* body = function.body;
             visit(body);
@@ -292,7 +292,7 @@ std::string declaration_of(Entity const& entity, EntityNames const& names, bool 
                   : static_cast<Variants const&>(entity).generics;
     std::vector<std::string> parameters;
     for (TypeParameter const& parameter : generics) {
-        parameters.push_back(spell_name(parameter.name));
+        parameters.push_back(names.type_parameter(parameter.name));
     }
     std::string const head = template_head(parameters);
     return fmt::format("namespace {} {{ {}{}struct {}; }}", names.name_space(entity.module), head,

@@ -34,11 +34,12 @@ std::string template_head(std::vector<std::string> const& parameters)
     return text.empty() ? text : text + ">";
 }
 
-void make_generic(cpp::DataType& made, std::vector<TypeParameter> const& generics)
+void make_generic(ModuleContext const& module, cpp::DataType& made,
+                  std::vector<TypeParameter> const& generics)
 {
     std::vector<std::string> names;
     for (TypeParameter const& parameter : generics) {
-        names.push_back(spell_name(parameter.name));
+        names.push_back(module.names.type_parameter(parameter.name));
     }
     made.template_head = template_head(names);
     for (std::string const& name : names) {
@@ -60,16 +61,21 @@ std::string result_type(ModuleContext const& module, Function const& function)
     return module.spell_result(function.result);
 }
 
-std::vector<std::string> type_parameters(Function const& function)
+std::vector<TypeRef> template_parameters(Function const& function)
 {
     std::vector<TypeRef> parameters;
     collect_parameters(function.owner, parameters);
     for (TypeParameter const& parameter : function.generics) {
         parameters.push_back(parameter.type);
     }
+    return parameters;
+}
+
+std::vector<std::string> type_parameters(ModuleContext const& module, Function const& function)
+{
     std::vector<std::string> names;
-    for (TypeRef const parameter : parameters) {
-        names.push_back(spell_name(parameter->name));
+    for (TypeRef const parameter : template_parameters(function)) {
+        names.push_back(module.names.type_parameter(parameter->name));
     }
     return names;
 }
@@ -102,7 +108,7 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     names.open();
     cpp::Function made;
     made.name = module.names.simple(&function);
-    made.template_head = template_head(type_parameters(function));
+    made.template_head = template_head(type_parameters(module, function));
     made.in_header = !made.template_head.empty();
     made.result = result_type(module, function);
     if (actor) {
@@ -209,6 +215,9 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
     if (!literal) {
         cpp::Function initial;
         initial.name = made.name + "_initial";
+        while (module.names.declared(&module.module).contains(initial.name)) {
+            initial.name += "_";
+        }
         initial.result = made.type;
         initial.body = std::move(before);
         initial.body.push_back(cpp::jump("return", return_operand(std::move(made.value))));

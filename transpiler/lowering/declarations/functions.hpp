@@ -12,11 +12,15 @@ LocalNames names_around(ModuleContext const& module, semantics::Entity const* ow
 
 /// Returns "template <class T, class U>", or an empty string if there are no parameters.
 std::string template_head(std::vector<std::string> const& parameters);
-void make_generic(cpp::DataType& made, std::vector<semantics::TypeParameter> const& generics);
+void make_generic(ModuleContext const& module, cpp::DataType& made,
+                  std::vector<semantics::TypeParameter> const& generics);
 /// Returns the C++ result type of a function, which is a task if the function suspends.
 std::string result_type(ModuleContext const& module, semantics::Function const& function);
 /// Returns the type parameters of the function's owner, followed by its own.
-std::vector<std::string> type_parameters(semantics::Function const& function);
+std::vector<semantics::TypeRef> template_parameters(semantics::Function const& function);
+/// Returns the C++ names of `template_parameters`.
+std::vector<std::string> type_parameters(ModuleContext const& module,
+                                         semantics::Function const& function);
 
 /// Lowers a free function, a function of an actor, or a method, whose first parameter is `self`.
 cpp::Function lower_function(ModuleContext& module, semantics::Function& function);

@@ -12,11 +12,12 @@ using namespace semantics;
 
 namespace {
 
-std::vector<std::string> parameter_names(std::vector<TypeParameter> const& generics)
+std::vector<std::string> parameter_names(ModuleContext const& module,
+                                         std::vector<TypeParameter> const& generics)
 {
     std::vector<std::string> names;
     for (TypeParameter const& parameter : generics) {
-        names.push_back(spell_name(parameter.name));
+        names.push_back(module.names.type_parameter(parameter.name));
     }
     return names;
 }
@@ -29,7 +30,7 @@ cpp::Function signature_in_impl(ModuleContext const& module, Function const& dec
     names.open();
     cpp::Function made;
     made.name = module.names.simple(&declared);
-    made.template_head = template_head(parameter_names(function.generics));
+    made.template_head = template_head(parameter_names(module, function.generics));
     made.result = function.suspends ? module.spell_task(function.result)
                                     : module.spell_result(function.result);
     for (Local const* const parameter : function.parameters) {
@@ -45,14 +46,15 @@ cpp::Impl lower_impl(ModuleContext& module, Impl const& impl)
 {
     return module.globally([&] {
         cpp::Impl made;
-        made.template_head =
-            impl.generics.empty() ? "template <>" : template_head(parameter_names(impl.generics));
+        made.template_head = impl.generics.empty()
+                                 ? "template <>"
+                                 : template_head(parameter_names(module, impl.generics));
         made.specialisation = module.spell_impl(impl.as_trait, impl.type);
         for (std::size_t at = 0; at < impl.methods.size(); ++at) {
             Function const& declared = *impl.trait->methods[at];
             Function const& own = *impl.methods[at];
             std::string target = module.spell(own);
-            if (auto const arguments = type_parameters(own); !arguments.empty()) {
+            if (auto const arguments = type_parameters(module, own); !arguments.empty()) {
                 target += fmt::format("<{}>", fmt::join(arguments, ", "));
             }
             bool const lacks_value = !own.suspends && is_void(own.result) && declared.result &&
@@ -68,8 +70,8 @@ cpp::Impl lower_impl(ModuleContext& module, Impl const& impl)
 cpp::Impl lower_impl_of_dyn(ModuleContext& module, Trait const& trait)
 {
     return module.globally([&] {
-        std::vector<std::string> parameters = parameter_names(trait.generics);
-        std::string subtrait = "Subtrait";
+        std::vector<std::string> parameters = parameter_names(module, trait.generics);
+        std::string subtrait = module.names.type_parameter("Subtrait");
         while (std::ranges::count(parameters, subtrait) != 0) {
             subtrait += "_";
         }

@@ -60,16 +60,16 @@ cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
     made.name_space = module.names.name_space(&module.module);
     made.janus_name = std::string(trait.name);
     made.qualified = module.qualified(trait);
-    make_generic(made, trait.generics);
-    made.held = "T";
+    make_generic(module, made, trait.generics);
+    made.held = module.names.type_parameter("T");
     auto const is_parameter = [&](TypeParameter const& parameter) {
-        return spell_name(parameter.name) == made.held;
+        return module.names.type_parameter(parameter.name) == made.held;
     };
     while (module.names.declared(&module.module).contains(made.held) ||
            std::any_of(trait.generics.begin(), trait.generics.end(), is_parameter)) {
         made.held += "_";
     }
-    module.hidden = {made.held, "Of"};
+    module.hidden = {made.held, "Of", "object"};
     for (Function const* method : dynamic_methods(trait)) {
         module.hidden.insert(module.names.simple(method));
     }

@@ -2,6 +2,7 @@
 
 #include "lowering/bodies/body.hpp"
 #include "lowering/spelling/names.hpp"
+#include "lowering/spelling/runtime_calls.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -15,8 +16,97 @@ using namespace semantics;
 EntityNames::EntityNames(Program const& program)
 {
     for (Module const* module : program.modules) {
+        spaces_[module].name = spell_namespace(module->path);
+        // The generated source file defines these variables.
+        spaces_[module].types = {"header_lines", "module_variables", "not_simulable",
+                                 "registered_tests"};
+        // Nothing may hide the C++ function that an `extern` names.
+        for (Declaration const& entry : module->declarations) {
+            if (entry.function && !entry.function->cpp_name.empty() &&
+                !is_undeclared_c_function(*entry.function)) {
+                choose_exclusive(*module, entry.function->cpp_name);
+            }
+        }
+    }
+    add_nested_namespaces(program);
+    for (Module const* module : program.modules) {
         add_module(*module);
     }
+    add_capitalised_names(program);
+}
+
+/// The namespace of the module "chat/room" is a name in the namespace of the module "chat".
+void EntityNames::add_nested_namespaces(Program const& program)
+{
+    std::unordered_map<std::string_view, Space*> by_name;
+    for (auto& [module, space] : spaces_) {
+        by_name[space.name] = &space;
+    }
+    for (Module const* module : program.modules) {
+        std::string_view path = name_space(module);
+        for (std::size_t at = path.rfind("::"); at != path.npos; at = path.rfind("::")) {
+            std::string_view const inner = path.substr(at + 2);
+            path = path.substr(0, at);
+            inner_namespaces_.emplace(inner);
+            if (auto const outer = by_name.find(path); outer != by_name.end()) {
+                outer->second->types.emplace(inner);
+            }
+        }
+        add_capitalised(path);
+    }
+}
+
+static bool is_capitalised(std::string_view name)
+{
+    return !name.empty() && name[0] >= 'A' && name[0] <= 'Z';
+}
+
+void EntityNames::add_capitalised(std::string_view name)
+{
+    if (is_capitalised(name)) {
+        capitalised_.emplace(name);
+    }
+}
+
+void EntityNames::add_capitalised_names(Program const& program)
+{
+    capitalised_.insert({"Archive", "Case", "Of", "Same"}); // Generated classes declare these.
+    auto const add_all = [this](auto const& named) {
+        for (auto const& one : named) {
+            add_capitalised(one.name);
+        }
+    };
+    for (auto const& [entity, name] : names_) {
+        add_capitalised(name);
+    }
+    for (auto const& [number, unique] : uniques_) {
+        add_capitalised(unique.name);
+    }
+    add_all(program.locals);
+    for (Struct const& structure : program.structs) {
+        add_all(structure.fields);
+    }
+    for (Variants const& variants : program.variants) {
+        if (!variants.generics.empty()) {
+            add_all(variants.cases);
+            for (Case const& one : variants.cases) {
+                add_all(one.fields);
+            }
+        }
+    }
+}
+
+std::string EntityNames::type_parameter(std::string_view name) const
+{
+    // Generated names begin with a small letter, and renamed ones have an underscore.
+    std::string spelled(name);
+    if (!is_capitalised(name) || name.find('_') != name.npos || spell_name(name) != name) {
+        spelled = fmt::format("T_{}_t", name);
+    }
+    while (capitalised_.contains(spelled)) {
+        spelled += "_t";
+    }
+    return spelled;
 }
 
 std::string const& EntityNames::simple(Entity const* entity) const
@@ -49,18 +139,20 @@ NameSet const& EntityNames::declared(Module const* module) const
     return spaces_.at(module).declared;
 }
 
-void EntityNames::add_type(Module const& module, Entity const& entity)
+std::string EntityNames::choose_exclusive(Module const& module, std::string name)
 {
     Space& space = spaces_[&module];
-    std::string name = spell_name(entity.name);
-    // Avoid the other types of the module, and the members `Of` and `serialize` of generated
-    // classes.
-    while (space.types.contains(name) || name == "Of" || name == "serialize") {
+    while (space.types.contains(name) || space.declared.contains(name)) {
         name += "_";
     }
     space.types.insert(name);
     space.declared.insert(name);
-    names_[&entity] = std::move(name);
+    return name;
+}
+
+void EntityNames::add_type(Module const& module, Entity const& entity)
+{
+    names_[&entity] = choose_exclusive(module, spell_type_name(entity.name));
 }
 
 namespace {
@@ -94,6 +186,15 @@ std::string shape(TypeRef type)
     return text;
 }
 
+/// Returns whether the type may be, or have among its arguments, a type that the program declares.
+bool mentions_program(TypeRef type)
+{
+    return type && (type->kind == TypeKind::parameter || type->kind == TypeKind::unique ||
+                    type->kind == TypeKind::dyn || (type->structure && type->structure->module) ||
+                    (type->variants && type->variants->module) ||
+                    std::ranges::any_of(type->arguments, mentions_program));
+}
+
 } // namespace
 
 void EntityNames::add_function(Module const& module, Function const& function)
@@ -108,10 +209,9 @@ void EntityNames::add_function(Module const& module, Function const& function)
     for (Local const* parameter : function.parameters) {
         parameters += "," + (parameter->type ? shape(parameter->type) : std::string());
     }
-    for (TypeParameter const& parameter : function.generics) {
-        if (name == spell_name(parameter.name)) {
-            name += "_";
-        }
+    if (is_called_by_runtime(name) &&
+        std::ranges::any_of(function.parameters, mentions_program, &Local::type)) {
+        name += "_";
     }
     // The program begins with `main_`, and no overload may make its address ambiguous.
     if (name == spell_name("main") && function.name != "main") {
@@ -121,11 +221,23 @@ void EntityNames::add_function(Module const& module, Function const& function)
     // A method of a trait may share its name with its implementations.
     bool const of_trait = function.owner && function.owner->kind == TypeKind::parameter &&
                           function.owner->name == "Self";
-    while (space.types.contains(name) ||
-           (!of_trait && space.functions.contains(name + parameters))) {
+    // Only functions with one Janus name may be overloads. The class of a trait declares `Of`, and
+    // for each method a virtual function whose name has one more underscore.
+    std::string const janus_name = wanted_name(function);
+    auto const is_of_other = [&](std::string const& spelled) {
+        auto const found = space.janus_names.find(spelled);
+        return space.types.contains(spelled) ||
+               (found != space.janus_names.end() && found->second != janus_name);
+    };
+    while (is_of_other(name) ||
+           (of_trait ? name == "Of" || name == "Impl" || is_of_other(name + "_")
+                     : space.functions.contains(name + parameters))) {
         name += "_";
     }
-    if (!of_trait) {
+    space.janus_names.emplace(name, janus_name);
+    if (of_trait) {
+        space.janus_names.emplace(name + "_", janus_name);
+    } else {
         space.functions.insert(name + parameters);
     }
     space.declared.insert(name);
@@ -142,19 +254,22 @@ std::string EntityNames::renamed(Field const& field) const
     return found == fields_.end() ? std::string() : found->second;
 }
 
-template <class Fields> void EntityNames::add_fields(Fields const& fields, std::string const& owner)
+/// `taken` has the name of the class, and those of its generated members.
+template <class Fields> void EntityNames::add_fields(Fields const& fields, NameSet taken)
 {
+    taken.insert({"archive", "Archive", "reply_pointer"});
+    std::vector<Field const*> clashing;
     for (Field const& field : fields) {
-        std::string const plain = field_name(field);
-        if (plain != owner && plain != "archive") { // the parameter of `serialize`
-            continue;
+        if (!taken.insert(field_name(field)).second) {
+            clashing.push_back(&field);
         }
-        std::string name = plain + (plain.ends_with('_') ? "2" : "_");
-        while (std::any_of(fields.begin(), fields.end(),
-                           [&](Field const& other) { return field_name(other) == name; })) {
-            name += "2";
-        }
-        fields_[&field] = name;
+    }
+    for (Field const* const field : clashing) {
+        std::string name = field_name(*field);
+        do {
+            name += name.ends_with('_') ? "2" : "_";
+        } while (!taken.insert(name).second);
+        fields_[field] = name;
     }
 }
 
@@ -164,12 +279,12 @@ void EntityNames::add_actor(Actor const& actor)
     taken = {"run",     "handle",      "serialize",     "on_start",   "on_stop",     "on_crash",
              "on_down", "on_activate", "on_deactivate", "on_migrate", "on_reminder", "on_returned"};
     taken.insert(simple(&actor));
-    avoided_ = {"archive"}; // the parameter of `serialize`
+    avoided_ = {"archive", "Archive"}; // the parameters of `serialize`
     for (TypeRef const protocol : actor.protocols) {
-        avoided_.insert(spell_name(protocol->variants->name));
+        avoided_.insert(spell_type_name(protocol->variants->name));
     }
     if (!actor.migrations.empty()) {
-        taken.insert({"migrate", "old"});
+        taken.insert({"migrate", "old", "revision"});
     }
     for (Local const* parameter : actor.parameters) {
         locals_[parameter] = choose_member(actor, parameter->name);
@@ -188,8 +303,8 @@ void EntityNames::add_actor(Actor const& actor)
 
 void EntityNames::add_supervisor(Supervisor const& supervisor)
 {
-    members_[&supervisor] = {"strategy",      "intensity", "backoff",
-                             "auto_shutdown", "children",  simple(&supervisor)};
+    members_[&supervisor] = {"strategy", "intensity",  "backoff",          "auto_shutdown",
+                             "children", "Supervisor", simple(&supervisor)};
     for (Local const* parameter : supervisor.parameters) {
         locals_[parameter] = choose_member(supervisor, parameter->name);
     }
@@ -243,18 +358,33 @@ bool EntityNames::is_overloaded(Function const* function) const
     return found != space->second.overloads.end() && found->second > 1;
 }
 
+/// A unique type is an alias, which comes with a struct whose name ends in `_tag`.
+void EntityNames::add_unique(Module const& module, TypeRef unique)
+{
+    NameSet const& taken = spaces_[&module].types;
+    std::string name = spell_type_name(unique->name);
+    while (taken.contains(name) || taken.contains(name + "_tag")) {
+        name += "_";
+    }
+    choose_exclusive(module, name + "_tag");
+    uniques_[unique->number] = {choose_exclusive(module, name), &module};
+}
+
 void EntityNames::add_module(Module const& module)
 {
-    spaces_[&module].name = spell_namespace(module.path);
     for (Declaration const& entry : module.declarations) {
         if (entry.structure) {
             add_type(module, *entry.structure);
-            add_fields(entry.structure->fields, simple(entry.structure));
+            NameSet taken{simple(entry.structure)};
+            if (entry.structure->current) {
+                taken.insert("current");
+            }
+            add_fields(entry.structure->fields, std::move(taken));
         }
         if (entry.variants) {
             add_type(module, *entry.variants);
             for (Case const& one : entry.variants->cases) {
-                add_fields(one.fields, case_name(one, *entry.variants));
+                add_fields(one.fields, {case_name(one, *entry.variants)});
             }
         }
         if (entry.trait) {
@@ -269,10 +399,7 @@ void EntityNames::add_module(Module const& module)
             add_supervisor(*entry.supervisor);
         }
         if (entry.unique) {
-            std::string const name = spell_name(entry.unique->name);
-            uniques_[entry.unique->number] = {name, &module};
-            spaces_[&module].types.insert(name);
-            spaces_[&module].declared.insert(name);
+            add_unique(module, entry.unique);
         }
     }
     for (Declaration const& entry : module.declarations) {
@@ -280,7 +407,7 @@ void EntityNames::add_module(Module const& module)
             add_function(module, *entry.function);
         }
         if (entry.global) {
-            add_type(module, *entry.global);
+            names_[entry.global] = choose_exclusive(module, spell_name(entry.global->name));
         }
         for (auto const* methods : {entry.structure ? &entry.structure->methods : nullptr,
                                     entry.variants ? &entry.variants->methods : nullptr,

@@ -32,15 +32,35 @@ public:
     semantics::Module const* module_of_unique(semantics::TypeRef unique) const;
     /// Returns the module's namespace, such as "chat::room".
     std::string const& name_space(semantics::Module const* module) const;
+    /// Returns whether the path of some module has this name after its first part.
+    bool is_inner_namespace(std::string const& name) const
+    {
+        return inner_namespaces_.contains(name);
+    }
+    /// Returns whether the name in the module's namespace may be that of a type or a namespace.
+    bool is_type(semantics::Module const* module, std::string const& name) const
+    {
+        return spaces_.at(module).types.contains(name);
+    }
     /// Returns every name that the module's namespace declares.
     NameSet const& declared(semantics::Module const* module) const;
+    /// Returns the C++ name of a type parameter. C++ lets nothing in a template reuse that name, so
+    /// it differs from every other name in the program. Unlike the other names it is seen only
+    /// inside its template, and may therefore depend on other modules.
+    std::string type_parameter(std::string_view name) const;
 
 private:
+    void add_nested_namespaces(semantics::Program const& program);
+    void add_capitalised_names(semantics::Program const& program);
+    void add_capitalised(std::string_view name);
+    /// Reserves and returns a name in the module that nothing else may have.
+    std::string choose_exclusive(semantics::Module const& module, std::string name);
     void add_module(semantics::Module const& module);
     void add_type(semantics::Module const& module, semantics::Entity const& entity);
+    void add_unique(semantics::Module const& module, semantics::TypeRef unique);
     void add_function(semantics::Module const& module, semantics::Function const& function);
 
-    template <class Fields> void add_fields(Fields const& fields, std::string const& owner);
+    template <class Fields> void add_fields(Fields const& fields, NameSet taken);
     void add_actor(semantics::Actor const& actor);
     void add_supervisor(semantics::Supervisor const& supervisor);
     /// Reserves and returns a member name that no other member of the class has.
@@ -58,11 +78,14 @@ private:
         NameSet types;
         NameSet functions; // with the types of their parameters
         std::unordered_map<std::string, int> overloads;
+        std::unordered_map<std::string, std::string> janus_names; // of each C++ function name
     };
 
     std::unordered_map<semantics::Entity const*, std::string> names_;
     std::unordered_map<semantics::Local const*, std::string> locals_;
     std::unordered_map<semantics::Field const*, std::string> fields_;
+    NameSet capitalised_; // the names with a capital letter that are not type parameters
+    NameSet inner_namespaces_;
     NameSet avoided_; // names that members of the current actor must not have
     std::unordered_map<semantics::Actor const*, std::string> caches_;
     std::unordered_map<semantics::Entity const*, NameSet> members_;

@@ -11,7 +11,7 @@
 namespace janus::lowering {
 namespace {
 
-constexpr std::array<std::string_view, 121> owned_names{
+constexpr auto owned_names = std::to_array<std::string_view>({
     // C++
     "alignas",
     "alignof",
@@ -114,7 +114,13 @@ constexpr std::array<std::string_view, 121> owned_names{
     "std",
     "janus",
     "janus_columns",
+    "janus_equal",
     "janus_fields",
+    "janus_hash",
+    "janus_schemas",
+    "janus_session",
+    "janus_settings",
+    "janus_text",
     "boost",
     "fmt",
     // macros
@@ -134,7 +140,8 @@ constexpr std::array<std::string_view, 121> owned_names{
     "RAND_MAX",
     "EXIT_SUCCESS",
     "EXIT_FAILURE",
-};
+    "typeof",
+});
 
 constexpr auto sorted_names = [] {
     auto names = owned_names;
@@ -193,7 +200,8 @@ bool is_reserved(std::string_view name)
 bool is_c_macro(std::string_view name)
 {
     static SortedNames const names{c_macro_names()};
-    return names.contains(name);
+    bool const is_of_library = name.starts_with("JANUS_") || name.starts_with("BOOST_");
+    return names.contains(name) || (is_of_library && !name.ends_with('_'));
 }
 
 std::string spell_segment(std::string_view segment)
@@ -205,6 +213,10 @@ std::string spell_segment(std::string_view segment)
     }
     if (spelled.empty() || std::isdigit(static_cast<unsigned char>(spelled[0])) != 0) {
         spelled = "m" + spelled;
+    }
+    // The module `time_` must not share the namespace that the module `time` gets.
+    if (spelled.ends_with('_') && !is_reserved(spelled)) {
+        return "u_" + spelled;
     }
     spelled = spell_name(spelled);
     bool const global =
@@ -228,6 +240,16 @@ std::string spell_name(std::string_view name)
         return spell_name("u_" + spelled);
     }
     return is_owned(name) || is_c_macro(name) ? spelled + "_" : spelled;
+}
+
+std::string spell_type_name(std::string_view name)
+{
+    // A class cannot have the name of one of its members, and these members are generated.
+    static NameSet const members{"Case",    "Of",     "auto_shutdown", "backoff",  "children",
+                                 "current", "handle", "intensity",     "migrate",  "object",
+                                 "old",     "run",    "serialize",     "strategy", "value"};
+    std::string const spelled = spell_name(name);
+    return members.contains(spelled) || spelled.starts_with("on_") ? spelled + "_" : spelled;
 }
 
 std::string spell_namespace(std::string_view module_path)

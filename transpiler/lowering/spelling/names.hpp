@@ -16,6 +16,9 @@ using NameSet = std::unordered_set<std::string>;
 /// Returns the C++ name for a declaration, field, parameter or local.
 std::string spell_name(std::string_view name);
 
+/// Returns the C++ name for a type, an actor or a supervisor.
+std::string spell_type_name(std::string_view name);
+
 /// Returns the namespace of a module path. For example, "chat/room" gives "chat::room".
 std::string spell_namespace(std::string_view module_path);
 

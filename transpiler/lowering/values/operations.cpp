@@ -20,7 +20,7 @@ cpp::Function forward(ModuleContext& module, Function const& method, std::string
     names.open();
     cpp::Function made;
     made.name = std::move(name);
-    made.template_head = template_head(type_parameters(method));
+    made.template_head = template_head(type_parameters(module, method));
     made.result = "inline " + std::move(result);
     made.in_header = true;
     std::vector<cpp::Expr> arguments;
@@ -33,7 +33,7 @@ cpp::Function forward(ModuleContext& module, Function const& method, std::string
              false});
         arguments.push_back(cpp::name(own));
     }
-    call = cpp::call(module.names.simple(&method), std::move(arguments));
+    call = cpp::call(module.spell_callee(method), std::move(arguments));
     return made;
 }
 

@@ -94,9 +94,10 @@ void add_where_bounds(Environment& environment, Function& function, ast::Functio
 /// Creates the implicit type parameter for a parameter that was written without a type.
 TypeRef implicit_parameter(Environment& environment, std::vector<TypeParameter>& generics)
 {
-    static constexpr std::array<std::string_view, 12> names{"A1", "A2", "A3", "A4",  "A5",  "A6",
-                                                            "A7", "A8", "A9", "A10", "A11", "A12"};
-    std::string_view const name = names[std::min(generics.size(), names.size() - 1)];
+    std::string_view name = environment.keep(fmt::format("A{}", generics.size() + 1));
+    while (std::ranges::count(generics, name, &TypeParameter::name) != 0) {
+        name = environment.keep(fmt::format("A{}", name));
+    }
     TypeRef const type = environment.types.parameter(name, environment.next_identity++, {}, true);
     generics.push_back({name, type});
     return type;
