@@ -1,6 +1,7 @@
 #include "semantics/analyse/lost_writes.hpp"
 
 #include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/field_views.hpp"
 #include "semantics/analyse/overlap.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
@@ -123,7 +124,9 @@ bool is_copy_of_place(Expr const& value)
 
 class LostWriteFinder final : public Visitor {
 public:
-    explicit LostWriteFinder(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+    LostWriteFinder(diagnostics::Diagnostics& diagnostics, Actor const* actor)
+        : diagnostics_(diagnostics), actor_(actor)
+    {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override;
@@ -149,9 +152,12 @@ private:
     void check_copied_objects(Call const& call);
     void check_writes(Accesses const& accesses, Span span, bool is_through_view);
     bool check_write(Path const& path, Span span, bool is_through_view);
+    void report_member(Span span, Local const& member);
     void report(Span span, std::string message, std::string_view help, Local const* local);
 
     diagnostics::Diagnostics& diagnostics_;
+    Actor const* actor_; // null outside actors
+    FieldViews field_views_;
     Origin origin_ = Origin::pattern;
     std::unordered_map<Local const*, Origin> origins_;
     std::unordered_map<Local const*, std::uint32_t> last_reads_; // offsets in the source
@@ -178,6 +184,18 @@ constexpr std::string_view help_for_parameter =
 constexpr std::string_view help_for_binding =
     "change the original through its own name, or put the value into a `var`";
 
+/// Reports a write into a `let` or a parameter of an actor.
+void LostWriteFinder::report_member(Span span, Local const& member)
+{
+    std::string_view help = "declare it with `var`";
+    if (member.kind == LocalKind::actor_parameter) {
+        help = "copy the parameter into a `var`";
+    } else if (actor_ && actor_->grain) {
+        help = "declare it with `var`, or with `@transient var` if it need not be stored";
+    }
+    report(span, fmt::format("this changes `{}`, which is immutable", member.name), help, &member);
+}
+
 /// Returns whether it has reported the write.
 bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_view)
 {
@@ -200,14 +218,16 @@ bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_v
         report(span, "this would change a copy that is dropped", help_for_binding, nullptr);
         return true;
     }
+    if (local->kind > LocalKind::parameter) {
+        report_member(span, *local);
+        return true;
+    }
     auto const known = origins_.find(local);
-    Origin const origin = local->kind > LocalKind::parameter ? Origin::let
-                          : known == origins_.end()          ? Origin::pattern
-                                                             : known->second;
+    Origin const origin = known == origins_.end() ? Origin::pattern : known->second;
     bool const is_element = std::ranges::any_of(path.steps, [](PathStep const& step) {
         return !step.field && step.kind != PathStep::Kind::removable;
     });
-    if (origin == Origin::let && is_element && local->kind != LocalKind::actor_parameter) {
+    if (origin == Origin::let && is_element) {
         return false;
     }
     bool const has_own_copy =
@@ -229,8 +249,15 @@ bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_v
 void LostWriteFinder::check_writes(Accesses const& accesses, Span span, bool is_through_view)
 {
     for (auto const& [path, kind] : accesses.places) {
+        if (kind == Access::Kind::write && path.has(PathStep::Kind::view) &&
+            field_views_.contains(path.local)) {
+            return report_member(span, *field_views_.at(path.local));
+        }
+        // What a view or a `&dyn` in a grain's `let` refers to is lost with the activation too.
+        bool const is_grain_field =
+            actor_ && actor_->grain && path.local && path.local->kind == LocalKind::state;
         bool const writes_variable = kind == Access::Kind::write && (path.local || path.global) &&
-                                     !path.has(PathStep::Kind::view);
+                                     (is_grain_field || !path.has(PathStep::Kind::view));
         if (writes_variable && check_write(path, span, is_through_view)) {
             return;
         }
@@ -266,6 +293,9 @@ void LostWriteFinder::check_call(Expr const& call)
 
 void LostWriteFinder::check_returned_copy(Call const& getter)
 {
+    if (Local const* const field = viewed_field(getter, field_views_)) {
+        return report_member(getter.span, *field);
+    }
     if (Expr const* const copied = ReturnedCopy::of(*getter.function)) {
         diagnostics_.add(Diagnostic{
             Code::S0004, getter.span,
@@ -364,6 +394,9 @@ void LostWriteFinder::visit(Stmt*& slot)
     bool const outer_deferred =
         std::exchange(is_deferred_, is_deferred_ || slot->kind == StmtKind::defer);
     for_each_child(*slot, *this);
+    if (actor_) {
+        note_field_view(*slot, field_views_);
+    }
     is_deferred_ = outer_deferred;
     assigned_ = outer_assigned;
     outer_loop_ = outer_loop;
@@ -404,7 +437,9 @@ void LostWriteFinder::report_unread()
 
 void reject_lost_writes(Owner owner, diagnostics::Diagnostics& diagnostics)
 {
-    LostWriteFinder finder{diagnostics};
+    Function const* const function = owner_as<Function>(owner);
+    Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
+    LostWriteFinder finder{diagnostics, actor};
     for_each_root(owner, finder);
     finder.report_unread();
 }
