@@ -302,6 +302,8 @@ template <class T> void write_json(std::string& out, T const& value)
     } else if constexpr (BoxShape<T>) {
         write_json(out, *value);
     } else if constexpr (ResultShape<T>) {
+        JsonParts parts(out, '{', '}'); // Only C++ gets here, because janusc rejects a result.
+        parts.key(value.is_ok() ? "Ok" : "Err");
         value.is_ok() ? write_json(out, *value) : write_json(out, value.error());
     } else if constexpr (std::is_same_v<T, Bytes>) {
         write_json_text(out, base64_encode(value, false).view());

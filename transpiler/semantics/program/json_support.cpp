@@ -39,6 +39,10 @@ PartVerdict json_encoding_rule(ValuePart part)
     if (type->kind == TypeKind::function) {
         return reject_for_json(type, "is a function");
     }
+    if (type->kind == TypeKind::result) {
+        return reject_for_json(type, "may be an error, which a reader would take for a value; "
+                                     "handle the error first, with `?`, `catch` or `match`");
+    }
     if (type->kind == TypeKind::dyn || type->kind == TypeKind::extern_type) {
         return reject_for_json(type, "is opaque, so its fields are unknown");
     }
@@ -55,8 +59,7 @@ PartVerdict json_decoding_rule(ValuePart part)
         return reject_for_json(type, "is not part of the JSON, and the field has no default");
     }
     if (type->kind == TypeKind::result) {
-        return reject_for_json(type,
-                               "is written without a tag that distinguishes a value from an error");
+        return reject_for_json(type, "is a result, which has no form in JSON");
     }
     if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0])) {
         return reject_for_json(type, "has two values that are both written as `null`");
