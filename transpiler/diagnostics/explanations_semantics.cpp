@@ -106,6 +106,10 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "of these (a pointer) and `String` (a `char const*`). It can return a number, a `bool`, a\n"
      "`char`, a plain enum or nothing.",
      "extern func getenv(name: String) -> String\n"},
+    {Code::S2040,
+     "A grain is identified by the bytes of its key. If `==` disagrees with those bytes, equal\n"
+     "keys name two grains, or unequal keys name one. Use a plainer type, such as a sorted list.",
+     "grain Chat(members: Set[String]) do end\n"},
     {Code::S3001,
      "The compiler cannot prove that the context has the required capability, and the function\n"
      "has no way to report that it is missing. Check first with `if ctx.has(.fs_read) do`, or\n"

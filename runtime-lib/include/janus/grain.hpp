@@ -62,7 +62,8 @@ ActorRef<typename actor_traits<T>::message> grain_in(Runtime& runtime, Parts&&..
 } // namespace detail
 
 /// Returns a reference to the grain of class `T` whose key consists of `parts`. This does not
-/// activate the grain. Panics if the key nests deeper than 64 levels.
+/// activate the grain. Keys are compared by their encoding, and not with `==`. Panics if the key
+/// nests deeper than 64 levels.
 template <class T, class... Parts> auto grain(Parts&&... parts)
 {
     return detail::grain_in<T>(detail::current_runtime(), std::forward<Parts>(parts)...);

@@ -87,6 +87,7 @@ constexpr AnnotationWords all_annotations[] = {
     {"idempotency"},
     {"index"},
     {"json"},
+    {"key", "by_encoding"},
     {"lifecycle", "idle_timeout on_first_message"},
     {"mailbox", "suspend reject drop_new drop_oldest unbounded"},
     {"memory"},

@@ -269,6 +269,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
             actor_.options.refuses_unknown = *at == 1;
         }
+    } else if (name == "key") {
+        actor_.options.has_encoded_key = choose(first, annotation.span, {"by_encoding"}) == 0U;
     } else if (name == "placement") {
         if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
             actor_.options.is_pinned) {
@@ -291,8 +293,8 @@ void AnnotationReader::read(ast::Annotation const& annotation)
 {
     std::string_view const name = annotation.name.text;
     static std::vector<std::string_view> const grains{
-        "lifecycle", "persist",   "revision", "evolve",      "name",
-        "was",       "placement", "retry",    "idempotency", "view"};
+        "lifecycle", "persist", "revision",    "evolve", "name", "was",
+        "placement", "retry",   "idempotency", "view",   "key"};
     if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
     }

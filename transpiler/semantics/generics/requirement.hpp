@@ -28,6 +28,8 @@ struct Storable {
     bool is_key = false;           // the type is a grain's key, so its encoding must never change
     bool is_session = false;       // the type is that of a `Session.Replicated` field
 };
+/// Two values of the type, which is a grain's key, are equal exactly if their encodings are.
+struct CanonicalKey {};
 /// The type's range includes a literal.
 struct FitsLiteral {
     Integer const* literal = nullptr;
@@ -68,11 +70,11 @@ struct UnchangedReceiver {
 
 } // namespace need
 
-using Need =
-    std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
-                 need::FitsLiteral, need::IntegerOperand, need::Printable, need::JsonEncodable,
-                 need::JsonDecodable, need::ErrorType, need::Droppable, need::Bound,
-                 need::TraitObject, need::TraitMethod, need::Instance, need::UnchangedReceiver>;
+using Need = std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
+                          need::CanonicalKey, need::FitsLiteral, need::IntegerOperand,
+                          need::Printable, need::JsonEncodable, need::JsonDecodable,
+                          need::ErrorType, need::Droppable, need::Bound, need::TraitObject,
+                          need::TraitMethod, need::Instance, need::UnchangedReceiver>;
 
 struct Requirement {
     Need need;

@@ -2,6 +2,7 @@
 
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/key_equality.hpp"
 #include "semantics/environment/lost_errors.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/generics/collect_requirements.hpp"
@@ -73,6 +74,17 @@ public:
         if (!found && need.is_key) {
             return because(why_not_grain_key(environment_.types, type_), Code::S3002,
                            "cannot be the key of a grain");
+        }
+        return found;
+    }
+
+    Problem operator()(need::CanonicalKey) const
+    {
+        Problem found = because(why_key_is_ambiguous(environment_, type_), Code::S2040,
+                                "cannot be the key of a grain");
+        if (found) {
+            found->suggest("to keep grains that are already stored, write `@key(.by_encoding)` "
+                           "before the grain");
         }
         return found;
     }
