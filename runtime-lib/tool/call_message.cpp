@@ -11,6 +11,7 @@
 #include "peer/frames.hpp"
 #include "schema/grain_key.hpp"
 #include "schema/state_json.hpp"
+#include "values/error_text.hpp"
 #include "wire/fields.hpp"
 
 namespace janus::tool {
@@ -253,8 +254,13 @@ json::value decode_reply(CallMessage const& message, std::string_view content, S
 {
     namespace field = detail::wire_field;
     if (detail::ByteCursor first(content); first.varint() >> 3 == detail::field_tag(field::error)) {
-        throw problem_of(decode<AskError>(counted_field(field::content, first.counted()))
-                             .unwrap_or(AskError{AskError::NoReply{}}));
+        AskError error = decode<AskError>(counted_field(field::content, first.counted()))
+                             .unwrap_or(AskError{AskError::NoReply{}});
+        if (auto* const failed = get_if<AskError::Failed>(&error.value)) {
+            StateReader rest(first.rest());
+            failed->error.serialize_with(rest, failed->name, [] {});
+        }
+        throw problem_of(error);
     }
     if (!message.reply) {
         return nullptr;
@@ -276,8 +282,8 @@ json::value decode_reply(CallMessage const& message, std::string_view content, S
 CallProblem problem_of(AskError const& error)
 {
     if (which(error) == AskError::Case::Failed) {
-        return {CallExit::handler_failed,
-                fmt::format("the handler replied with an error: {}", error.name().view())};
+        return {CallExit::handler_failed, fmt::format("the handler replied with an error: {}",
+                                                      detail::error_with_details(error))};
     }
     if (which(error) == AskError::Case::ActorCrashed) {
         return {CallExit::handler_failed,

@@ -37,7 +37,7 @@ expect '"parts":[{"name":"b","tier":"Gold","limit":null,"parts":[]}]' \
 expect null janusc call Cell -1 2 Hello '"there"'
 (($(janusc call Account ann Pad 3000000 | wc -c) == 3000003)) || give_up "a large reply is cut"
 fails 1 '{"TooLow":{"balance":3}}' janusc call Account ann Withdraw '{"amount": 9}'
-fails 1 'replied with an error: Closed' janusc call Account ann Close
+fails 1 'replied with an error: Closed { day: 7 }' janusc call Account ann Close
 fails 1 'the handler crashed' janusc call Account bob Crash
 fails 2 'not valid JSON' janusc call Account ann Deposit '{amount: 5}'
 fails 2 "'amount' of Deposit: 1.5 is not a valid i64" \

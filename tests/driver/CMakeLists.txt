@@ -31,8 +31,10 @@ if(TARGET janus_runtime)
   janus_add_driver_test(state)
   janus_add_driver_test(secrets)
   janus_add_driver_test(settings)
-  # These two share the build cache of the manual's tests, which has the precompiled header.
+  janus_add_driver_test(stored_errors)
+  # These share the build cache of the manual's tests, which has the precompiled header.
   set_tests_properties("${JANUS_TEST_PREFIX}driver/secrets" "${JANUS_TEST_PREFIX}driver/settings"
+    "${JANUS_TEST_PREFIX}driver/stored_errors"
     PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   janus_add_driver_test(reminders)
   janus_add_driver_test(schedules)

@@ -175,7 +175,7 @@ task: values seams memory scheduler message actor
 encoding: values scheduler message
 json: values encoding
 calendar: values
-wire: values seams codec memory scheduler message actor
+wire: values seams codec observe memory scheduler message actor task json
 peer: values codec seams scheduler message actor task wire
 store: values platform seams codec memory
 schema: values codec json store

@@ -32,6 +32,7 @@ constexpr std::array headers{
     Header{"detail/message/strips.hpp", " Strips endless outlined "},
     Header{"detail/task/as_task.hpp", " as_task "},
     Header{"detail/task/bind_coroutine.hpp", " bind_coroutine "},
+    Header{"detail/wire/error_codec.hpp", " error_codec "},
     Header{"detail/wire/wire_message.hpp", " wire_message "},
     Header{"encoding.hpp", " DecodeError Url base64_* crypto_* date_* hex_* url_* uuid_* "},
     Header{"files.hpp", " Allocator Arena File IoError ProcessOutput append_file create_directory "

@@ -255,6 +255,17 @@ std::string wire_fact(cpp::DataType const& type)
         type.qualified, type.template_arguments);
 }
 
+/// Declares `codec`. A generic error also defines it here.
+std::string codec_fact(cpp::DataType const& type)
+{
+    if (type.template_head.empty()) {
+        return "static janus::ErrorCodec const codec;\n";
+    }
+    return fmt::format("static inline janus::ErrorCodec const codec =\n"
+                       "    janus::error_codec<{}{}>({});\n",
+                       type.qualified, type.template_arguments, quoted_name(type.codec_name));
+}
+
 /// Lists the fields that JSON may leave out.
 std::string defaults_fact(cpp::DataType const& type)
 {
@@ -326,6 +337,7 @@ std::string facts_of(cpp::DataType const& type)
     facts += stored_cases(type) + message_names_fact(type) + defaults_fact(type);
     // A generic message defines `wire` here, and the definition reads the facts above.
     facts += type.message ? wire_fact(type) : "";
+    facts += type.codec_name.empty() ? "" : codec_fact(type);
     return facts + json_names_fact(type);
 }
 
@@ -432,6 +444,10 @@ std::string settings_text(cpp::DataType const& type)
 
 std::string wire_text(cpp::DataType const& type)
 {
+    if (!type.codec_name.empty() && type.template_head.empty()) {
+        return render("error_codec.cpp.in",
+                      {{"type", type.qualified}, {"name", quoted_name(type.codec_name)}});
+    }
     if (!type.message || type.kind != cpp::DataKind::sum || !type.template_head.empty()) {
         return {};
     }

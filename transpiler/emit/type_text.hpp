@@ -13,7 +13,7 @@ std::string type_text(lowering::cpp::DataType const& type);
 /// Returns `type_info` and `reply_field`, which belong outside of it, or an empty string.
 std::string type_facts_text(lowering::cpp::DataType const& type);
 
-/// Returns the definition of a message's `wire` member, or an empty string for other types.
+/// Returns the definition of a message's `wire` or an error's `codec`, or an empty string.
 std::string wire_text(lowering::cpp::DataType const& type);
 
 /// Returns the code that declares the fields of a `@settings` struct as options, or nothing.

@@ -84,6 +84,7 @@ struct DataType {
     std::string held;              // the name of the type parameter of a trait's `Of`
     std::string wire_name;         // from `@name` on a message, or empty
     std::vector<std::string> former_names; // from `@was` on a message
+    std::string codec_name;                // of an error that has a `janus::ErrorCodec`
     bool error = false;
     bool message = false;
     bool flags = false;

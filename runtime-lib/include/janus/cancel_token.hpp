@@ -56,6 +56,8 @@ template <> struct type_info<CancellationError> {
     static constexpr std::string_view name = "CancellationError";
     /// Marks the type as an error type.
     static constexpr bool is_error = true;
+    /// Encodes the fields of the error.
+    static ErrorCodec const codec;
     /// The names of the cases.
     static constexpr std::array<std::string_view, 3> cases{"Cancelled", "Timeout",
                                                            "ParentCancelled"};

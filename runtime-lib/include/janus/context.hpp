@@ -42,6 +42,8 @@ template <> struct type_info<CapabilityError> {
     static constexpr std::string_view name = "CapabilityError";
     /// Marks the type as an error type.
     static constexpr bool is_error = true;
+    /// Encodes the fields of the error.
+    static ErrorCodec const codec;
     /// The names of the cases.
     static constexpr std::array<std::string_view, 1> cases{"CapabilityDenied"};
 };

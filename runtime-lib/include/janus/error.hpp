@@ -12,30 +12,15 @@
 
 #include <janus/string.hpp>
 #include <janus/values/ask_error.hpp>
+#include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 #include <janus/values/type_info.hpp>
 
 namespace janus {
 
-namespace detail {
-
-// A type-erased error value. `type` is an address that is unique to its type.
-struct ErrorValue {
-    void const* type = nullptr;
-    std::shared_ptr<void const> value;
-};
-template <class E> inline constexpr char error_type_mark = 0;
-
-template <class E> ErrorValue keep_error(E const& error)
-{
-    return {&error_type_mark<E>, std::make_shared<E const>(error)};
-}
-
-} // namespace detail
-
 /// An error of any type: Janus's `Error.any_name(args)`, and the error of `!T`. Every generated
 /// error type and `AskError` convert to it. It keeps the name of the case, the text of the value
-/// and, until it is stored or sent to another node, the value itself.
+/// and the value itself. The value is stored and sent too, if its type has an `ErrorCodec`.
 ///
 /// Two errors are equal if they have the same type, case and text. If the type of either is
 /// unknown, only the names are compared. Any thread may use an error.
@@ -46,12 +31,12 @@ public:
     explicit Error(String name, String text = {}) : name_(std::move(name)), text_(std::move(text))
     {}
     /// Converts an error of a declared type.
-    Error(AskError const& error) : name_(error.name()), value_(detail::keep_error(error)) {}
+    Error(AskError const& error) : name_(error.name()), value_(error, {}, false) {}
     template <ErrorType E>
         requires(!std::is_same_v<E, AskError>)
     Error(E const& error)
         : name_(case_name(error)), text_(detail::describe_error(error)),
-          value_(detail::keep_error(error)), shows_text_(detail::HasCustomText<E>)
+          value_(error, text_, detail::HasCustomText<E>)
     {}
 
     /// Returns the name of the case.
@@ -59,34 +44,33 @@ public:
     /// Returns the details of the error, which may be empty.
     String const& text() const { return text_; }
     /// Returns what `println` shows: the name, unless the error's type implements `Display`.
-    String const& shown() const { return shows_text_ ? text_ : name_; }
-    /// Returns the original value, or null if it is not an `E` or is no longer available.
+    String const& shown() const { return value_.shows_text() ? text_ : name_; }
+    /// Returns the original value, or null if it is not an `E`. If the value is an
+    /// `AskError::Failed`, `E` may also be the type of the handler's error.
     template <class E> E const* as() const
     {
-        bool const same = value_.type == &detail::error_type_mark<E>;
-        return same ? static_cast<E const*>(value_.value.get()) : nullptr;
+        return (std::is_same_v<E, AskError> ? value_ : declared_value()).template as<E>();
     }
+    /// Returns the value, or the handler's error in an `AskError::Failed`. The result is empty for
+    /// any other `AskError`, and for an error without a declaration. Used by the runtime.
+    detail::ErrorValue const& declared_value() const;
 
     friend bool operator==(Error const& a, Error const& b)
     {
-        return a.name_ == b.name_ && (a.is_foreign() || b.is_foreign() ||
-                                      (a.value_.type == b.value_.type && a.text_ == b.text_));
+        return a.name_ == b.name_ && a.declared_value() == b.declared_value();
     }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& boost::serialization::make_nvp("name", name_);
-        archive& boost::serialization::make_nvp("text", text_);
+        value_.serialize_with(archive, text_, [&] {
+            archive& boost::serialization::make_nvp("name", name_);
+            archive& boost::serialization::make_nvp("text", text_);
+        });
     }
 
 private:
-    // Returns whether only the name is known, because the error has no declaration or was the reply
-    // of another actor.
-    bool is_foreign() const { return value_.type == nullptr || as<AskError>() != nullptr; }
-
     String name_;
     String text_;
     detail::ErrorValue value_;
-    bool shows_text_ = false;
 };
 
 /// Returns whether `error` holds an `E`. Generated code uses it to match an open error.
@@ -98,6 +82,18 @@ template <class E> bool is_error_of(Error const& error)
 template <class E> E const& as_error_of(Error const& error)
 {
     return *error.as<E>();
+}
+
+/// Returns whether the handler replied with an `E`.
+template <class E> bool is_error_of(AskError const& error)
+{
+    auto const* const failed = get_if<AskError::Failed>(&error.value);
+    return failed != nullptr && failed->error.as<E>() != nullptr;
+}
+/// Returns the `E` that the handler replied with. `is_error_of<E>(error)` must be true.
+template <class E> E const& as_error_of(AskError const& error)
+{
+    return *janus::as<AskError::Failed>(error).error.as<E>();
 }
 
 /// Returns the name of an error's case.

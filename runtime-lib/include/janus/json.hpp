@@ -49,6 +49,7 @@ struct JsonError {
 template <> struct type_info<JsonError> {
     static constexpr std::string_view name = "JsonError";
     static constexpr bool is_error = true;
+    static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 1> cases{"Syntax"};
 };
 

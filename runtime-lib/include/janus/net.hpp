@@ -69,6 +69,7 @@ struct NetError {
 template <> struct type_info<NetError> {
     static constexpr std::string_view name = "NetError";
     static constexpr bool is_error = true;
+    static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 6> cases{
         "BadUrl", "Unreachable", "Timeout", "AddressInUse", "not_simulable", "Failed"};
 };

@@ -29,7 +29,8 @@ template <class E>
     requires(!std::is_same_v<std::remove_cvref_t<E>, AskError>)
 AskError to_ask_error(E const& error)
 {
-    return AskError{AskError::Failed{error_name(error)}};
+    ErrorValue const value = Error(error).declared_value();
+    return AskError{AskError::Failed{error_name(error), value.can_travel() ? value : ErrorValue()}};
 }
 
 } // namespace detail
@@ -112,7 +113,7 @@ public:
         complete(static_cast<Value>(std::forward<U>(value)));
     }
     /// Fails the request. The caller gets an `AskError` unchanged, and any other error as
-    /// `AskError::Failed` with the name of that error.
+    /// `AskError::Failed` that holds the error.
     template <class E> void fail(E&& error)
     {
         complete(detail::to_ask_error(std::forward<E>(error)));

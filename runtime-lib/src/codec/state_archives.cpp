@@ -51,6 +51,15 @@ void StateWriter::write_kept()
     }
 }
 
+// The key of a grain holds only the name and the text, because its bytes must never change.
+void StateWriter::save_error(detail::ErrorValue const& error, String const& known_text)
+{
+    if (error.can_travel() && enums_ == detail::Enums::by_name) {
+        write_field(detail::field_tag(detail::error_value_field),
+                    String(error.encoded(known_text)));
+    }
+}
+
 void StateWriter::close_counted(std::size_t start)
 {
     std::size_t const size = bytes_.size() - start;
@@ -193,6 +202,16 @@ bool StateReader::find(std::uint32_t tag, RawField& found)
         frame_.passed.push_back(found);
     }
     return false;
+}
+
+bool StateReader::load_error(std::string_view& bytes)
+{
+    RawField found{};
+    if (find(detail::field_tag(detail::error_value_field), found) && frame_.passed.empty() &&
+        found.kind == Kind::bytes) {
+        bytes = detail::ByteCursor(found.value).counted();
+    }
+    return true;
 }
 
 void StateReader::close()

@@ -7,6 +7,7 @@
 #include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
 #include <janus/detail/codec/enum_names.hpp>
+#include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 
 namespace janus::schema {
@@ -72,16 +73,35 @@ std::string element_of(Type const& type, json::value const& value, Required requ
     return type.kind() == WireKind::mixed ? static_cast<char>(kind) + bytes : bytes;
 }
 
+// Returns the field with the value of an error, or an empty string if the record has no such field.
+std::string error_value_of(Type const& type, json::value const& record)
+{
+    json::value const* const given =
+        record.is_object() ? record.as_object().if_contains(detail::error_value_field) : nullptr;
+    std::string field;
+    if (given != nullptr) {
+        refuse_mask(detail::error_value_field, *given);
+        std::string const bytes = given->is_string() ? from_hexadecimal(string_of(*given)) : "";
+        expect(!detail::ErrorValue::from_encoded(bytes, {}).is_empty(), type, record);
+        append_varint(field, u128{detail::field_tag(detail::error_value_field)} << 3 |
+                                 static_cast<unsigned>(WireKind::bytes));
+        detail::append_counted(field, bytes);
+    }
+    return field;
+}
+
 std::string record_of(Type const& type, json::value const& value, Required required)
 {
     bool const is_tuple = type.form() == "tuple";
     auto const is_field = [&](auto const& entry) {
-        return member_named(type, std::string(entry.key())) != nullptr;
+        std::string const name(entry.key());
+        return member_named(type, name) != nullptr || name == error_type_member ||
+               name == detail::error_value_field;
     };
     expect(is_tuple ? value.is_array() && value.as_array().size() == type.members().size()
                     : value.is_object() && std::ranges::all_of(value.as_object(), is_field),
            type, value, is_tuple ? "" : names_in(type));
-    std::string bytes;
+    std::string bytes = error_value_of(type, value);
     for (Member const& field : type.members()) {
         json::value const* const given = is_tuple
                                              ? &value.at(static_cast<std::size_t>(field.tag - 1))

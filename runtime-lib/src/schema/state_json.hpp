@@ -9,6 +9,10 @@
 
 namespace janus::schema {
 
+// An error that keeps its value has two more members. This one names the type and is ignored in
+// input, and `error_value_field` has the bytes of the value.
+inline constexpr std::string_view error_type_member = "@type";
+
 enum class Secrets { masked, revealed };
 
 // With `Secrets::masked`, `secret_mask` replaces the value of a secret field. It also replaces a

@@ -6,6 +6,7 @@
 
 #include <boost/algorithm/hex.hpp>
 #include <janus/values/checked.hpp>
+#include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 
 namespace janus::schema {
@@ -45,6 +46,10 @@ public:
             u128 const key = from.varint();
             auto const tag = static_cast<std::int64_t>(key >> 3);
             Member const* const known = member_with(type, tag);
+            if (known == nullptr && tag == detail::field_tag(detail::error_value_field)) {
+                add_error_value(fields, from);
+                continue;
+            }
             json::value held =
                 value(known ? known->type : Type(), static_cast<Kind>(key & 7), from);
             bool const may_be_secret = known ? known->is_secret : type.form() == "struct";
@@ -62,6 +67,19 @@ public:
     }
 
 private:
+    // The schema does not describe the fields of such an error, so any of them may be secret.
+    void add_error_value(json::object& fields, ByteCursor& from) const
+    {
+        std::string_view const bytes = from.counted();
+        auto const error = detail::ErrorValue::from_encoded(bytes, {});
+        check(!error.is_empty());
+        if (fields.empty()) {
+            fields[error_type_member] = error.type_name();
+            fields[detail::error_value_field] =
+                masks_ ? std::string(secret_mask) : hexadecimal(bytes);
+        }
+    }
+
     json::value value(Type const& type, Kind kind, ByteCursor& from)
     {
         check(++depth_ <= 3 * detail::max_nesting);

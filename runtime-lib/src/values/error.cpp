@@ -41,6 +41,17 @@ String AskError::name() const
     return String(case_name(*this));
 }
 
+detail::ErrorValue const& Error::declared_value() const
+{
+    static detail::ErrorValue const unknown;
+    AskError const* const ask_error = value_.as<AskError>();
+    if (ask_error == nullptr) {
+        return value_;
+    }
+    auto const* const failed = get_if<AskError::Failed>(&ask_error->value);
+    return failed != nullptr ? failed->error : unknown;
+}
+
 String ExitReason::to_text() const
 {
     if (auto const* const failed = get_if<error>(&value)) {
@@ -58,9 +69,11 @@ std::string error_details(Error const& error)
 {
     // The text of an AskError is built lazily, because such errors are converted very often.
     AskError const* const ask_error = error.as<AskError>();
-    bool const has_own_name = ask_error != nullptr && which(*ask_error) == AskError::Case::Failed;
-    String const text =
-        ask_error != nullptr && !has_own_name ? describe_error(*ask_error) : error.text();
+    String text = error.text();
+    if (ask_error != nullptr) {
+        auto const* const failed = get_if<AskError::Failed>(&ask_error->value);
+        text = failed != nullptr ? failed->error.text() : describe_error(*ask_error);
+    }
     return text == error.name() ? std::string() : text.to_std();
 }
 

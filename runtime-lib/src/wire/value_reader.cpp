@@ -154,6 +154,15 @@ void ValueReader::renamed_field(std::string_view name, std::string_view key, voi
     read_field(name, field_tag(key), value, type);
 }
 
+bool ValueReader::load_error(std::string_view& bytes)
+{
+    if (Field found; find(field_tag(error_value_field), found) && found.kind == WireKind::bytes) {
+        bytes = ByteCursor(found.value).counted();
+        charge(bytes.size());
+    }
+    return true;
+}
+
 bool ValueReader::may_be_missing(std::string_view name, void* value, WireType const& type) const
 {
     return record_.defaults != nullptr

@@ -26,6 +26,7 @@ public:
     void renamed_field(std::string_view name, std::string_view key, void* value,
                        WireType const& type) override;
     bool element(void* value, WireType const& type) override;
+    bool load_error(std::string_view& bytes) override;
     template <class T> void read(std::string_view name, T& value)
     {
         field(name, &value, wire_type<T>);

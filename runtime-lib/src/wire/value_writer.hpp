@@ -21,10 +21,16 @@ class ReferenceTable;
 
 class ValueWriter final : public PartVisitor {
 public:
-    explicit ValueWriter(ReferenceTable& table) : table_(table) { bytes_.reserve(200); }
+    // `start_depth` counts the levels of the value that the output will be part of.
+    explicit ValueWriter(ReferenceTable& table, std::size_t start_depth = 0)
+        : table_(table), depth_(start_depth)
+    {
+        bytes_.reserve(200);
+    }
 
     void field(std::string_view name, void* value, WireType const& type) override;
     bool element(void* value, WireType const& type) override;
+    void save_error(ErrorValue const& error, String const& known_text) override;
     template <class T> void write(std::string_view name, T const& value)
     {
         field(name, const_cast<T*>(&value), wire_type<T>);
@@ -34,6 +40,7 @@ public:
     std::size_t add_call(ReplySlot& slot, ReplyWireType const& type);
     bool has_call(ReplySlot const& slot) const { return places_.contains(&slot); }
 
+    std::size_t depth() const { return depth_; }
     bool failed() const { return !reason_.empty(); }
     std::string const& reason() const { return reason_; }
     // Writes the list of calls and any padding. Call it after all other fields.

@@ -42,7 +42,7 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
         return false;
     }
     auto const& made = as<CasePattern>(pattern);
-    return seen.insert(made.case_).second &&
+    return !made.error && seen.insert(made.case_).second &&
            std::all_of(made.elements.begin(), made.elements.end(), is_plain);
 }
 

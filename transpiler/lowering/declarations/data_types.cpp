@@ -6,6 +6,7 @@
 #include "lowering/declarations/trait_objects.hpp"
 #include "lowering/declarations/type_order.hpp"
 #include "lowering/values/operations.hpp"
+#include "semantics/program/schema.hpp"
 #include "semantics/program/sendable.hpp"
 
 #include <algorithm>
@@ -77,7 +78,11 @@ public:
         made.kind = declared.payload_free ? cpp::DataKind::enumeration : cpp::DataKind::sum;
         made.flags = declared.kind == VariantsKind::flags;
         made.message = declared.kind == VariantsKind::message;
-        made.wire_name = declared.stored_name;
+        if (!made.error) {
+            made.wire_name = declared.stored_name;
+        } else if (!why_error_stays_local(declared)) {
+            made.codec_name = stored_name_of_error(declared);
+        }
         made.former_names.assign(declared.former_names.begin(), declared.former_names.end());
         made.foreign = !declared.cpp_name.empty();
         made.has_custom_equality = has_custom_equality(declared.methods);

@@ -148,6 +148,9 @@ private:
             if (ast::as<ast::Variants>(syntax).variants_kind == ast::VariantsKind::message) {
                 return check(syntax.annotations, {"name", "was"});
             }
+            if (ast::as<ast::Variants>(syntax).variants_kind == ast::VariantsKind::error) {
+                return check(syntax.annotations, {"name"});
+            }
             break;
         case ast::DeclKind::trait:
             functions(ast::as<ast::Trait>(syntax).methods);

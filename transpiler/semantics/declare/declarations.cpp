@@ -50,6 +50,7 @@ private:
         entity.span = syntax.name.span;
         entity.declaration = syntax.span;
         entity.module = scope_.module;
+        entity.prefix = scope_.prefix;
         entity.visible = syntax.visible;
         entity.cpp_name = annotation_text(find_annotation(syntax.annotations, "cpp"));
         scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
@@ -348,6 +349,7 @@ ModuleScope& Declarer::space(ast::Name outer)
         return *earlier.module;
     }
     ModuleScope& inner = inner_scope(environment_, scope_);
+    inner.prefix = environment_.keep(fmt::format("{}{}.", scope_.prefix, outer.text));
     if (earlier.is_type()) {
         scope_.names[outer.text].module = &inner;
         return inner;

@@ -46,6 +46,11 @@ void read_message_names(Environment& environment, Declarations const& declaratio
     std::map<std::string, Variants const*> owners;
     for (auto const& declared : declarations.variants) {
         Variants& message = *declared.entity;
+        if (ast::Annotation const* const name =
+                find_annotation(declared.syntax->annotations, "name");
+            name && message.kind == VariantsKind::error) {
+            read_message_name(environment, message, *name);
+        }
         if (message.kind != VariantsKind::message) {
             continue;
         }

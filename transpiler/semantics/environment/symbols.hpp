@@ -86,6 +86,7 @@ struct ModuleScope {
     bool lenient_profile = false; // set by `:cluster!`, which turns profile errors into warnings
     std::vector<Span> beyond_profile; // declarations that were already reported for the profile
     ModuleScope* parent = nullptr;    // the scope around a namespace
+    std::string_view prefix;          // the `Entity::prefix` of its declarations
     bool uses_visibility = false;     // some declaration is marked `pub` or `export`
     /// Names whose declarations have syntax errors.
     std::unordered_set<std::string_view> const* lost = nullptr;

@@ -133,6 +133,9 @@ bool is_null(Expr const* value)
 
 bool is_opaque_leaf(Pattern const& pattern)
 {
+    if (pattern.kind == PatternKind::case_) { // A handler's error is a part of `AskError.Failed`.
+        return as<CasePattern>(pattern).error && pattern.type->kind == TypeKind::variants;
+    }
     if (pattern.kind == PatternKind::bits) {
         return true;
     }

@@ -33,7 +33,8 @@ struct Entity {
     Span declaration;         // of the whole declaration, for comments
     Module* module = nullptr; // null for the prelude
     std::string cpp_name;
-    bool visible = false; // marked `pub` or `export`
+    bool visible = false;         // marked `pub` or `export`
+    std::string_view prefix = {}; // the namespaces and functions around it, such as "shop.cart."
 };
 
 /// Says whether a state field may be stored and shared. In a grain, `none` means durable.
@@ -95,7 +96,7 @@ struct Variants : Entity {
     bool payload_free = false;         // becomes an `enum class`; never set for errors and messages
     bool builtin = false;              // declared by the runtime as `cpp_name`, like `AskError`
     bool recursive = false;            // a payload contains the type itself, and is boxed
-    std::string_view stored_name = {}; // from `@name` on a message
+    std::string_view stored_name = {}; // from `@name` on a message or an error
     std::vector<std::string_view> former_names = {}; // from `@was` on a message, the latest first
     bool reaches_secret_key = false; // a grain with a secret key receives this message
 };

@@ -351,4 +351,14 @@ std::vector<std::string> wire_names_of(Variants const& message)
     return names;
 }
 
+std::string stored_name_of_error(Variants const& error)
+{
+    if (!error.stored_name.empty()) {
+        return std::string(error.stored_name);
+    }
+    std::string name = fmt::format("{}.{}{}", error.module->path, error.prefix, error.name);
+    std::ranges::replace(name, '/', '.');
+    return name;
+}
+
 } // namespace janus::semantics

@@ -38,4 +38,8 @@ std::string schema_with_messages_of(Actor const& grain);
 /// Returns the present and the former names by which nodes identify a message type.
 std::vector<std::string> wire_names_of(Variants const& message);
 
+/// Returns the name that identifies an error type of the program inside an `Error` or an
+/// `AskError`.
+std::string stored_name_of_error(Variants const& error);
+
 } // namespace janus::semantics

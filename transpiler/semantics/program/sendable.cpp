@@ -204,6 +204,20 @@ std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type)
     });
 }
 
+std::optional<std::string> why_error_stays_local(Variants const& error)
+{
+    for (Case const& one : error.cases) {
+        for (Field const& field : one.fields) {
+            if (field.type &&
+                (why_not_sendable(field.type) || any_part(field.type, is_local_object))) {
+                return fmt::format("field `{}` of `{}.{}` cannot be encoded", field.name,
+                                   error.name, one.name);
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
 {
     return find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {

@@ -28,6 +28,10 @@ std::optional<std::string> why_not_storable(TypeRef type);
 /// Returns why a value of the type cannot be sent to another node, or null if it can.
 std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type);
 
+/// Returns why the fields of an error type stay behind when an `Error` is stored or sent as a
+/// reply, or null if they travel with it.
+std::optional<std::string> why_error_stays_local(Variants const& error);
+
 /// Returns why a storable type cannot be the key of a grain, or null if it can. A key must always
 /// have the same encoding.
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type);

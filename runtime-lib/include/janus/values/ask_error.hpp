@@ -8,6 +8,7 @@
 #include <boost/core/nvp.hpp>
 
 #include <janus/string.hpp>
+#include <janus/values/error_value.hpp>
 #include <janus/values/type_info.hpp>
 #include <janus/values/variant.hpp>
 
@@ -81,11 +82,13 @@ struct AskError {
     };
     /// The handler replied with an error of its own, whose name this case prints.
     struct Failed {
-        String name; ///< The name of the handler's error.
+        String name;                   ///< The name of the handler's error.
+        detail::ErrorValue error = {}; ///< The handler's error; read it with `as_error_of`.
         friend bool operator==(Failed const&, Failed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
-            archive& boost::serialization::make_nvp("name", name);
+            error.serialize_with(archive, name,
+                                 [&] { archive& boost::serialization::make_nvp("name", name); });
         }
     };
 
@@ -124,6 +127,7 @@ struct AskError {
 template <> struct type_info<AskError> {
     static constexpr std::string_view name = "AskError";
     static constexpr bool is_error = true;
+    static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 15> cases{
         "Timeout",         "ActorDead",   "ActorCrashed",  "Restarting", "Unhandled",
         "NoReply",         "MailboxFull", "Deadlock",      "Cancelled",  "NoCapableNode",

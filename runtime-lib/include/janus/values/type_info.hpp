@@ -12,6 +12,8 @@
 
 namespace janus {
 
+struct ErrorCodec;
+
 /// The value and the Janus name of one case of an enum.
 template <class E> struct EnumCase {
     E value;               ///< The enumerator.
@@ -19,9 +21,10 @@ template <class E> struct EnumCase {
 };
 
 /// Describes a struct, message, union, error or enum. A specialization has `name`, and `cases`
-/// unless the type is a struct. Errors add `is_error = true`, and messages add `wire`; see
-/// `WireMessage`. A message may also have `stored_name` and `former_names`, as `@name` and `@was`
-/// give them. `defaults` lists the fields that JSON and other nodes may leave out.
+/// unless the type is a struct. Errors add `is_error = true` and `codec`; see `ErrorCodec`.
+/// Messages add `wire`; see `WireMessage`. A message may also have `stored_name` and
+/// `former_names`, as `@name` and `@was` give them. `defaults` lists the fields that JSON and other
+/// nodes may leave out.
 template <class T> struct type_info;
 
 /// Describes a message case that has one `Reply` field. `pointer` is the pointer to that member.

@@ -10,35 +10,13 @@
 #include "wire/fields.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/message_types.hpp"
-#include "wire/references.hpp"
+#include "wire/no_references.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// A stored message outlives all actors and callers, so it cannot refer to any.
-class NoReferences final : public ReferenceTable {
-public:
-    std::uint64_t this_node() const noexcept override { return 0; }
-    ActorName export_actor(Address) override
-    {
-        was_used = true;
-        return {};
-    }
-    std::uint64_t new_call() override
-    {
-        was_used = true;
-        return 1;
-    }
-    void report_unsent_reply(std::string_view) override {}
-    Address import_actor(ActorName const&, Protocols const&) override { return {}; }
-    void send_reply(std::uint64_t, EncodedReply) noexcept override {}
-    std::int64_t elapsed_milliseconds() noexcept override { return 0; }
-
-    bool was_used = false;
-};
 
 // Returns an empty string if the encoded value can be stored.
 std::string why_not_stored(std::string const& encoding_error, NoReferences const& references,

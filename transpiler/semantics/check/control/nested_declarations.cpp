@@ -56,6 +56,9 @@ ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*
         return around;
     }
     ModuleScope& inner = inner_scope(environment_, *around);
+    Function const* const owner = body_.frames.empty() ? nullptr : body_.frames.front()->function;
+    inner.prefix =
+        environment_.keep(fmt::format("{}{}.", around->prefix, owner ? owner->name : ""));
     Declarations declarations;
     declare_nested(environment_, declarations, inner, hoisted);
     resolve_signatures(environment_, declarations);

@@ -2,6 +2,7 @@
 
 #include "semantics/advice/misspelt_cases.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/program/sendable.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -145,6 +146,9 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     if (Pattern* made = is_case ? nullptr : parts_.patterns.constant(syntax, type)) {
         return made;
     }
+    if (names_held_error(syntax, scrutinee)) {
+        return error_pattern(syntax, type, mutable_bindings);
+    }
     if (scrutinee->kind == TypeKind::variants) {
         if (Case const* case_ = parts_.cases.named_case(scrutinee, last)) {
             if (syntax.path.size() > 1 &&
@@ -158,9 +162,6 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
         if (Pattern* made = protocol_pattern(syntax, scrutinee, mutable_bindings)) {
             return made;
         }
-    }
-    if (scrutinee->kind == TypeKind::open_error && names_case(syntax)) {
-        return error_pattern(syntax, type, mutable_bindings);
     }
     bool const misspelt = bare && !is_case && is_misspelt_case(last.text, scrutinee);
     // A case may match the content of an option, as `Red` matches a `?Color`.
@@ -206,10 +207,6 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
     if (!suggest_nearest(problem, last.text, case_names(scrutinee)) && syntax.positional &&
         !begins_like_type(last.text)) {
         problem.suggest("if the previous arm has several statements, put them in `do … end`");
-    } else if (syntax.path.size() > 1 && scrutinee->variants == environment_.builtins.ask_error) {
-        problem.suggest(
-            fmt::format("match an error from the actor's handler with a guard: `e when e == {}.{}`",
-                        syntax.path.front().text, last.text));
     }
     if (scrutinee->variants) {
         problem.at(scrutinee->variants->span, "declared here");
@@ -217,6 +214,18 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
     if (!body_.context.scope->is_poisoned(last.text)) {
         report(std::move(problem));
     }
+}
+
+/// Returns whether the pattern looks into an `Error`, or names the handler's error in an
+/// `AskError`.
+bool CasePatterns::names_held_error(ast::PathPattern const& syntax, TypeRef scrutinee)
+{
+    if (scrutinee->variants != environment_.builtins.ask_error || syntax.path.size() < 2) {
+        return scrutinee->kind == TypeKind::open_error && names_case(syntax);
+    }
+    Variants const* const owner =
+        types().find_path(syntax.path.first(syntax.path.size() - 1), true).variants;
+    return owner && owner->kind == VariantsKind::error && owner != scrutinee->variants;
 }
 
 /// Checks a pattern such as `IoError.NotFound` against a value that may be any error.
@@ -228,6 +237,14 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
         owner = types().find_path(syntax.path.first(syntax.path.size() - 1), true);
     }
     if (owner.variants && owner.variants->kind == VariantsKind::error) {
+        if (auto const reason = why_error_stays_local(*owner.variants);
+            reason && resolve(type)->kind != TypeKind::open_error) {
+            report(Diagnostic{
+                Code::S3002, syntax.span,
+                fmt::format("only the name of a `{}` reaches the caller", owner.variants->name)}
+                       .note(*reason)
+                       .suggest("match `AskError.Failed { name }`, or remove that field"));
+        }
         Pattern* made = path_pattern(syntax, parts_.lookup.with_open_arguments(owner, syntax.span),
                                      mutable_bindings);
         if (made->kind == PatternKind::case_) {

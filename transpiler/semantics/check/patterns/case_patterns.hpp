@@ -21,6 +21,7 @@ private:
     struct FieldOwner;
     bool check_names_type(ast::Path path, TypeRef type, std::string_view what);
     void report_no_case(ast::PathPattern const& syntax, TypeRef type);
+    bool names_held_error(ast::PathPattern const& syntax, TypeRef scrutinee);
     Pattern* error_pattern(ast::PathPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* case_or_failure(ast::PathPattern const& syntax, TypeRef type, Case const& case_,
                              bool mutable_bindings);

@@ -71,6 +71,9 @@ public:
         return is_there && !failed_ && !saw_unknown_;
     }
 
+    // See `ErrorValue::serialize_with`. Call it before reading any field of the record.
+    bool load_error(std::string_view& bytes);
+
     bool failed() const { return failed_; }
     // Returns why decoding failed, or an empty string. An example is "`lines[0].count` is stored as
     // i64, but the program expects String".

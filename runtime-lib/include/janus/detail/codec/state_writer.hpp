@@ -111,6 +111,9 @@ public:
         kept_ = outer;
     }
 
+    // See `ErrorValue::serialize_with`.
+    void save_error(detail::ErrorValue const& error, String const& known_text);
+
     // Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& element);
 

@@ -109,6 +109,9 @@ public:
     }
     // Visits an element of a collection, an option or a box. Returns false to discard the element.
     virtual bool element(void* value, WireType const& type) = 0;
+    // See `ErrorValue::serialize_with`. `load_error` returns whether the visitor fills values in.
+    virtual void save_error(ErrorValue const& /*error*/, String const& /*known_text*/) {}
+    virtual bool load_error(std::string_view& /*bytes*/) { return false; }
 
     template <class T> PartVisitor& operator&(boost::serialization::nvp<T> const& part)
     {

@@ -1,0 +1,44 @@
+#pragma once
+// Creates the ErrorCodec of an error type. The fields of an error are encoded like those of a
+// message. The module that declares an error E defines the constant `type_info<E>::codec`.
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include <janus/detail/wire/wire_type.hpp>
+#include <janus/values/error_value.hpp>
+
+namespace janus {
+
+namespace detail {
+
+std::string encode_error_fields(void const* value, WireType const& type);
+// Logs a warning and returns false if the bytes do not fit the type.
+bool decode_error_fields(std::string_view bytes, void* value, WireType const& type,
+                         std::string_view type_name);
+
+template <class E> std::string encode_error_of(void const* value)
+{
+    return encode_error_fields(value, wire_type<E>);
+}
+
+template <class E> HeldError* decode_error_of(std::string_view bytes)
+{
+    auto held = std::make_unique<TypedError<E>>(E{});
+    if (!decode_error_fields(bytes, &held->error, wire_type<E>, type_info<E>::name)) {
+        held->value = nullptr;
+    }
+    return held.release();
+}
+
+} // namespace detail
+
+// Returns the value of `type_info<E>::codec`.
+template <class E> constexpr ErrorCodec error_codec(std::string_view name = type_info<E>::name)
+{
+    return {name, detail::arguments_in(detail::message_name<E>()), &detail::encode_error_of<E>,
+            &detail::decode_error_of<E>};
+}
+
+} // namespace janus
