@@ -30,8 +30,8 @@ class ActorSystem {
 public:
     /// Starts the system's threads. If `options.cluster` names a cluster, blocks until the node is
     /// a member. Throws `ClusterError` if the node cannot join or cannot listen on `options.admin`,
-    /// and `StoreError` if a member cannot open its store. With `options.cluster.connect`, the
-    /// system is a client; see `Client`.
+    /// and `StoreError` if a member cannot open its store or two grain types have one name. With
+    /// `options.cluster.connect`, the system is a client; see `Client`.
     explicit ActorSystem(Options options = {}, Seams seams = {});
     /// Calls `stop` and releases the system's resources.
     ~ActorSystem();

@@ -7,6 +7,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/reminder_scan.hpp"
+#include "grain/type_names.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "node/cluster_client.hpp"
@@ -103,6 +104,9 @@ ActorSystem::ActorSystem(Options options, Seams seams)
                                                ? detail::Node::Tracing::by_environment
                                                : detail::Node::Tracing::off))
 {
+    if (seams.executor == nullptr && !detail::type_name_clash().empty()) {
+        throw StoreError(detail::type_name_clash());
+    }
     ClusterOptions const& cluster = node_->options().cluster;
     // A simulation starts all its nodes before it waits for any.
     if (!cluster.name.empty() && cluster.connect.is_empty() && seams.executor == nullptr) {

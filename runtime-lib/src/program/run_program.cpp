@@ -11,6 +11,7 @@
 #include <janus/values/panic.hpp>
 #include <janus/values/print.hpp>
 
+#include "grain/type_names.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
 #include "program/command_line.hpp"
@@ -91,6 +92,10 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         read_command_line(argc, argv, named ? std::string(name) : program_name(argc, argv),
                           settings, [&](CLI::App& app) { describe_simulation(app, simulation); });
     log::set_level(options.log_level);
+    if (!type_name_clash().empty()) {
+        eprintln(options.program, ": ", type_name_clash());
+        return 2;
+    }
     if (simulation.on) {
         simulation.setting_flags = settings.given_flags();
         return simulate(simulation, options, {main_job(run)});

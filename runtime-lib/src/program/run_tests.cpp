@@ -13,6 +13,7 @@
 #include <janus/process.hpp>
 #include <janus/values/print.hpp>
 
+#include "grain/type_names.hpp"
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
 #include "program/test_run.hpp"
@@ -144,6 +145,10 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
             describe_simulation(app, simulation);
         });
     log::set_level(options.log_level);
+    if (!type_name_clash().empty()) {
+        eprintln(options.program, ": ", type_name_clash());
+        return 2;
+    }
     std::vector<TestCase> tests = registered_tests();
     std::size_t const all = tests.size();
     std::erase_if(tests, [&filter](TestCase const& test) {

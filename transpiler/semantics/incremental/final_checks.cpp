@@ -13,6 +13,7 @@
 #include "semantics/analyse/posted_messages.hpp"
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/stored_views.hpp"
+#include "semantics/analyse/shared_names.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/analyse/unread_results.hpp"
 #include "semantics/check/actors/actors.hpp"
@@ -289,6 +290,7 @@ void FinalChecks::check_program()
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_backfilled_fields(program, diagnostics);
     check_metric_names(metrics, diagnostics);
+    check_shared_names(program, diagnostics);
     warn_of_shared_globals(program, tasks, diagnostics);
     warn_of_lost_global_updates(global_changes, diagnostics);
     program_problems_ = diagnostics.take();

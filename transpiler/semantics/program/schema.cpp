@@ -215,7 +215,11 @@ private:
 
     template <class Declared> std::string named(Declared const& entity, Texts const& arguments)
     {
-        std::string const name = instance_name(schema_name(entity), arguments);
+        std::string base = schema_name(entity);
+        while (owners_.try_emplace(base, &entity).first->second != &entity) {
+            base += '\''; // Another namespace has a type of the same name.
+        }
+        std::string const name = instance_name(base, arguments);
         // The arguments of a type that holds itself may grow without end.
         if (name.size() < 500 && declared.try_emplace(name).second) {
             Bound bound;
@@ -248,6 +252,8 @@ private:
                                                          : "union",
                       cases);
     }
+
+    std::map<std::string, Entity const*> owners_;
 };
 
 bool stores_something(Actor const& actor)

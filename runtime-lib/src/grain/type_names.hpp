@@ -1,0 +1,17 @@
+#pragma once
+// Finds types of one program that have the same name in stores or between nodes. `janusc` reports
+// those that it sees, but not C++ classes, separately compiled modules or generic instances.
+
+#include <string>
+
+namespace janus::detail {
+
+// Returns an error message about two such types, or an empty string if all names differ. Any thread
+// may call it once `main` has begun.
+std::string type_name_clash();
+
+// Turns the check off for a process that holds several versions of a program on purpose, as the
+// runtime's tests do. Set it before `main`.
+inline bool holds_several_programs = false;
+
+} // namespace janus::detail
