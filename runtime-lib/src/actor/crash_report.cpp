@@ -12,6 +12,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "actor/turn_timer.hpp"
+#include "message/actor_name.hpp"
 #include "message/actor_trace.hpp"
 #include "message/runtime.hpp"
 #include "observe/recent_events.hpp"
@@ -21,16 +22,6 @@ namespace janus::detail {
 namespace {
 
 constexpr std::size_t poison_threshold = 3; // crashes
-
-std::string name_of(Cell const& cell)
-{
-    std::string name;
-    if (cell.body != nullptr) {
-        name += shown_name(cell.body->name());
-        name += ' ';
-    }
-    return fmt::format("{}<{}>", name, cell.number.load(std::memory_order_relaxed));
-}
 
 std::string handled_message(Cell const& cell)
 {
@@ -70,6 +61,22 @@ void remember_crash(Cell const& cell, FailureText const& failure, std::string co
 
 } // namespace
 
+std::string own_name_for_log(Cell const& cell)
+{
+    if (cell.cold_state != nullptr && cell.cold_state->acts_for.cell != nullptr) {
+        return task_name_for_log(cell.cold_state->acts_for);
+    }
+    return cell.body != nullptr ? name_for_log(address_of(cell), cell.body->name())
+                                : name_for_log(address_of(cell));
+}
+
+void report_failed_hook(Cell& cell, std::string_view hook, std::exception_ptr const& failure)
+{
+    cell.runtime->log().write(
+        LogLevel::error,
+        fmt::format("{}: {}: {}", hook, own_name_for_log(cell), describe_failure(failure).text));
+}
+
 void report_crash(Cell& cell, FailureText const& failure)
 {
     if (!failure.refused) {
@@ -80,16 +87,16 @@ void report_crash(Cell& cell, FailureText const& failure)
         return;
     }
     Log& log = cell.runtime->log();
+    std::string const name = own_name_for_log(cell);
     if (failure.refused) {
-        std::string const refusal =
-            fmt::format("not activated: {}: {}", name_of(cell), failure.text);
+        std::string const refusal = fmt::format("not activated: {}: {}", name, failure.text);
         log.write(LogLevel::info, refusal);
         trace_actor(cell, TraceEvent::Kind::crashed, nullptr, refusal);
         return;
     }
     std::string const message = handled_message(cell);
     remember_crash(cell, failure, message);
-    std::string line = fmt::format("crash: {}: {}", name_of(cell), failure.text);
+    std::string line = fmt::format("crash: {}: {}", name, failure.text);
     if (!message.empty()) {
         line += ", handling " + message;
     }
@@ -97,14 +104,14 @@ void report_crash(Cell& cell, FailureText const& failure)
     bool const at_once = cell.runtime->executor() != nullptr; // an executor allows no other threads
     log.write(failure.level, traced && at_once ? line + backtrace_text(failure.addresses) : line);
     if (traced && !at_once) {
-        write_backtrace_soon(log, "backtrace: " + name_of(cell), failure.addresses);
+        write_backtrace_soon(log, "backtrace: " + name, failure.addresses);
     }
     trace_actor(cell, TraceEvent::Kind::crashed, nullptr, line);
     std::size_t const crashes = message.empty() ? 1 : count_crash(cell);
     if (crashes >= poison_threshold) {
         log.write(failure.level,
-                  fmt::format("poison: {} has crashed {} {} times within {} ms", message,
-                              name_of(cell), crashes, cell.cold_state->crash_window));
+                  fmt::format("poison: {} has crashed {} {} times within {} ms", message, name,
+                              crashes, cell.cold_state->crash_window));
     }
 }
 

@@ -286,8 +286,7 @@ Turn root_ended(Cell& cell)
     auto const root = Behaviour::Handle::from_address(cell.root.address());
     if (std::exception_ptr const failure = std::exchange(root.promise().failure, nullptr)) {
         if (phase_of(cell) == Phase::stopping) {
-            cell.runtime->log().write(LogLevel::error,
-                                      "on_stop: " + describe_failure(failure).text);
+            report_failed_hook(cell, "on_stop", failure);
         } else if (was_cancelled_by_stop(cell, failure)) {
             return end_cancelled_by_stop(cell);
         } else {
@@ -373,8 +372,7 @@ Turn begin_stop(Cell& cell)
             return Turn::continues;
         }
     } catch (...) {
-        cell.runtime->log().write(LogLevel::error,
-                                  "on_stop: " + describe_failure(std::current_exception()).text);
+        report_failed_hook(cell, "on_stop", std::current_exception());
     }
     return end_incarnation(cell, reason);
 }
@@ -388,8 +386,7 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
         try {
             cell.body->on_crash(described.error);
         } catch (...) {
-            cell.runtime->log().write(
-                LogLevel::error, "on_crash: " + describe_failure(std::current_exception()).text);
+            report_failed_hook(cell, "on_crash", std::current_exception());
         }
     }
     Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;

@@ -10,6 +10,12 @@ namespace janus::detail {
 
 std::string shorten_key_text(std::string text)
 {
+    // Strings are already escaped, but the program's own `to_text` could forge a line of the log.
+    for (char& byte : text) {
+        if (static_cast<unsigned char>(byte) < ' ' || byte == '\x7F') {
+            byte = '?';
+        }
+    }
     constexpr std::size_t max_shown = 200;
     if (text.size() <= max_shown) {
         return text;

@@ -11,6 +11,7 @@
 #include <janus/detail/message/message.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "message/actor_name.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "observe/recent_events.hpp"
@@ -63,11 +64,13 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
         slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
     if (is_missed && to.cell != nullptr) {
         PayloadOperations const& payload = *envelope->operations;
+        char const* const gone = to.is_grain() ? "which is stopping" : "that is gone";
         report_dead_letter(
             *to.cell->runtime, full ? "full" : "gone",
-            fmt::format("{} to an actor {}",
+            fmt::format("{} to {} {}",
                         message_text(payload.type_name, payload.case_name(envelope->payload())),
-                        full ? "whose mailbox is full" : "that is gone"));
+                        to.is_grain() ? name_for_log(to) + ',' : "an actor",
+                        full ? "whose mailbox is full" : gone));
     }
     drop_silently(envelope,
                   full ? AskError{AskError::MailboxFull{}} : AskError{AskError::ActorDead{}});
@@ -76,9 +79,11 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 void dead_letter_unmatched(std::string_view type_name, std::string_view case_name)
 {
     Cell& cell = current_cell();
+    Address const self = address_of(cell);
+    std::string const receiver =
+        self.is_grain() ? name_for_log(self) : std::string(shown_name(cell.body->name()));
     report_dead_letter(*cell.runtime, "unhandled",
-                       fmt::format("{} got {}", shown_name(cell.body->name()),
-                                   message_text(type_name, case_name)));
+                       fmt::format("{} got {}", receiver, message_text(type_name, case_name)));
     if (is_acknowledged(cell.request)) {
         ReplySlot& slot = *request_slot(cell.request);
         slot.operations->fail(slot, AskError{AskError::Unhandled{}});

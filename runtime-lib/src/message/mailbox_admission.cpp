@@ -7,6 +7,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
+#include "message/actor_name.hpp"
 #include "message/dead_letter.hpp"
 #include "message/grain_directory.hpp"
 #include "message/inbox_level.hpp"
@@ -64,10 +65,7 @@ std::optional<AskError> MailboxAdmission::judge(Address to, ReplySlot& request)
     if (to.is_grain() && runtime.grains->lacks_store(to.generation)) {
         return AskError{AskError::StorageFailed{false}}; // the outage has been logged
     }
-    auto const receiver = [&] {
-        return to.is_grain() ? runtime.grains->text_of(to.generation)
-                             : fmt::format("{} <{}>", shown_name(kind.name), to.number);
-    };
+    auto const receiver = [&] { return name_for_log(to, kind.name); };
     runtime.overload.add(OverloadReport::Queue::mailbox, kind.name, receiver, [&] {
         return OverloadReport::delay_text("in its mailbox", *delay, time_left(request, now));
     });

@@ -11,6 +11,7 @@
 #include <janus/values/panic.hpp>
 
 #include "message/actor_life.hpp"
+#include "message/actor_name.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
@@ -62,7 +63,8 @@ void warn_of_second_reply(ReplySlot const* slot) noexcept
 {
     Cell const* const cell = this_thread().cell;
     if (cell != nullptr && (slot == nullptr || !slot->is_abandoned())) {
-        cell->runtime->warn("a second reply to the same request was ignored");
+        cell->runtime->warn("a second reply to the same request was ignored in " +
+                            name_for_log(address_of(*cell)));
     }
 }
 

@@ -8,6 +8,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 
+#include "message/actor_name.hpp"
 #include "message/inbox_level.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
@@ -134,8 +135,11 @@ private:
                 return;
             }
             bool const is_grain = cell->owner.load(std::memory_order_relaxed) == Owner::grain;
-            std::string_view const name =
-                shown_name(cell->kind.load(std::memory_order_relaxed)->name);
+            Address const actor = address_of(*cell);
+            std::string const name =
+                actor.is_grain()
+                    ? name_for_log(actor)
+                    : std::string(shown_name(cell->kind.load(std::memory_order_relaxed)->name));
             text_ +=
                 fmt::format("{}{} <{}> {}", is_grain ? "grain " : "", name.empty() ? "task" : name,
                             number, state_of(cell->phase.load(std::memory_order_relaxed)));

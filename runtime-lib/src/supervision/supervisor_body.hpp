@@ -68,7 +68,7 @@ private:
     void plan_restart(ChildRecord& child);
     void plan_group(ChildRecord const& crashed);
     void announce_restart(ChildRecord const& child);
-    void give_up(std::string_view why);
+    void give_up(std::string_view why, ChildRecord const& child);
     void begin_stopping(ExitReason reason);
     static void announce_stop_of(ChildRecord const& child);
 

@@ -9,6 +9,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/signals.hpp"
 #include "actor/stop_grace.hpp"
+#include "message/actor_name.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 #include "supervision/restart_delay.hpp"
@@ -151,7 +152,7 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
         return;
     }
     if (initial_) {
-        give_up("a child did not start");
+        give_up("a child did not start", child);
         return;
     }
     Restart const policy = child.spec.restart_policy();
@@ -171,7 +172,7 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
         return;
     }
     if (!was_drained && intensity_.failed(now())) {
-        give_up("restart intensity exceeded");
+        give_up("restart intensity exceeded", child);
         return;
     }
     plan_restart(child);
@@ -262,10 +263,13 @@ void SupervisorBody::announce_restart(ChildRecord const& child)
     }
 }
 
-void SupervisorBody::give_up(std::string_view why)
+void SupervisorBody::give_up(std::string_view why, ChildRecord const& child)
 {
+    Address const failed = child.grain.cell != nullptr ? child.grain : child.address;
     cell().runtime->log().write(LogLevel::error,
-                                fmt::format("supervisor {}: {}", shown_name(name_), why));
+                                fmt::format("supervisor {}: {}; the last child to fail was {}",
+                                            shown_name(name_), why,
+                                            name_for_log(failed, child.spec.factory()->name())));
     trace(TraceEvent::Kind::gave_up, nullptr, nullptr, why);
     if (is_root()) {
         cell().runtime->root_failed();

@@ -10,6 +10,7 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/crash_report.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"
@@ -47,9 +48,11 @@ public:
         try {
             call(cell);
         } catch (Panic const& panic) {
-            cell.runtime->warn("on_cancel: panic: " + panic.text());
+            cell.runtime->warn("on_cancel: " + detail::own_name_for_log(cell) +
+                               ": panic: " + panic.text());
         } catch (...) {
-            cell.runtime->warn("on_cancel: " + detail::text_of_foreign_exception());
+            cell.runtime->warn("on_cancel: " + detail::own_name_for_log(cell) + ": " +
+                               detail::text_of_foreign_exception());
         }
     }
 
