@@ -54,6 +54,7 @@ struct ChildRecord {
     std::int64_t row = 0;       // counts consecutive restarts, for the backoff
     std::int64_t last_delay = 0;
     std::int64_t restarts = 0;
+    std::uint64_t node_losses_at_start = 0; // see NodeLosses
     Option<ExitReason> last_exit;
 
     Reply<Address> start_waiter;

@@ -343,6 +343,7 @@ void SupervisorBody::start(ChildRecord& child)
     child.planned = false;
     child.state = State::starting;
     child.started = -1;
+    child.node_losses_at_start = node_losses_.count();
     child.limit = now() + child.spec.start_limit().millis();
     publish(child);
     trace(TraceEvent::Kind::child_starting, &child);

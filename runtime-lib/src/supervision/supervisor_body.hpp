@@ -14,6 +14,7 @@
 #include "actor/signal_body.hpp"
 #include "supervision/child_record.hpp"
 #include "supervision/intensity_window.hpp"
+#include "supervision/node_losses.hpp"
 #include "supervision/supervision_table.hpp"
 
 namespace janus::detail {
@@ -108,6 +109,7 @@ private:
     Backoff backoff_;
     AutoShutdown auto_shutdown_{};
     IntensityWindow intensity_{Intensity{}};
+    NodeLosses node_losses_;
     struct Pool {
         ChildSpec spec;
         std::size_t position;

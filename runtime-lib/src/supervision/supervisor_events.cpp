@@ -171,11 +171,17 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
         child_is_gone(child, true);
         return;
     }
-    if (!was_drained && intensity_.failed(now())) {
+    bool const is_already_counted =
+        is_caused_by_node_loss(reason) &&
+        !node_losses_.record_exit(child.node_losses_at_start, milliseconds(now()));
+    if (!was_drained && !is_already_counted && intensity_.failed(now())) {
         give_up("restart intensity exceeded", child);
         return;
     }
     plan_restart(child);
+    if (!is_already_counted) {
+        intensity_.delayed(now(), child.last_delay);
+    }
 }
 
 // Retires a child permanently. Only a child that has ended `by_itself` can trigger auto-shutdown.
@@ -206,7 +212,6 @@ void SupervisorBody::plan_restart(ChildRecord& child)
     std::int64_t const time = now();
     ++child.row;
     child.last_delay = restart_delay(backoff_, child.row, cell().runtime->random());
-    intensity_.delayed(time, child.last_delay);
     bool const affected = child.in_group && child.planned;
     child.planned = true;
     child.due = time + child.last_delay;

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "supervision/node_losses.hpp"
+
 namespace janus::detail {
 
 ReferenceModel::ReferenceModel(SupervisorRules const& rules, std::vector<ChildRules> declared)
@@ -99,7 +101,7 @@ void ReferenceModel::carry_out(Step const& step, std::int64_t now)
     if (step.kind == Kind::child_starting) {
         child.doing = Doing::starting;
         child.waits = child.killed = false;
-        child.up_since = -1;
+        child.up_since = child.excused_until = -1;
         child.limit = now + child.rules->start_timeout;
         return;
     }
@@ -169,10 +171,17 @@ void ReferenceModel::failed(Child& child, ExitReason const& reason, bool startin
         gone(child, true, has_done);
         return;
     }
-    if (!was_drained) {
+    child.is_excused = is_caused_by_node_loss(reason) && now <= child.excused_until;
+    if (is_caused_by_node_loss(reason) && !child.is_excused) {
+        for (Child& other : children_) {
+            other.excused_until = now + node_loss_spread.millis();
+        }
+    }
+    bool const counts = !was_drained && !child.is_excused;
+    if (counts) {
         failures_.push_back(now);
     }
-    if (!was_drained && too_many(now)) {
+    if (counts && too_many(now)) {
         owed_.push_back({Kind::gave_up, ""});
         stop_all();
         return;
@@ -199,7 +208,9 @@ void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
     }
     child.last_delay = event.restart_delay.millis();
     child.due = event.elapsed.millis() + event.restart_delay.millis();
-    delays_.emplace_back(event.elapsed.millis(), event.restart_delay.millis());
+    if (!child.is_excused) {
+        delays_.emplace_back(event.elapsed.millis(), event.restart_delay.millis());
+    }
     bool const any_group = std::any_of(children_.begin(), children_.end(),
                                        [](Child const& other) { return other.grouped; });
     if (child.grouped) {

@@ -52,6 +52,8 @@ private:
         bool waits = false;   // is waiting to be started
         bool grouped = false; // is part of a group restart until it runs
         bool killed = false;
+        bool is_excused = false; // its last exit was part of a node loss that had been counted
+        std::int64_t excused_until = -1; // when the last node loss since its start is over
         std::int64_t row = 0, last_delay = 0, due = 0, up_since = -1, limit = 0;
     };
     struct Step {
