@@ -197,12 +197,12 @@ http: spans message
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec wire session
-node: values seams observe scheduler message actor grain supervision peer transport
+node: values seams observe scheduler message actor task grain supervision peer transport
 node: platform membership placement rebalancing group session client http otlp wire query
 admin: values platform codec seams observe message actor encoding json store schema grain
 admin: supervision transport http peer membership rebalancing group client node
 remote: values message actor wire supervision peer node
-program: values seams observe scheduler message actor store grain transport sim node'
+program: values seams observe scheduler message actor task store grain transport sim node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
 public_headers='

@@ -44,6 +44,7 @@ struct RecentEvents;
 class RemoteActors;
 class RootSupervisors;
 class SpanRecorder;
+class TaskFailures;
 class TurnSamples;
 struct SpanSettings;
 
@@ -136,6 +137,7 @@ public:
     // These are the same objects as `grains` and `nodes`, for the layers that know their types.
     GrainHost* grain_host = nullptr;
     ClusterMember* cluster_member = nullptr; // null unless the node is a member of a cluster
+    std::shared_ptr<TaskFailures> task_failures;
     List<String> arguments;
     SettingValues settings;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log

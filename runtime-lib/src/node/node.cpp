@@ -27,6 +27,7 @@
 #include "seams/interrupts.hpp"
 #include "supervision/actor_tree.hpp"
 #include "supervision/root_supervisors.hpp"
+#include "task/task_failures.hpp"
 
 namespace janus::detail {
 
@@ -98,6 +99,7 @@ Node::Node(Options options, Seams seams, Tracing tracing)
     runtime_->trusted_proxies = options_.trusted_proxies;
     runtime_->uses_forwarded_header = options_.uses_forwarded_header;
     runtime_->types = seams.types;
+    runtime_->task_failures = std::make_shared<TaskFailures>(*runtime_);
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
     runtime_->grain_host = grains_.get();
@@ -110,6 +112,7 @@ Node::~Node()
 {
     interrupts_.reset();
     stop();
+    runtime_->task_failures->close(); // a simulated crash skips `stop`
     notify_network(*runtime_, &NodeNetwork::stop);
     if (runtime_->has_lost_threads()) {
         // The abandoned threads may still use these objects, so they are leaked on purpose.
@@ -222,6 +225,7 @@ void Node::stop_programs(std::span<Node* const> nodes)
     }
     for (GrainHost* const host : hosts) {
         close_grains(*host);
+        host->runtime().task_failures->close();
     }
 }
 
@@ -356,6 +360,7 @@ void Node::stop()
         admin_->close_port();
     }
     runtime_->stop_threads();
+    runtime_->task_failures->close();
     finish_backtraces();
     grains_->close();
     if (abandon_unstored_work(*grains_)) {

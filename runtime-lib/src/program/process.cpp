@@ -12,6 +12,7 @@
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "observe/process_output.hpp"
+#include "task/task_failures.hpp"
 
 namespace janus {
 
@@ -54,6 +55,9 @@ Option<String> env(String const& name)
 // No destructors run, because other threads are still running.
 void exit(std::int64_t code)
 {
+    if (detail::Cell const* const cell = detail::current().cell) {
+        cell->runtime->task_failures->close();
+    }
     detail::finish_backtraces();
     output().flush();
     std::_Exit(static_cast<int>(code));

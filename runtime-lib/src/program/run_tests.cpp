@@ -14,9 +14,11 @@
 #include <janus/values/print.hpp>
 
 #include "grain/type_names.hpp"
+#include "message/runtime.hpp"
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
 #include "program/test_run.hpp"
+#include "task/task_failures.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
@@ -120,7 +122,8 @@ std::optional<TestFailure> failure_of(std::function<void()> const& body, std::st
 std::optional<TestFailure> run_test(TestCase const& test, Options const& options, Seams seams)
 {
     std::string const start = fmt::format("{}:{}", test.file, test.line);
-    return failure_of(
+    std::optional<FailureText> lost_panic;
+    std::optional<TestFailure> failure = failure_of(
         [&] {
             Options own = options;
             if (test.change_settings) {
@@ -129,8 +132,13 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
             ActorSystem system(own, seams);
             test.body(system);
             system.stop();
+            lost_panic = system.runtime().task_failures->first_lost_panic();
         },
         start);
+    if (lost_panic) {
+        return TestFailure{lost_panic->text, lost_panic->place.empty() ? start : lost_panic->place};
+    }
+    return failure;
 }
 
 int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main)

@@ -89,11 +89,18 @@ public:
             history.on_activation(grain);
         }
     }
+    void on_lost_task_panic(std::string_view report) override
+    {
+        if (first_panic.empty()) {
+            first_panic = report;
+            history.stop();
+        }
+    }
 
     SimEvents events;
     SimHistory history;
     std::vector<Duration> busy_times; // at which the program handled messages, on the world's clock
-    std::string first_panic;          // the report of the first actor that a panic has crashed
+    std::string first_panic;          // the report of the first panic in an actor or task
 
 private:
     static constexpr std::string_view crash_prefix = "crash: ";

@@ -10,6 +10,7 @@
 #include "actor/lifecycle.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/signal.hpp"
+#include "task/task_failures.hpp"
 
 namespace janus::detail {
 
@@ -73,6 +74,9 @@ void TaskGroup::ended(TaskRecord& record) noexcept
         if (kind_ == Kind::nursery && record.error_ != nullptr && !failed_) {
             fails = failed_ = true;
             failure_ = record.error_;
+            panic_ = record.report_;
+        } else if (panic_ != nullptr && record.report_ != nullptr) {
+            record.report_->dismiss(); // the first panic stands for all panics of the nursery
         }
         if (TaskRecord* const next = next_to_start()) {
             wake(*next->cell_.cell);
@@ -179,6 +183,10 @@ NurseryOutcome TaskGroup::close(BlockExit& exit)
         }
     } else if ((interrupted && is_cancelled()) || (by_task && failure_ != nullptr)) {
         exit.set_failure(nullptr);
+    }
+    // If the block's own exception propagates, the program never sees the outcome.
+    if (panic_ != nullptr && !exit.failed()) {
+        panic_->dismiss();
     }
     return NurseryOutcome(is_cancelled(), std::move(failure_));
 }

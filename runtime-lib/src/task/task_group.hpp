@@ -62,6 +62,7 @@ private:
     std::deque<TaskRecord*> waiting_;
     bool failed_ = false;
     std::exception_ptr failure_;
+    std::shared_ptr<TaskFailure> panic_; // set if `failure_` is a panic
     std::exception_ptr awaited_; // the last failure that the parent awaited; used only in its turn
 };
 

@@ -7,6 +7,7 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/stop_grace.hpp"
@@ -14,12 +15,40 @@
 #include "message/call_chain.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "task/task_failures.hpp"
 #include "task/task_group.hpp"
 #include "values/place_text.hpp"
 
 namespace janus::detail {
 
 namespace {
+
+// How long the program has to await a task that has panicked, before the panic is logged. Without
+// this delay, a panic that is awaited a moment later would be reported twice.
+constexpr Duration time_to_await = seconds(1);
+
+Behaviour log_unless_awaited(Cell& cell, std::weak_ptr<TaskFailure> failure)
+{
+    disarm(cell.cold_state->stop_limit);
+    Timer timer;
+    arm(timer, cell, now_milliseconds(cell) + time_to_await.millis());
+    ConditionWait pausing(cell, plain_wait, [&] { return timer.fired || failure.expired(); });
+    co_await pausing;
+    if (std::shared_ptr<TaskFailure> const kept = failure.lock()) {
+        kept->log();
+    }
+}
+
+// Returns null if the task has merely passed on its cancellation.
+std::shared_ptr<TaskFailure> make_task_failure(std::exception_ptr const& error,
+                                               TaskFailure::Kind kind)
+{
+    FailureText described = describe_failure(error);
+    if (described.error.name().view() == "Cancelled") {
+        return nullptr;
+    }
+    return std::make_shared<TaskFailure>(current_cell(), std::move(described), kind);
+}
 
 class TaskBody final : public Body {
 public:
@@ -29,10 +58,29 @@ public:
     TaskBody(TaskBody const&) = delete;
     TaskBody& operator=(TaskBody const&) = delete;
     // The frames are gone by now, however the task ended.
-    ~TaskBody() override { record_->end(); }
+    ~TaskBody() override
+    {
+        if (record_ != nullptr) {
+            record_->end();
+        }
+    }
 
     std::string_view name() const noexcept override { return "task"; }
     Behaviour run() override { return std::move(behaviour_); }
+
+    // The cell of a task that has panicked outlives the task in order to log the panic. It releases
+    // the record, so that dropping the last handle logs the panic at once.
+    Behaviour on_stop(ExitReason const&) override
+    {
+        std::shared_ptr<TaskFailure> const failure = record_->loose_panic();
+        if (failure == nullptr) {
+            return {};
+        }
+        Cell& cell = current_cell();
+        cell.cold_state->task.reset();
+        std::exchange(record_, nullptr)->end();
+        return log_unless_awaited(cell, failure);
+    }
 
 private:
     Behaviour behaviour_;
@@ -130,6 +178,7 @@ void TaskRecord::fail(std::exception_ptr failure) noexcept
         // Ending because of cancellation is not a failure.
     } catch (...) {
         error_ = failure_;
+        report_ = make_task_failure(error_, TaskFailure::Kind::panic);
     }
 }
 
@@ -137,10 +186,22 @@ void TaskRecord::fail_with(Error error, std::source_location where)
 {
     error_ = std::make_exception_ptr(
         EscapedError(std::move(error), is_in_program(where) ? where : spawned_at));
+    // A nursery passes the first error on, and a cancelled task's result is no longer wanted.
+    if (!group_->is_nursery() && !is_cancelled()) {
+        report_ = make_task_failure(error_, TaskFailure::Kind::returned_error);
+    }
+}
+
+std::shared_ptr<TaskFailure> TaskRecord::loose_panic() const noexcept
+{
+    return report_ != nullptr && report_->is_panic() && !group_->is_nursery() ? report_ : nullptr;
 }
 
 void TaskRecord::rethrow() const
 {
+    if (report_ != nullptr) {
+        report_->dismiss();
+    }
     if (failure_ != nullptr) {
         group_->note_awaited(failure_);
         std::rethrow_exception(failure_);

@@ -69,6 +69,13 @@ void Checks::writes(GrainActivation& grain, std::uint64_t write_id)
     }
 }
 
+void Checks::loses_task_panic(std::string_view report)
+{
+    if (listener != nullptr) {
+        listener->on_lost_task_panic(report);
+    }
+}
+
 void Checks::supervises(Cell& cell, SupervisorRules const& rules, std::vector<ChildRules> children)
 {
     supervisors_.erase(&cell);

@@ -24,6 +24,7 @@
 
 namespace janus::detail {
 
+class TaskFailure;
 class TaskGroup;
 
 class TaskRecord : public Cancellable {
@@ -37,7 +38,8 @@ public:
     void cancel() noexcept;
     // Wakes the cell when the task ends. Check `is_done` again after this call.
     void add_waiter(Cell& cell);
-    // Rethrows the exception of a task that has ended, if there is one.
+    // Rethrows the exception of a task that has ended, if there is one. From then on the
+    // caller is responsible for the failure of the task.
     void rethrow() const;
 
     // Records the task's exception. Call it only in the task's turn.
@@ -47,6 +49,8 @@ public:
     void fail_with(Error error, std::source_location where);
     // Called after the task's coroutine frames were destroyed.
     void end() noexcept;
+    /// Returns the panic of a task outside any nursery, or null. Call it only in the task's turn.
+    std::shared_ptr<TaskFailure> loose_panic() const noexcept;
 
     /// Where the program spawned the task. An error that the runtime made, such as that of an
     /// `ask`, is reported at this place.
@@ -59,7 +63,8 @@ private:
 
     std::atomic<bool> done_{false};
     std::exception_ptr failure_;
-    std::exception_ptr error_; // what the nursery fails with
+    std::exception_ptr error_;            // what the nursery fails with
+    std::shared_ptr<TaskFailure> report_; // logs `error_` unless the program receives it
     Address cell_;
     ReplySlot* link_ = nullptr; // links the task's requests to the spawner's call chain
     bool shares_ = false;

@@ -1,0 +1,94 @@
+#include "task/task_failures.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "actor/crash_report.hpp"
+#include "actor/lazy_backtraces.hpp"
+#include "message/runtime.hpp"
+#include "message/simulation_observer.hpp"
+
+namespace janus::detail {
+
+TaskFailures::TaskFailures(Runtime& runtime) : runtime_(&runtime), warnings_(runtime.log()) {}
+
+void TaskFailures::close()
+{
+    LockGuard const guard(lock_);
+    for (Entry& entry : entries_) {
+        report_as_lost(entry);
+    }
+    runtime_ = nullptr;
+}
+
+std::optional<FailureText> TaskFailures::first_lost_panic()
+{
+    LockGuard const guard(lock_);
+    return first_lost_panic_;
+}
+
+void TaskFailures::log_once(Entry& entry)
+{
+    if (runtime_ == nullptr || entry.state != Entry::State::unreported) {
+        return;
+    }
+    entry.state = Entry::State::logged;
+    if (!entry.is_panic) {
+        warnings_.write(runtime_->elapsed_milliseconds() / 1'000, entry.failure.text);
+        return;
+    }
+    Log& log = runtime_->log();
+    log.write(LogLevel::error, entry.failure.text);
+    // An executor allows no other threads.
+    if (!entry.failure.addresses.empty() && runtime_->executor() == nullptr &&
+        log.shows_backtrace(entry.failure.text)) {
+        write_backtrace_soon(log, "backtrace: " + entry.task_name, entry.failure.addresses);
+    }
+}
+
+void TaskFailures::report_as_lost(Entry& entry)
+{
+    log_once(entry);
+    bool const is_lost = std::exchange(entry.state, Entry::State::settled) == Entry::State::logged;
+    if (is_lost && entry.is_panic && !first_lost_panic_) {
+        first_lost_panic_ = entry.failure;
+        if (SimulationObserver* const sim_observer = runtime_->sim_observer()) {
+            sim_observer->loses_task_panic(entry.failure.text);
+        }
+    }
+}
+
+TaskFailure::TaskFailure(Cell& cell, FailureText failure, Kind kind)
+    : all_(cell.runtime->task_failures)
+{
+    std::string name = own_name_for_log(cell);
+    failure.text = fmt::format("not awaited: {}: {}", name, failure.text);
+    // The fields of the error could hold another task, which must not be dropped under the lock.
+    failure.error = Error(failure.error.name());
+    LockGuard const guard(all_->lock_);
+    entry_ = all_->entries_.insert(
+        all_->entries_.end(),
+        TaskFailures::Entry{std::move(name), std::move(failure), kind == Kind::panic});
+}
+
+TaskFailure::~TaskFailure()
+{
+    LockGuard const guard(all_->lock_);
+    all_->report_as_lost(*entry_);
+    all_->entries_.erase(entry_);
+}
+
+void TaskFailure::dismiss() noexcept
+{
+    LockGuard const guard(all_->lock_);
+    entry_->state = TaskFailures::Entry::State::settled;
+}
+
+void TaskFailure::log()
+{
+    LockGuard const guard(all_->lock_);
+    all_->log_once(*entry_);
+}
+
+} // namespace janus::detail
