@@ -24,7 +24,7 @@ FIRST_WAITING_FRAME_ID = 1 << 30
 # the runtime's warning about a long turn, which every stop in the debugger would cause.
 UNWANTED_OUTPUT = re.compile(
     r"Breakpoint \d+ at 0x|\[Switching to [Tt]hread |\[Thread debugging|Using host libthread_db"
-    r"|stuck: .* ms on worker \d+$"
+    r"|stuck: .* ms (on worker \d+|in a loop)[^;]*$"
 )
 
 

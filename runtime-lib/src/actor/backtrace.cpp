@@ -1,5 +1,6 @@
 #include "actor/backtrace.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <cstdlib>
@@ -142,6 +143,23 @@ std::vector<Frame> frames_of(void* address)
 #endif
 
 } // namespace
+
+std::string janus_places_text(std::vector<void*> const& addresses)
+{
+    constexpr std::size_t max_places = 5; // keeps the line readable
+    std::vector<std::string> places;
+    std::string text;
+    for (void* const address : addresses) {
+        for (Frame const& frame : frames_of(address)) {
+            if (frame.place.find(".jan:") != std::string::npos && places.size() < max_places &&
+                std::ranges::count(places, frame.place) == 0) {
+                text += (places.empty() ? " at " : ", called from ") + frame.place;
+                places.push_back(frame.place);
+            }
+        }
+    }
+    return text;
+}
 
 std::string backtrace_text(std::vector<void*> const& addresses)
 {

@@ -2,6 +2,7 @@
 
 #include <deque>
 #include <memory>
+#include <system_error>
 #include <utility>
 
 #include "actor/backtrace.hpp"
@@ -14,13 +15,9 @@ namespace {
 
 class LazyBacktraces {
 public:
-    struct Entry {
-        Log* log;
-        std::string heading;
-        std::vector<void*> addresses;
-    };
+    using Entry = std::function<void()>;
 
-    void add(Entry entry)
+    void add(Entry entry, std::size_t max_waiting)
     {
         LockGuard const guard(lock_);
         if (waiting_.size() >= max_waiting) {
@@ -28,7 +25,11 @@ public:
         }
         waiting_.push_back(std::move(entry));
         if (thread_ == nullptr) {
-            thread_ = std::make_unique<WorkThread>([this] { return write_next(); });
+            try {
+                thread_ = std::make_unique<WorkThread>([this] { return write_next(); });
+            } catch (std::system_error const&) {
+                waiting_.clear(); // a report is not worth ending a process that is out of threads
+            }
         } else {
             thread_->notify();
         }
@@ -42,9 +43,6 @@ public:
     }
 
 private:
-    // In a storm of crashes, the first backtraces are enough to find the cause.
-    static constexpr std::size_t max_waiting = 100;
-
     bool write_next()
     {
         Entry entry;
@@ -56,10 +54,7 @@ private:
             entry = std::move(waiting_.front());
             waiting_.pop_front();
         }
-        std::string const functions = backtrace_text(entry.addresses);
-        if (!functions.empty()) {
-            entry.log->write(LogLevel::error, entry.heading + functions);
-        }
+        entry();
         return true;
     }
 
@@ -79,7 +74,20 @@ LazyBacktraces& lazy_backtraces()
 
 void write_backtrace_soon(Log& log, std::string heading, std::vector<void*> addresses)
 {
-    lazy_backtraces().add({&log, std::move(heading), std::move(addresses)});
+    // In a storm of crashes, the first backtraces are enough to find the cause.
+    constexpr std::size_t max_waiting = 100;
+    auto write = [&log, first_line = std::move(heading), stack = std::move(addresses)] {
+        std::string const functions = backtrace_text(stack);
+        if (!functions.empty()) {
+            log.write(LogLevel::error, first_line + functions);
+        }
+    };
+    lazy_backtraces().add(std::move(write), max_waiting);
+}
+
+void run_on_backtrace_thread(std::function<void()> work)
+{
+    lazy_backtraces().add(std::move(work), SIZE_MAX);
 }
 
 void finish_backtraces()

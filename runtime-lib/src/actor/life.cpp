@@ -3,6 +3,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/stop_grace.hpp"
+#include "actor/stuck_handlers.hpp"
 #include "actor/turn.hpp"
 #include "message/backpressure.hpp"
 
@@ -23,6 +24,7 @@ public:
         cold_state_of(sender).full_target = target;
         end_turn_soon(sender); // makes the next receive suspend, so that the turn checks the target
     }
+    void report_stuck_turn(StuckTurn const& turn) override { detail::report_stuck_turn(turn); }
     void abandon(Cell& cell) noexcept override { detail::abandon(cell); }
 };
 

@@ -16,6 +16,7 @@
 #include "actor/lifecycle.hpp"
 #include "actor/signal_body.hpp"
 #include "actor/signals.hpp"
+#include "actor/stuck_handlers.hpp"
 #include "actor/turn_sampler.hpp"
 #include "message/backpressure.hpp"
 #include "message/in_place.hpp"
@@ -217,6 +218,9 @@ Turn yield_turn(Cell& cell)
     if (cell.cold_state != nullptr && (phase == Phase::draining || phase == Phase::stopping) &&
         cell.cold_state->stop_limit.fired.load(std::memory_order_acquire)) [[unlikely]] {
         return end_incarnation(cell, cell.cold_state->exit_reason);
+    }
+    if (now.worker != nullptr) { // no time passes in a simulated turn
+        return resume_after_yield(cell);
     }
     cell.waiter = nullptr;
     return Turn::continues;

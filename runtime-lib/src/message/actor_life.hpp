@@ -9,6 +9,8 @@
 
 namespace janus::detail {
 
+struct StuckTurn;
+
 class ActorLife {
 public:
     // Runs turns on the worker's thread until that thread must end.
@@ -20,6 +22,8 @@ public:
     virtual bool is_told_to_stop(Cell const& cell) noexcept = 0;
     // Called when the running actor has overfilled the mailbox of `target`.
     virtual void pause_before_next_message(Cell& sender, Address target) noexcept = 0;
+    // Logs a turn that does not end. Call it on another thread than that of the turn.
+    virtual void report_stuck_turn(StuckTurn const& turn) = 0;
     // Destroys a remaining actor without running its hooks. Call it after the threads have stopped.
     virtual void abandon(Cell& cell) noexcept = 0;
 

@@ -4,8 +4,6 @@
 #include <span>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/seams/file_system.hpp>
 
@@ -93,17 +91,9 @@ void Runtime::wake_waiting(Runnable* const* first, std::uint32_t count) noexcept
     }
 }
 
-std::string Runtime::describe_turn(Runnable const& runnable) const
+void Runtime::report_stuck_turn(StuckTurn const& turn)
 {
-    auto const& cell = static_cast<Cell const&>(runnable);
-    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
-    std::string text(kind.name.empty() ? std::string_view("a task") : shown_name(kind.name));
-    text += fmt::format(" <{}> ", cell.number.load(std::memory_order_relaxed));
-    std::uint8_t const number = cell.handled.load(std::memory_order_relaxed);
-    std::string const message =
-        kind.message_name != nullptr ? kind.message_name(number) : std::string();
-    return text +
-           (message.empty() ? "has been running" : fmt::format("has been handling {}", message));
+    life_.report_stuck_turn(turn);
 }
 
 Cell& Runtime::allocate_cell()

@@ -183,7 +183,7 @@ public:
     bool is_idle() noexcept;
 
     void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept override;
-    std::string describe_turn(Runnable const& runnable) const override;
+    void report_stuck_turn(StuckTurn const& turn) override;
 
 private:
     // Moves all of the worker's free cells except the newest `kept` to the shared list.

@@ -43,6 +43,7 @@ void Scheduler::run_worker(Worker& worker)
         LockGuard const taking(worker.taking);
         worker.thread = ::pthread_self();
     }
+    worker.sampled_thread = platform::this_sampled_thread();
     this_thread().worker = &worker;
     run_turns(worker);
     this_thread().worker = nullptr;

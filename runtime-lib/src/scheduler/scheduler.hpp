@@ -124,8 +124,8 @@ public:
 
     /// Wakes the actors that may still be waiting without a timer; see `Worker::deferred`.
     virtual void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept = 0;
-    // Returns a description such as `Room <5> has been handling ChatMsg.Send`.
-    virtual std::string describe_turn(Runnable const& runnable) const = 0;
+    /// Logs the turn. TurnWatch calls this on its own thread, while the turn may end at any moment.
+    virtual void report_stuck_turn(StuckTurn const& turn) = 0;
 
 protected:
     explicit Scheduler(Settings const& settings);

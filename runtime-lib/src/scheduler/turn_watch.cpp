@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "scheduler/scheduler.hpp"
-#include <fmt/format.h>
 
 namespace janus::detail {
 
@@ -14,7 +13,7 @@ constexpr std::int64_t max_turn = 200'000; // nanoseconds
 constexpr std::int64_t max_queue_wait = 1'000'000;
 constexpr std::int64_t min_pause = 200; // microseconds
 constexpr std::int64_t max_pause = 1'000;
-constexpr std::int64_t reported_after = 1'000; // milliseconds
+constexpr std::int64_t reported_after = stuck_report_delay.millis();
 constexpr int calm_looks_before_sleep = 20;
 
 } // namespace
@@ -75,9 +74,10 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
 void TurnWatch::look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds)
 {
     using Health = Worker::Health;
+    StuckTurn turn{worker, *seen.runnable, seen.pick, janus::milliseconds(milliseconds), false};
     if (milliseconds >= reported_after && !seen.reported) {
         seen.reported = true;
-        report(worker, seen, milliseconds, "");
+        scheduler_.report_stuck_turn(turn);
     }
     Health const health = worker.health.load(std::memory_order_relaxed);
     std::int64_t const shutdown = std::max(limits_.shutdown_milliseconds, reported_after);
@@ -89,16 +89,9 @@ void TurnWatch::look_after_stuck(Worker& worker, Seen& seen, std::int64_t millis
                                    ? std::min(shutdown, limits_.stuck_after_milliseconds)
                                    : limits_.stuck_after_milliseconds;
     if (milliseconds >= limit && health != Health::replaced && scheduler_.replace(worker)) {
-        report(worker, seen, milliseconds, "; its worker has been replaced");
+        turn.is_worker_replaced = true;
+        scheduler_.report_stuck_turn(turn);
     }
-}
-
-void TurnWatch::report(Worker const& worker, Seen const& seen, std::int64_t milliseconds,
-                       char const* consequence)
-{
-    scheduler_.log().write(LogLevel::warning, fmt::format("stuck: {} for {} ms on worker {}{}",
-                                                          scheduler_.describe_turn(*seen.runnable),
-                                                          milliseconds, worker.id, consequence));
 }
 
 } // namespace janus::detail

@@ -11,6 +11,18 @@
 
 namespace janus::detail {
 
+/// The time after which a handler that is still running is logged.
+inline constexpr Duration stuck_report_delay = seconds(1);
+
+/// A turn that has lasted for too long.
+struct StuckTurn {
+    Worker const& worker;
+    Runnable const& runnable;
+    std::uint64_t pick; ///< The value that `Worker::picks` has during the turn.
+    Duration age;
+    bool is_worker_replaced;
+};
+
 class TurnWatch {
 public:
     struct Limits {
@@ -36,8 +48,6 @@ private:
     // Returns whether the worker's turn has lasted too long.
     bool look_at(Worker& worker, Seen& seen, std::int64_t now);
     void look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds);
-    void report(Worker const& worker, Seen const& seen, std::int64_t milliseconds,
-                char const* consequence);
 
     Scheduler& scheduler_;
     Limits limits_;

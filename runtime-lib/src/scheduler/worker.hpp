@@ -14,6 +14,7 @@
 
 #include <janus/detail/scheduler/runnable.hpp>
 
+#include "platform/stack_sample.hpp"
 #include "scheduler/steal_trial.hpp"
 #include "scheduler/time_slice.hpp"
 #include "scheduler/timer_wheel.hpp"
@@ -62,7 +63,8 @@ struct alignas(128) Worker {
     std::uint64_t dice = 0;                     // the state for fair choices in `select`
     TimerWheel timers;
     TimeSlice slice;
-    pthread_t thread{}; // the thread that runs this worker; guarded by `taking`
+    pthread_t thread{};                     // the thread that runs this worker; guarded by `taking`
+    platform::SampledThread sampled_thread; // the same thread; set before its first turn
     alignas(128) std::atomic<std::uint32_t> head{0};
     alignas(128) std::atomic<std::uint32_t> tail{0};
     std::array<std::atomic<Runnable*>, ring_size> ring{};

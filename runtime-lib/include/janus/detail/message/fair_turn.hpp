@@ -6,6 +6,7 @@
 
 #include <coroutine>
 #include <cstdint>
+#include <source_location>
 
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/scheduler/current.hpp>
@@ -32,13 +33,28 @@ constexpr std::uint16_t iterations_of(std::uint32_t reductions) noexcept
     return reductions > 0xffff ? 0xffff : static_cast<std::uint16_t>(reductions);
 }
 
+/// Describes a loop that has yielded, so that the runtime can report a handler that never ends.
+struct Yield {
+    std::source_location where;
+    std::int64_t first_yield_ms = -1; ///< When the handler first yielded, or -1 if it did just now.
+    std::int64_t reported_age_ms = 0; ///< The age of the handler at its last report.
+};
+
+/// The type of every `Waiter` that `yields`.
+struct YieldWaiter : Waiter {
+    explicit YieldWaiter(decltype(ready) is_ready) noexcept : Waiter{is_ready} { yields = true; }
+
+    union {
+        Yield last_yield; ///< Only a yield initialises it, so that other calls do not pay for it.
+    };
+};
+
 } // namespace detail
 
-class FairTurn : detail::Waiter {
+class FairTurn : detail::YieldWaiter {
 public:
-    FairTurn() : Waiter{&FairTurn::is_ready}, cell_(detail::current_cell())
+    FairTurn() : YieldWaiter(&FairTurn::is_ready), cell_(detail::current_cell())
     {
-        yields = true;
         detail::spend_iteration(cell_);
     }
     FairTurn(FairTurn const&) = delete;
@@ -48,8 +64,10 @@ public:
     {
         return detail::spend_iteration(cell_);
     }
-    void await_suspend(std::coroutine_handle<> caller) noexcept
+    void await_suspend(std::coroutine_handle<> caller,
+                       std::source_location where = std::source_location::current()) noexcept
     {
+        std::construct_at(&last_yield, detail::Yield{where});
         detail::suspend(cell_, caller, *this);
     }
     void await_resume() const noexcept {}

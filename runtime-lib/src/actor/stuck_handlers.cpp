@@ -1,0 +1,145 @@
+#include "actor/stuck_handlers.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/message/fair_turn.hpp>
+
+#include "actor/backtrace.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/lazy_backtraces.hpp"
+#include "message/actor_name.hpp"
+#include "message/runtime.hpp"
+#include "scheduler/this_thread.hpp"
+#include "values/place_text.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Even on a busy machine, a thread that is not blocked gets the CPU within this time.
+constexpr Duration stack_sample_timeout = milliseconds(250);
+// Optimised code has instructions that belong to no line, so one sample may not be enough.
+constexpr int max_stack_samples = 5;
+// A handler that yields is logged after 1 s, 30 s, 15 min and so on.
+constexpr std::int64_t stuck_report_backoff = 30;
+// A younger handler may pass its age on to the next message, which saves a suspension.
+constexpr Duration max_inherited_age = milliseconds(10);
+
+// `main` holds up no mailbox, and may well compute for a long time.
+bool runs_main(Cell const& cell)
+{
+    return cell.owner.load(std::memory_order_relaxed) == Owner::function &&
+           !cell.kind.load(std::memory_order_relaxed)->name.empty();
+}
+
+std::string activity_text(Cell const& cell, Duration age)
+{
+    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
+    std::uint8_t const number = cell.handled.load(std::memory_order_relaxed);
+    std::string const message = kind.message_name != nullptr ? kind.message_name(number) : "";
+    return fmt::format("has been {} for {} ms", message.empty() ? "running" : "handling " + message,
+                       age.millis());
+}
+
+struct StuckPosition {
+    std::string places; // such as ` at shop.jan:12`, or empty
+    Address task_owner;
+};
+
+// This runs in a signal handler, because only the cell's own thread may read its cold state.
+void read_task_owner(void* owner)
+{
+    Cell const* const cell = this_thread().cell;
+    if (cell != nullptr && cell->kind.load(std::memory_order_relaxed)->name.empty()) {
+        if (ColdState const* const cold_state = cell->cold_state) {
+            *static_cast<Address*>(owner) = cold_state->acts_for;
+        }
+    }
+}
+
+StuckPosition find_stuck_position(StuckTurn const& turn)
+{
+    auto const is_still_running = [&] { return turn.worker.picks.load() == turn.pick; };
+    for (int i = 0; i < max_stack_samples && is_still_running(); ++i) {
+        Address owner;
+        std::vector<void*> const stack = platform::sample_stack(
+            turn.worker.sampled_thread, stack_sample_timeout, &read_task_owner, &owner);
+        if (stack.empty() || !is_still_running()) {
+            break;
+        }
+        // The owner is reliable only if the signal has interrupted the program's own code.
+        if (std::string places = janus_places_text(stack); !places.empty()) {
+            return {std::move(places), owner};
+        }
+    }
+    return {};
+}
+
+void check_age_at_yield(Cell& cell, Yield& yield)
+{
+    std::int64_t const now = cell.runtime->coarse_milliseconds();
+    if (yield.first_yield_ms < 0) {
+        yield.first_yield_ms = now;
+    }
+    std::int64_t const age_ms = now - yield.first_yield_ms;
+    if (age_ms < max_inherited_age.millis() || runs_main(cell)) {
+        return;
+    }
+    // The actor now suspends before it takes another message, which ends the count.
+    if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
+        cell.messages_left.store(1, std::memory_order_relaxed);
+    }
+    if (age_ms >=
+        std::max(stuck_report_delay.millis(), yield.reported_age_ms * stuck_report_backoff)) {
+        yield.reported_age_ms = age_ms;
+        cell.runtime->warn(fmt::format("stuck: {} {} in a loop{}", own_name_for_log(cell),
+                                       activity_text(cell, milliseconds(age_ms)),
+                                       at_place(yield.where)));
+    }
+}
+
+} // namespace
+
+void report_stuck_turn(StuckTurn const& turn)
+{
+    auto const& cell = static_cast<Cell const&>(turn.runnable);
+    Address const actor = address_of(cell);
+    std::string_view const type = cell.kind.load(std::memory_order_relaxed)->name;
+    bool const wants_position = turn.is_worker_replaced || !runs_main(cell);
+    run_on_backtrace_thread([=, activity = activity_text(cell, turn.age)] {
+        StuckPosition const position = wants_position ? find_stuck_position(turn) : StuckPosition{};
+        std::string const name = position.task_owner.cell != nullptr
+                                     ? task_name_for_log(position.task_owner)
+                                     : name_for_log(actor, type.empty() ? "a task" : type);
+        turn.worker.scheduler->log().write(
+            LogLevel::warning,
+            fmt::format("stuck: {} {} on worker {}{}{}", name, activity, turn.worker.id,
+                        position.places,
+                        turn.is_worker_replaced ? "; its worker has been replaced" : ""));
+    });
+}
+
+Turn resume_after_yield(Cell& cell)
+{
+    Yield yield = static_cast<YieldWaiter*>(std::exchange(cell.waiter, nullptr))->last_yield;
+    check_age_at_yield(cell, yield);
+    // Calls and returns between coroutines also suspend, but without a waiter.
+    while (cell.waiter == nullptr && cell.next &&
+           cell.signals.load(std::memory_order_relaxed) == nullptr) {
+        std::exchange(cell.next, {}).resume();
+        if (!cell.next && cell.root.done()) {
+            return root_ended(cell);
+        }
+    }
+    if (cell.waiter != nullptr && cell.waiter->yields) {
+        Yield& next = static_cast<YieldWaiter*>(cell.waiter)->last_yield;
+        next = {next.where, yield.first_yield_ms, yield.reported_age_ms};
+    }
+    return Turn::continues;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,16 @@
+#pragma once
+// Logs the handlers that keep running, with their actor and source line. TurnWatch finds a handler
+// that never yields, and a sample of its stack gives the line. A handler whose loops yield has only
+// short turns, so its age is passed on from each yield to the next.
+
+#include "actor/lifecycle.hpp"
+#include "scheduler/turn_watch.hpp"
+
+namespace janus::detail {
+
+/// Logs the turn soon, from the thread that writes backtraces. Any thread may call it.
+void report_stuck_turn(StuckTurn const& turn);
+/// Resumes a handler that has yielded, until it next suspends. Call it in the cell's turn.
+Turn resume_after_yield(Cell& cell);
+
+} // namespace janus::detail
