@@ -11,6 +11,7 @@
 #include "message/inbox_level.hpp"
 #include "message/runtime.hpp"
 #include "observe/exposition.hpp"
+#include "observe/process_output.hpp"
 #include "platform/platform.hpp"
 #include "seams/cpu_time.hpp"
 
@@ -85,6 +86,8 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
 
     append(MetricType::gauge, "janus_workers", "Threads that run the turns of actors.",
            runtime.workers().size());
+    append(MetricType::counter, "janus_log_lines_dropped_total",
+           "Lines that were dropped because the log was not being read.", dropped_log_lines());
     append(MetricType::counter, "process_cpu_seconds_total", "User and system CPU time.",
            static_cast<double>(process_cpu_time().nanoseconds()) / 1e9);
     append(MetricType::gauge, "process_start_time_seconds", "Start of the process since 1970.",

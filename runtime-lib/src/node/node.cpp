@@ -43,6 +43,9 @@ std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
     if (seams.log != nullptr) {
         return nullptr;
     }
+    if (seams.output == nullptr && options.logs_json) {
+        report_dropped_lines_as_json();
+    }
     Output& output = seams.output != nullptr ? *seams.output : process_output();
     return std::make_unique<OutputLog>(options.log_level, output, options.logs_json);
 }
@@ -163,6 +166,10 @@ void Node::open_admin_port()
 {
     if ((options_.admin.empty() && !is_in_cluster()) || runtime_->executor() != nullptr) {
         return;
+    }
+    // This node is a service, whose workers must not wait for the reader of standard output.
+    if (&runtime_->output() == &process_output()) {
+        treat_standard_output_as_log();
     }
     admin_ = make_admin(options_, *grains_, role<ClusterMember>(), role<ClusterClient>());
     if (!options_.admin.empty()) {

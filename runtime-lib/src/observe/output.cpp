@@ -1,54 +1,171 @@
 #include "observe/process_output.hpp"
 
+#include <atomic>
 #include <cstdio>
+#include <cstdlib>
+#include <memory>
 #include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
+#include <poll.h>
+#include <pthread.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include "observe/log_line.hpp"
 #include "seams/lock.hpp"
+#include "seams/log_relay.hpp"
 
 namespace janus {
 
+namespace detail {
+
 namespace {
 
-// Writes through stdio, and locks each call so that concurrent calls do not interleave.
+std::atomic<bool> is_standard_output_a_log{false};
+std::atomic<bool> is_log_gap_json{false};
+
+// Returns whether both streams have the same destination, as after `2>&1`.
+bool are_streams_merged()
+{
+    struct stat out = {};
+    struct stat error = {};
+    return ::fstat(STDOUT_FILENO, &out) == 0 && ::fstat(STDERR_FILENO, &error) == 0 &&
+           out.st_dev == error.st_dev && out.st_ino == error.st_ino;
+}
+
+void flush_stdout_unless_stalled()
+{
+    if (::ftrylockfile(stdout) == 0) {
+        pollfd writable{STDOUT_FILENO, POLLOUT, 0};
+        if (::poll(&writable, 1, 0) == 1 && writable.revents == POLLOUT) {
+            (void)std::fflush(stdout);
+        }
+        ::funlockfile(stdout);
+    }
+}
+
+std::string describe_log_gap(std::uint64_t lines)
+{
+    std::string const line = fmt::format(
+        "log: {} lines were dropped here, because this stream was not being read", lines);
+    return is_log_gap_json ? json_log_line(LogLevel::warning, line) : line + '\n';
+}
+
+// Standard output goes through stdio, so that it stays in order with what C++ code prints. The
+// relays flush stdio before they write, so that a reader of both streams sees them in order.
 class ProcessOutput final : public Output {
 public:
+    ProcessOutput() { reset(); }
+
     void standard(std::string_view text) override
     {
-        detail::LockGuard const guard(lock_);
+        if (is_standard_output_a_log) {
+            (are_streams_merged() ? error_relay_ : standard_relay_)->write(text);
+            return;
+        }
+        if (error_relay_->is_behind() && are_streams_merged()) {
+            error_relay_->catch_up();
+        }
+        LockGuard const guard(standard_lock_);
         (void)std::fwrite(text.data(), 1, text.size(), stdout);
         if (text.find('\n') != std::string_view::npos) {
             (void)std::fflush(stdout);
         }
     }
-    // Flushes standard output first, so that a reader of both streams sees them in order.
-    void error(std::string_view text) override
-    {
-        detail::LockGuard const guard(lock_);
-        (void)std::fflush(stdout);
-        (void)std::fwrite(text.data(), 1, text.size(), stderr);
-        (void)std::fflush(stderr);
-    }
+    void error(std::string_view text) override { error_relay_->write(text); }
     void flush() override
     {
-        detail::LockGuard const guard(lock_);
-        (void)std::fflush(stdout);
+        if (is_standard_output_a_log) {
+            standard({}); // makes a relay flush stdio
+        } else {
+            (void)std::fflush(stdout);
+        }
+        finish_relays();
     }
 
+    void finish_relays()
+    {
+        error_relay_->finish();
+        standard_relay_->finish();
+    }
+    // Makes new relays. The child of a `fork` needs that, because it inherits no threads.
+    void reset()
+    {
+        auto const as_standard = [this](std::function<void()> const& write) {
+            LockGuard const guard(standard_lock_);
+            (void)std::fflush(stdout);
+            write();
+        };
+        auto const as_error = [as_standard](std::function<void()> const& write) {
+            if (are_streams_merged()) {
+                as_standard(write);
+            } else {
+                flush_stdout_unless_stalled();
+                write();
+            }
+        };
+        std::construct_at(&standard_lock_);
+        standard_relay_ = new LogRelay(STDOUT_FILENO, {as_standard, &describe_log_gap});
+        error_relay_ = new LogRelay(STDERR_FILENO, {as_error, &describe_log_gap});
+        all_relays_.push_back(standard_relay_);
+        all_relays_.push_back(error_relay_);
+    }
+    std::uint64_t dropped_lines() const
+    {
+        return standard_relay_->dropped_lines() + error_relay_->dropped_lines();
+    }
+    bool is_behind() const { return standard_relay_->is_behind() || error_relay_->is_behind(); }
+
 private:
-    detail::Lock lock_;
+    Lock standard_lock_; // keeps the texts that go to standard output from interleaving
+    LogRelay* standard_relay_ = nullptr;
+    LogRelay* error_relay_ = nullptr;
+    std::vector<LogRelay*> all_relays_; // keeps replaced relays reachable for leak checkers
 };
 
-} // namespace
-
-Output& detail::process_output()
+ProcessOutput& the_process_output()
 {
-    static Output* const made = new ProcessOutput;
+    static ProcessOutput* const made = [] {
+        auto const finish = [] { the_process_output().finish_relays(); };
+        std::atexit(finish);
+        ::pthread_atfork(finish, nullptr, [] { the_process_output().reset(); });
+        return new ProcessOutput;
+    }();
     return *made;
 }
 
-namespace detail {
+} // namespace
+
+Output& process_output()
+{
+    return the_process_output();
+}
+
+void treat_standard_output_as_log() noexcept
+{
+    is_standard_output_a_log = true;
+}
+
+void report_dropped_lines_as_json() noexcept
+{
+    is_log_gap_json = true;
+}
+
+std::uint64_t dropped_log_lines()
+{
+    return the_process_output().dropped_lines();
+}
+
+bool is_stdio_blocked()
+{
+    if (::ftrylockfile(stdout) == 0) {
+        ::funlockfile(stdout);
+        return false;
+    }
+    return the_process_output().is_behind();
+}
 
 void print_standard(std::string_view text)
 {

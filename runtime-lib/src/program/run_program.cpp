@@ -14,9 +14,11 @@
 #include "grain/type_names.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
+#include "observe/process_output.hpp"
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
+#include "values/assertion.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
@@ -66,6 +68,19 @@ Task<std::int64_t> serve()
     co_return 0;
 }
 
+// The default handler writes to standard error itself, and would never abort if that blocked.
+void flush_before_terminating()
+{
+    static std::terminate_handler const previous = std::set_terminate([] {
+        treat_standard_output_as_log();
+        process_output().flush();
+        if (wait_for_standard_error()) {
+            previous();
+        }
+        std::abort();
+    });
+}
+
 int exit_status(std::int64_t code)
 {
     return static_cast<int>(code & 0xFF);
@@ -100,6 +115,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         simulation.setting_flags = settings.given_flags();
         return simulate(simulation, options, {main_job(run)});
     }
+    flush_before_terminating();
     skip_sqlite_statistics();
     options.ends_on_signals = true;
     std::int64_t code = 0;
@@ -119,6 +135,10 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         }
         system.stop();
         code = code == 0 ? system.exit_code() : code;
+        // A lost thread may be blocked in a `print`, and a signal must end the program in any case.
+        if (system.has_lost_threads() || system.runtime().is_ending()) {
+            treat_standard_output_as_log();
+        }
         if (system.has_lost_threads()) {
             output().flush();
             std::_Exit(exit_status(code));
@@ -131,6 +151,9 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         code = 2;
     }
     output().flush();
+    if (is_stdio_blocked()) {
+        std::_Exit(exit_status(code)); // `exit` could block when it flushes stdio
+    }
     return exit_status(code);
 }
 

@@ -10,6 +10,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "platform/platform.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -32,7 +33,7 @@ void write_error(std::string_view text) noexcept
 extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
 {
     auto const address = reinterpret_cast<std::uintptr_t>(info->si_addr);
-    if (address >= guarded.begin && address < guarded.end) {
+    if (address >= guarded.begin && address < guarded.end && wait_for_standard_error()) {
         constexpr unsigned timeout_seconds = 2;
         char buffer[256];
         write_error("stack exhausted: ");
