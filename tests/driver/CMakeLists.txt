@@ -36,6 +36,13 @@ if(TARGET janus_runtime)
   set_tests_properties("${JANUS_TEST_PREFIX}driver/secrets" "${JANUS_TEST_PREFIX}driver/settings"
     "${JANUS_TEST_PREFIX}driver/stored_errors"
     PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+  janus_add_driver_test(failures)
+  set(samples_stacks 0)
+  if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT JANUS_POSIX_FALLBACK AND JANUS_BACKTRACE_LIBRARY)
+    set(samples_stacks 1)
+  endif()
+  set_tests_properties("${JANUS_TEST_PREFIX}driver/failures" PROPERTIES ENVIRONMENT
+    "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache;SAMPLES_STACKS=${samples_stacks}")
   janus_add_driver_test(reminders)
   janus_add_driver_test(schedules)
   janus_add_driver_test(time_zones)
