@@ -20,7 +20,7 @@ struct CrashRecord : Pooled {
 };
 
 void report_crash(Cell& cell, FailureText const& failure);
-/// Logs the failure of a hook that runs while the actor is ending, which is not another crash.
+/// Logs the failure of a hook or a `defer` that runs while its actor or task is already ending.
 void report_failed_hook(Cell& cell, std::string_view hook, std::exception_ptr const& failure);
 /// Returns the name of the running actor, grain or task; see `name_for_log`.
 std::string own_name_for_log(Cell const& cell);

@@ -4,6 +4,11 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/actor/cancellation.hpp>
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/values/deferred.hpp>
+
+#include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "message/runtime.hpp"
@@ -89,6 +94,21 @@ void TaskFailure::log()
 {
     LockGuard const guard(all_->lock_);
     all_->log_once(*entry_);
+}
+
+// A cancelled task ends with `Cancelled`, so no `await` can ever receive the panic.
+void report_failed_defer() noexcept
+{
+    Cell* const cell = current().cell;
+    if (cell == nullptr) {
+        return;
+    }
+    if (must_cancel(*cell) && cell->cold_state->task != nullptr) {
+        TaskFailure(*cell, describe_failure(std::current_exception()), TaskFailure::Kind::panic)
+            .log();
+    } else {
+        report_failed_hook(*cell, "defer", std::current_exception());
+    }
 }
 
 } // namespace janus::detail

@@ -7,8 +7,15 @@
 
 namespace janus {
 
+namespace detail {
+
+/// Logs the current exception, which deferred code has thrown while another was unwinding.
+void report_failed_defer() noexcept;
+
+} // namespace detail
+
 /// Runs a function when its scope is left in any way. An exception from the function propagates,
-/// unless another exception is already unwinding the stack.
+/// unless another exception is already unwinding the stack, in which case it is logged.
 ///
 /// The closure's type is erased, because g++ warns about a file-local type in a coroutine frame
 /// when `#line` makes the source look like a header.
@@ -26,7 +33,8 @@ public:
         }
         try {
             function_();
-        } catch (...) { // The first exception is the more informative one.
+        } catch (...) {
+            detail::report_failed_defer();
         }
     }
 
