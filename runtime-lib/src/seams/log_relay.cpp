@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "platform/immediate_write.hpp"
 #include "platform/platform.hpp"
 
 namespace janus::detail {
@@ -48,6 +49,14 @@ void LogRelay::write(std::string_view text)
 {
     bool const needs_thread = depends_on_reader(fd_);
     Guard guard(mutex_);
+    // Handing a text to the thread costs several times as much as writing it.
+    if (needs_thread && queue_.empty() && gap_lines_ == 0 && !text.empty() &&
+        text.size() <= PIPE_BUF) {
+        text.remove_prefix(platform::write_immediately(fd_, text, stdout));
+        if (text.empty()) {
+            return;
+        }
+    }
     if (!needs_thread || !ensure_thread()) {
         if (!write_blocking(text, text.size())) {
             count_as_dropped(text);
