@@ -3,6 +3,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/fair_turn.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/message/sending.hpp>
 #include <janus/detail/scheduler/current.hpp>
@@ -330,14 +331,16 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     trace_send(*envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
-    bool const ends = ends_loop(sender, full);
-    if (awaited.cell == nullptr) {
-        return ends;
-    }
     // A grain finishes its handler first, because its messages leave only after its commit.
     if (this_thread().effects != nullptr) {
-        pause_before_next_message(awaited);
-    } else if (pauses_for(sender, awaited)) {
+        if (awaited.cell != nullptr) {
+            pause_before_next_message(awaited);
+        }
+        full = Address{};
+        return !spend_iteration(*sender);
+    }
+    bool const ends = ends_loop(sender, full);
+    if (awaited.cell != nullptr && pauses_for(sender, awaited)) {
         full = awaited;
         return true;
     }
