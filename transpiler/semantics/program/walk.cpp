@@ -35,114 +35,6 @@ void match_children(Match& node, Visitor& visitor)
     }
 }
 
-/// Returns whether the kind has no children. Most expressions are leaves, so this is tested first.
-bool is_leaf(ExprKind kind)
-{
-    switch (kind) {
-    case ExprKind::integer:
-    case ExprKind::floating:
-    case ExprKind::string:
-    case ExprKind::bytes:
-    case ExprKind::boolean:
-    case ExprKind::unit:
-    case ExprKind::none:
-    case ExprKind::local:
-    case ExprKind::global:
-    case ExprKind::function_reference:
-    case ExprKind::self_reference:
-        return true;
-    default:
-        return false;
-    }
-}
-
-/// Visits the operands of a call, an access or an operator. Returns false for other kinds.
-bool operator_children(Expr& node, Visitor& visitor)
-{
-    switch (node.kind) {
-    case ExprKind::call:
-        children(as<Call>(node).arguments, visitor);
-        return true;
-    case ExprKind::call_value:
-        child(as<CallValue>(node).callee, visitor);
-        children(as<CallValue>(node).arguments, visitor);
-        return true;
-    case ExprKind::field:
-        child(as<FieldAccess>(node).base, visitor);
-        return true;
-    case ExprKind::tuple_element:
-        child(as<TupleElement>(node).base, visitor);
-        return true;
-    case ExprKind::index:
-        child(as<Index>(node).base, visitor);
-        child(as<Index>(node).index, visitor);
-        return true;
-    case ExprKind::slice:
-        child(as<Slice>(node).base, visitor);
-        child(as<Slice>(node).low, visitor);
-        child(as<Slice>(node).high, visitor);
-        return true;
-    case ExprKind::unary:
-        child(as<Unary>(node).operand, visitor);
-        return true;
-    case ExprKind::binary:
-        child(as<Binary>(node).left, visitor);
-        child(as<Binary>(node).right, visitor);
-        return true;
-    case ExprKind::and_:
-    case ExprKind::or_:
-        child(as<Logical>(node).left, visitor);
-        child(as<Logical>(node).right, visitor);
-        return true;
-    case ExprKind::convert:
-        child(as<Convert>(node).operand, visitor);
-        return true;
-    case ExprKind::propagate:
-        child(as<Propagate>(node).operand, visitor);
-        return true;
-    case ExprKind::intrinsic:
-        children(as<IntrinsicCall>(node).arguments, visitor);
-        return true;
-    default:
-        return false;
-    }
-}
-
-/// Visits the parts of an expression that builds a value. Returns false for other kinds.
-bool construction_children(Expr& node, Visitor& visitor)
-{
-    switch (node.kind) {
-    case ExprKind::construct:
-        children(as<Construct>(node).fields, visitor);
-        return true;
-    case ExprKind::construct_case:
-        children(as<ConstructCase>(node).fields, visitor);
-        return true;
-    case ExprKind::tuple:
-    case ExprKind::list:
-        children(as<Many>(node).elements, visitor);
-        return true;
-    case ExprKind::repeat:
-        child(as<Repeat>(node).value, visitor);
-        child(as<Repeat>(node).count, visitor);
-        return true;
-    case ExprKind::map:
-        children(as<MapLiteral>(node).entries, visitor);
-        return true;
-    case ExprKind::range:
-        child(as<RangeValue>(node).low, visitor);
-        child(as<RangeValue>(node).high, visitor);
-        return true;
-    case ExprKind::interpolation:
-        for (InterpolationPart& part : as<Interpolation>(node).parts) {
-            child(part.value, visitor);
-        }
-        return true;
-    default:
-        return false;
-    }
-}
-
 } // namespace
 
 void Visitor::visit(Expr*& slot)
@@ -221,13 +113,93 @@ void nursery_children(NurseryBlock& node, Visitor& visitor)
 
 } // namespace
 
+// This switch has no `default`, so that the compiler reports a new kind of node.
 void for_each_child(Expr& node, Visitor& visitor)
 {
-    if (is_leaf(node.kind) || operator_children(node, visitor) ||
-        construction_children(node, visitor)) {
-        return;
-    }
     switch (node.kind) {
+    case ExprKind::integer:
+    case ExprKind::floating:
+    case ExprKind::string:
+    case ExprKind::bytes:
+    case ExprKind::boolean:
+    case ExprKind::unit:
+    case ExprKind::none:
+    case ExprKind::local:
+    case ExprKind::global:
+    case ExprKind::function_reference:
+    case ExprKind::self_reference:
+    case ExprKind::enum_case:
+    case ExprKind::panic_none:
+        break;
+    case ExprKind::call:
+        children(as<Call>(node).arguments, visitor);
+        break;
+    case ExprKind::call_value:
+        child(as<CallValue>(node).callee, visitor);
+        children(as<CallValue>(node).arguments, visitor);
+        break;
+    case ExprKind::field:
+        child(as<FieldAccess>(node).base, visitor);
+        break;
+    case ExprKind::tuple_element:
+        child(as<TupleElement>(node).base, visitor);
+        break;
+    case ExprKind::index:
+        child(as<Index>(node).base, visitor);
+        child(as<Index>(node).index, visitor);
+        break;
+    case ExprKind::slice:
+        child(as<Slice>(node).base, visitor);
+        child(as<Slice>(node).low, visitor);
+        child(as<Slice>(node).high, visitor);
+        break;
+    case ExprKind::unary:
+        child(as<Unary>(node).operand, visitor);
+        break;
+    case ExprKind::binary:
+        child(as<Binary>(node).left, visitor);
+        child(as<Binary>(node).right, visitor);
+        break;
+    case ExprKind::and_:
+    case ExprKind::or_:
+        child(as<Logical>(node).left, visitor);
+        child(as<Logical>(node).right, visitor);
+        break;
+    case ExprKind::convert:
+        child(as<Convert>(node).operand, visitor);
+        break;
+    case ExprKind::propagate:
+        child(as<Propagate>(node).operand, visitor);
+        break;
+    case ExprKind::intrinsic:
+        children(as<IntrinsicCall>(node).arguments, visitor);
+        break;
+    case ExprKind::construct:
+        children(as<Construct>(node).fields, visitor);
+        break;
+    case ExprKind::construct_case:
+        children(as<ConstructCase>(node).fields, visitor);
+        break;
+    case ExprKind::tuple:
+    case ExprKind::list:
+        children(as<Many>(node).elements, visitor);
+        break;
+    case ExprKind::repeat:
+        child(as<Repeat>(node).value, visitor);
+        child(as<Repeat>(node).count, visitor);
+        break;
+    case ExprKind::map:
+        children(as<MapLiteral>(node).entries, visitor);
+        break;
+    case ExprKind::range:
+        child(as<RangeValue>(node).low, visitor);
+        child(as<RangeValue>(node).high, visitor);
+        break;
+    case ExprKind::interpolation:
+        for (InterpolationPart& part : as<Interpolation>(node).parts) {
+            child(part.value, visitor);
+        }
+        break;
     case ExprKind::if_:
         child(as<If>(node).condition, visitor);
         child(as<If>(node).pattern, visitor);
@@ -272,8 +244,6 @@ void for_each_child(Expr& node, Visitor& visitor)
     case ExprKind::nursery:
         nursery_children(as<NurseryBlock>(node), visitor);
         break;
-    default:
-        break; // leaves
     }
 }
 
