@@ -29,7 +29,7 @@ function(spell_text result text)
   set(${result} "${literals}R\"JANUS(${text})JANUS\"" PARENT_SCOPE)
 endfunction()
 
-cmake_path(GET HEADER PARENT_PATH layer)
+string(REGEX MATCH "^[^/]+" layer "${HEADER}")
 file(GLOB_RECURSE paths LIST_DIRECTORIES false "${TEMPLATES}/${PATTERN}")
 list(SORT paths)
 set(count 0)

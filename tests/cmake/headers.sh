@@ -23,32 +23,37 @@ fi
 # Include the headers one by one, each followed by the names that it must provide. Repeat that in
 # reverse order, so that no header relies on those before it.
 cd "$JANUS_SOURCE/transpiler"
-{ cat ../templates/cpp/*; find . -name '*.cpp' -exec grep -h '"' {} +; } |
+{ cat ../templates/cpp/*; find . \( -name '*.cpp' -o -name '*.jan' \) \
+    -exec grep -h '"' {} +; } |
     grep -oE 'janus::[A-Za-z][A-Za-z0-9_]*[A-Za-z0-9](::)?' | sed 's/janus:://' | sort -u |
     grep -vx sleep_for >"$WORK/names" # which is written as a `sleep`
 for order in 1 -1; do
     awk -v order="$order" '
-        FILENAME != "emit/runtime_headers.cpp" { written[++written_count] = $0; next }
-        /^ *Header\{"/ { split($0, parts, "\""); path[++count] = parts[2]; sub(/^[^,]*,/, "") }
-        count > 0 && /"/ { split($0, parts, "\""); names[count] = names[count] parts[2] }
-        /^\};/ && count > 0 { exit }
-        function declared_in(name, at, known, i, number) {
-            for (at = 1; at <= count; ++at)
-                if (index(names[at], " " name " ")) return at
-            for (at = 1; at <= count; ++at) {
-                number = split(names[at], known, " ")
-                for (i = 1; i <= number; ++i)
-                    if (known[i] == name || (sub(/\*$/, "", known[i]) &&
-                                             index(name, known[i]) == 1)) return at
-            }
-            return 0
+        function begin_header(header) {
+            if (!(header in numbers)) path[numbers[header] = ++count] = header
+            current = numbers[header]
+        }
+        BEGIN { numbers["core.hpp"] = 0 }
+        NR == FNR { written[++written_count] = $0; next }
+        { split($0, parts, "\"") }
+        FILENAME ~ /jan$/ {
+            if (/^use cpp/) begin_header(substr(parts[2], length("janus/") + 1))
+            else if (match($0, /"janus::[A-Za-z0-9_]*/))
+                declared_in[substr($0, RSTART + 8, RLENGTH - 8)] = current
+            else if (/^(error|union|enum) /) declared_in[written[++written_count] = $2] = current
+            next
+        }
+        /^ *Header\{"/ { in_table = 1; begin_header(parts[2]); parts[2] = parts[4] }
+        in_table && /^\};/ { exit }
+        in_table {
+            for (i = split(parts[2], known, " "); i > 0; --i) declared_in[known[i]] = current
         }
         END {
             path[0] = "core.hpp"
             for (i = 1; i <= written_count; ++i) {
                 name = written[i]
                 space = sub(/::$/, "", name) && name ~ /^[a-z]/
-                at = declared_in(name)
+                at = declared_in[name] + 0
                 uses[at] = uses[at] (space ? "namespace shown_" name " = janus::" name ";\n" \
                                            : "using janus::" name ";\n")
             }
@@ -56,7 +61,7 @@ for order in 1 -1; do
                 at = i == 0 || order > 0 ? i : count + 1 - i
                 print "#include <janus/" path[at] ">\nnamespace shown_" at " {\n" uses[at] "}"
             }
-        }' "$WORK/names" emit/runtime_headers.cpp >"$WORK/names.cpp"
+        }' "$WORK/names" semantics/prelude/*.jan emit/runtime_headers.cpp >"$WORK/names.cpp"
     "$CXX_COMPILER" -std=c++20 -DJANUS_GENERATED "-I$include" -fsyntax-only "$WORK/names.cpp"
 done
 

@@ -10,7 +10,8 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 WORK = pathlib.Path(os.environ["JANUS_EDITORS"]) / "work"
-FILES = sorted(str(file) for folder in ROOT.iterdir() if folder.name != "build"
+# The prelude, in transpiler/, has syntax that programs may not use.
+FILES = sorted(str(file) for folder in ROOT.iterdir() if folder.name not in ("build", "transpiler")
                for file in folder.rglob("*.jan"))
 
 

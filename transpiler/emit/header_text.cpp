@@ -191,7 +191,7 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     template_bodies(writer, unit);
     std::string const bodies = writer.take();
     append(body, in_namespace(unit.name_space, bodies));
-    std::string includes = runtime_includes(body);
+    std::string includes = runtime_includes(unit, body);
     if (!unit.foreign_declarations.empty()) {
         includes += fmt::format("\n{}\n", lines_text(unit.foreign_declarations));
     }

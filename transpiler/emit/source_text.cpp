@@ -235,7 +235,7 @@ std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
     std::string text =
         source_text_with("", unit, sources, lines, header.lines, version, own_tables);
     // Inserting the includes would shift the `#line` directives, so the file is printed again.
-    std::string const includes = runtime_includes(text, header.text);
+    std::string const includes = runtime_includes(unit, text, header.text);
     return includes.empty() ? text
                             : source_text_with(includes, unit, sources, lines, header.lines,
                                                version, own_tables);
@@ -245,11 +245,11 @@ std::string tables_source_text(cpp::Unit const& unit, HeaderText const& header,
                                std::string_view version)
 {
     std::string const tables = tables_text(unit);
-    return tables.empty()
-               ? tables
-               : fmt::format("{}\n{}",
-                             source_head(runtime_includes(tables, header.text), unit, version),
-                             tables);
+    return tables.empty() ? tables
+                          : fmt::format("{}\n{}",
+                                        source_head(runtime_includes(unit, tables, header.text),
+                                                    unit, version),
+                                        tables);
 }
 
 } // namespace janus::emit

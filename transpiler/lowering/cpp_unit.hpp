@@ -5,6 +5,7 @@
 #include "lowering/cpp_statement.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -197,7 +198,7 @@ struct Global {
     std::string type;
     std::string name;
     Expr value;
-    bool constant = false; // inline constexpr
+    bool constant = false;    // inline constexpr
 };
 
 /// Refers to one definition of the source file. They are printed in the order of the Janus file.
@@ -224,7 +225,8 @@ struct Unit {
     std::vector<std::string> late_includes; // modules that only the bodies of its templates need
     bool is_reentered = false;              // its first include may include this header in turn
     std::vector<std::string> source_includes;
-    std::vector<std::string> foreign_headers; // use cpp "…"
+    std::vector<std::string> foreign_headers;                        // use cpp "…"
+    std::map<std::string, std::string, std::less<>> library_headers; // by the name after `janus::`
 
     std::vector<DataType> types;
     bool types_elsewhere = false; // the header of a sibling module defines the types

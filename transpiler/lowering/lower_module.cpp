@@ -48,6 +48,9 @@ public:
         for (std::string_view const include : module.cpp_includes) {
             unit_.foreign_headers.emplace_back(include);
         }
+        for (auto const& [name, header] : module_.program.library_headers) {
+            unit_.library_headers.emplace(name, header);
+        }
         lower_data_types(module_, needs.together, sources_, unit_);
         for (std::size_t at = 0; at < unit_.types.size(); ++at) {
             if (unit_.types[at].kind != cpp::DataKind::forward &&

@@ -6,8 +6,6 @@
 #include "lsp/documents.hpp"
 #include "lsp/json.hpp"
 
-#include <algorithm>
-
 namespace janus::lsp {
 
 namespace {
@@ -23,9 +21,7 @@ std::string const& prelude_folder()
 
 std::string write_prelude_file(source::SourceFile const& part)
 {
-    std::string name = part.path() + ".jan";
-    std::ranges::replace(name, ' ', '_');
-    auto const path = std::filesystem::path{prelude_folder()} / JANUS_VERSION / name;
+    auto const path = std::filesystem::path{prelude_folder()} / JANUS_VERSION / part.path();
     if (driver::read_whole(path) != part.text()) {
         auto const read_only = std::filesystem::perms{0444};
         if (auto const problem = driver::replace_file(path, part.text(), read_only)) {

@@ -1,5 +1,6 @@
 #include "semantics/analyze.hpp"
 
+#include "semantics/analyse/function_accesses.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/shared_variables.hpp"
 #include "semantics/analyse/stored_objects.hpp"
@@ -19,6 +20,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     if (!diagnostics.has_errors()) {
         mask_logged_secrets(*program);
         find_stored_objects(*program);
+        mark_impure_impl_calls(*program);
         find_unchanged_state(*program);
         find_shared_variables(*program);
     }

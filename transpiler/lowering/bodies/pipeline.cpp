@@ -11,12 +11,13 @@ using namespace semantics;
 
 namespace {
 
-bool is_pure_function(Expr const& given)
+bool is_pure_function(Program const& program, Expr const& given)
 {
     if (given.kind == ExprKind::closure) {
-        return is_pure(*as<Closure>(given).function);
+        return is_pure(program, *as<Closure>(given).function);
     }
-    return given.kind == ExprKind::function_reference && is_pure(*as<FunctionRef>(given).function);
+    return given.kind == ExprKind::function_reference &&
+           is_pure(program, *as<FunctionRef>(given).function);
 }
 
 /// Returns the C++ name of a library method that does not wait, and otherwise an empty string.
@@ -29,7 +30,7 @@ std::string_view method_of(Call const& call)
     return function.cpp_name.empty() ? function.name : function.cpp_name;
 }
 
-bool is_step(Expr const& node)
+bool is_step(Program const& program, Expr const& node)
 {
     std::string_view const name = node.kind == ExprKind::call ? method_of(as<Call>(node)) : "";
     if (name != "map" && name != "filter") {
@@ -37,17 +38,17 @@ bool is_step(Expr const& node)
     }
     Expr const& function = *as<Call>(node).arguments[1];
     bool const takes_element = function.type->arguments.size() == 2; // and not the parts of a tuple
-    return takes_element && is_pure_function(function);
+    return takes_element && is_pure_function(program, function);
 }
 
 /// Returns whether the call can end a fused chain. Only calls that consume all elements qualify,
 /// because stopping early could skip a panic.
-bool is_end(Call const& call)
+bool is_end(Program const& program, Call const& call)
 {
     std::string_view const name = method_of(call);
     if (name == "fold") {
         return effect_of(*call.arguments[1]) == Effect::none && is_small(call.arguments[1]->type) &&
-               is_pure_function(*call.arguments[2]);
+               is_pure_function(program, *call.arguments[2]);
     }
     return call.arguments.size() == 1 &&
            (name == "sum" || name == "len" || name == "count" || name == "to_list");
@@ -57,18 +58,18 @@ bool is_end(Call const& call)
 bool makes_iterator(Expr const& node)
 {
     return node.kind == ExprKind::call && (method_of(as<Call>(node)) == "iter" ||
-                                           as<Call>(node).function->cpp_name == "janus::iter_from");
+                                           as<Call>(node).function->role == LibraryRole::iterates);
 }
 
 } // namespace
 
 std::optional<cpp::Expr> Pipelines::pipeline(Call& last)
 {
-    if (!is_end(last)) {
+    if (!is_end(module_.program, last)) {
         return std::nullopt;
     }
     std::vector<Call*> calls{&last};
-    while (is_step(*calls.back()->arguments[0])) {
+    while (is_step(module_.program, *calls.back()->arguments[0])) {
         calls.push_back(&as<Call>(*calls.back()->arguments[0]));
     }
     Expr* source = calls.back()->arguments[0];

@@ -1,8 +1,10 @@
 #include "lowering/values/computation.hpp"
 
 #include "lowering/module_context.hpp"
+#include "semantics/analyse/accesses.hpp"
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -18,24 +20,18 @@ bool is_among(std::string_view name, std::initializer_list<std::string_view> nam
     return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-bool is_builtin(TypeRef type, std::initializer_list<std::string_view> names)
-{
-    return type->kind == TypeKind::structure && type->structure->builtin &&
-           is_among(type->structure->name, names);
-}
-
 /// Returns whether values of the type are compared and hashed without calling the program.
 bool is_basic(TypeRef type)
 {
-    return type->kind < TypeKind::void_ || is_builtin(type, {"String", "Bytes"});
+    return type->kind < TypeKind::void_ || is_library_type(type, {"String", "Bytes"});
 }
 
 bool is_collection(TypeRef type)
 {
     return type->kind == TypeKind::option || type->kind == TypeKind::array ||
            type->kind == TypeKind::slice || is_list(type) ||
-           is_builtin(type, {"Deque", "String", "Bytes"}) ||
-           (is_builtin(type, {"HashMap"}) && is_basic(type->arguments[0]));
+           is_library_type(type, {"Deque", "String", "Bytes"}) ||
+           (is_library_type(type, {"HashMap"}) && is_basic(type->arguments[0]));
 }
 
 bool is_constant_time_library_call(Call const& call)
@@ -45,7 +41,8 @@ bool is_constant_time_library_call(Call const& call)
         return false;
     }
     if (!function.owner || function.is_static) {
-        return function.name.starts_with("math.") || function.cpp_name == "janus::sqrt";
+        return function.declared_effects.empty() && is_float(call.type) &&
+               std::ranges::all_of(call.arguments, is_float, &Expr::type);
     }
     return is_collection(call.arguments[0]->type) &&
            is_among(function.name,
@@ -89,7 +86,7 @@ bool computes(Expr const& node)
 
 class ComputationAnalysis final : public Visitor {
 public:
-    explicit ComputationAnalysis(Stmt const* loop = nullptr) : loop_(loop) {}
+    explicit ComputationAnalysis(Stmt const* loop) : loop_(loop) {}
 
     using Visitor::visit;
 
@@ -120,7 +117,7 @@ public:
             write(*assign.target);
             require(!assign.compound || is_numeric(assign.target->type));
         } else if (slot->kind == StmtKind::for_) {
-            require(!receives(*slot) && !is_builtin(as<For>(*slot).iterable->type, {"Iter"}));
+            require(!receives(*slot) && !is_library_type(as<For>(*slot).iterable->type, {"Iter"}));
         }
         if (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_) {
             found_.is_constant_time = false;
@@ -247,18 +244,20 @@ std::optional<Computation> analyse_iteration(Stmt& loop)
     return analysis.result();
 }
 
-bool is_pure(Function const& function)
+bool is_pure(Program const& program, Function const& function)
 {
-    ComputationAnalysis analysis;
-    analysis.enter(function);
-    auto const found = analysis.result();
-    return found && std::none_of(found->variables.begin(), found->variables.end(),
-                                 [](auto const& one) { return one.second.is_written; });
+    Accesses const summary = with_indirect_calls(program, function.accesses);
+    // A library does not know the impls of the programs that use it.
+    if (summary.calls_impls && !program.is_whole()) {
+        return false;
+    }
+    return function.body && !is_trait_method(function) && summary.effects.empty() &&
+           !summary.waits && !summary.calls_values && !writes_anything(summary);
 }
 
 bool is_list(TypeRef type)
 {
-    return type->kind == TypeKind::structure && type->structure->cpp_name == "janus::List";
+    return is_library_type(type, {"List"});
 }
 
 } // namespace janus::lowering

@@ -28,7 +28,7 @@ struct Computation {
 std::optional<Computation> analyse_iteration(semantics::Stmt& loop);
 
 /// Returns whether the function only computes and changes only its own variables. It may panic.
-bool is_pure(semantics::Function const& function);
+bool is_pure(semantics::Program const& program, semantics::Function const& function);
 
 bool is_list(semantics::TypeRef type);
 

@@ -1,12 +1,11 @@
 #include "lowering/values/effects.hpp"
 
+#include "semantics/analyse/node_effects.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <array>
 #include <set>
-#include <string_view>
 
 namespace janus::lowering {
 namespace {
@@ -37,61 +36,35 @@ Effect of_local(Local const& local)
     return changes ? Effect::reads : Effect::none;
 }
 
-/// Returns whether the type has reference semantics, so that every copy sees a change.
-bool is_handle(TypeRef type)
+/// Returns whether the node itself changes nothing and depends only on its operands. It may panic.
+bool is_pure_node(Expr const& node)
 {
-    constexpr std::array<std::string_view, 15> names{
-        "NetSocket", "NetListener",  "File",          "HttpServer",  "Iter",
-        "Channel",   "Task",         "Nursery",       "CancelToken", "ActorRef",
-        "Reply",     "ClusterGroup", "MetricCounter", "MetricGauge", "MetricHistogram"};
-    return type->kind == TypeKind::structure && type->structure->builtin &&
-           std::find(names.begin(), names.end(), type->structure->name) != names.end();
-}
-
-/// `zip`, `chain` and `flatten` advance the iterators that they are given.
-bool holds_iterator(TypeRef type)
-{
-    return is_iterator(type) || std::ranges::any_of(type->arguments, holds_iterator);
+    Accesses const own = effects_of_node(node);
+    return own.effects.is_within({EffectKind::panics}) && !own.calls_values && !own.waits;
 }
 
 Effect of_call(Call& call)
 {
     Function const& function = *call.function;
-    if (function.kind != FunctionKind::builtin || function.mutates_self || function.suspends) {
-        return Effect::any;
-    }
-    for (Expr const* argument : call.arguments) {
-        if (argument->type &&
-            (argument->type->kind == TypeKind::function || holds_iterator(argument->type))) {
-            return Effect::any;
-        }
-    }
-    if (function.owner && is_handle(function.owner)) {
-        return Effect::any;
-    }
-    return function.owner ? std::max(Effect::panics, of_children(call)) : Effect::any;
+    bool const is_pure_method = is_native(function) && function.owner && !function.mutates_self &&
+                                !takes_callbacks(function) && is_pure_node(call);
+    // The settings of a node never change.
+    bool const reads_settings = function.owner && function.owner->structure &&
+                                function.owner->structure->current == &function;
+    return is_pure_method || reads_settings ? std::max(Effect::panics, of_children(call))
+                                            : Effect::any;
 }
 
 Effect of_intrinsic(IntrinsicCall& call)
 {
-    switch (call.intrinsic) {
-    case Intrinsic::abs:
-        return std::max(Effect::panics, of_children(call));
-    case Intrinsic::min:
-    case Intrinsic::max:
-    case Intrinsic::to_text:
-    case Intrinsic::mask:
-    case Intrinsic::error_name:
-    case Intrinsic::format_text:
-    case Intrinsic::flags_has:
-    case Intrinsic::hash:
-    case Intrinsic::open_error:
-    case Intrinsic::self_ref:
-    case Intrinsic::supervisor_child:
-        return of_children(call);
-    default:
+    // These references stay the same, even across restarts.
+    bool const is_reference =
+        call.intrinsic == Intrinsic::self_ref || call.intrinsic == Intrinsic::supervisor_child;
+    if (!is_reference && !effects_of_node(call).effects.empty()) {
         return Effect::any;
     }
+    return std::max(call.intrinsic == Intrinsic::abs ? Effect::panics : Effect::none,
+                    of_children(call));
 }
 
 Effect of_binary(Binary& binary)
@@ -105,6 +78,9 @@ Effect of_binary(Binary& binary)
 
 Effect effect_of(Expr& expression)
 {
+    if (expression.runs_impure_impl) {
+        return Effect::any;
+    }
     switch (expression.kind) {
     case ExprKind::integer:
     case ExprKind::floating:

@@ -1,6 +1,6 @@
 #include "semantics/analyse/accesses.hpp"
 
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/node_effects.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
@@ -17,29 +17,6 @@ namespace {
 
 using Steps = std::span<PathStep const>;
 
-bool is_library_type(TypeRef type, std::string_view name)
-{
-    return type->kind == TypeKind::structure && type->structure->builtin &&
-           type->structure->name == name;
-}
-
-/// Returns whether the library may run functions that a value of this type was given earlier.
-bool holds_callbacks(TypeRef type)
-{
-    return is_library_type(type, "Iter") || is_library_type(type, "CancelToken") ||
-           is_library_type(type, "Context") ||
-           std::ranges::any_of(type->arguments, holds_callbacks);
-}
-
-/// Returns whether the program may define how values of this type are compared, hashed or printed.
-bool may_have_impls(TypeRef type)
-{
-    bool const is_declared = (type->kind == TypeKind::structure && !type->structure->builtin) ||
-                             type->kind == TypeKind::variants || type->kind == TypeKind::unique ||
-                             type->kind == TypeKind::parameter;
-    return is_declared || std::ranges::any_of(type->arguments, may_have_impls);
-}
-
 bool is_printing(Expr const& node)
 {
     if (node.kind != ExprKind::intrinsic) {
@@ -55,9 +32,7 @@ Function const* known_callee(Expr const& call)
     Function const* const callee = call.kind == ExprKind::call
                                        ? as<Call>(call).function
                                        : named_function(*as<CallValue>(call).callee);
-    bool const is_library =
-        callee && (callee->kind == FunctionKind::builtin || callee->kind == FunctionKind::extern_);
-    return is_library ? nullptr : callee;
+    return callee && is_native(*callee) ? nullptr : callee;
 }
 
 /// Records accesses, also under the other names that the same storage is known by.
@@ -128,8 +103,6 @@ void Recorder::add_callback(Expr const& function)
 {
     if (Function const* const known = named_function(function)) {
         found.add(accesses_beyond_parameters(*known));
-    } else {
-        found.calls_values = true;
     }
 }
 
@@ -174,18 +147,10 @@ void Recorder::add_argument(Expr const& call, Expr const& argument)
 
 void Recorder::add_library_call(Call const& call)
 {
-    Function const& callee = *call.function;
-    found.resets_actor = found.resets_actor || callee.cpp_name == "janus::grain_reload" ||
-                         callee.cpp_name == "janus::grain_erase";
-    // A commit affects the state as one during a wait does.
-    found.waits = found.waits || callee.cpp_name == "janus::grain_save";
     for (std::size_t at = 0; at < call.arguments.size(); ++at) {
-        Expr const& argument = *call.arguments[at];
-        if (takes_callback(callee, at)) {
-            add_callback(argument);
+        if (takes_callback(*call.function, at)) {
+            add_callback(*call.arguments[at]);
         }
-        found.calls_values = found.calls_values || holds_callbacks(argument.type);
-        found.calls_impls = found.calls_impls || may_have_impls(argument.type);
     }
 }
 
@@ -198,8 +163,6 @@ void Recorder::add_call(Expr const& call)
     }
     if (callee) {
         found.add(accesses_beyond_parameters(*callee));
-    } else {
-        found.calls_values = true;
     }
     // These are among `Program::of_function_values`, but here diagnostics can rely on them.
     for (Expr const* argument : arguments_of(call)) {
@@ -211,7 +174,7 @@ void Recorder::add_call(Expr const& call)
 
 void Recorder::add_operation(Expr const& operation, Expr const* except)
 {
-    found.waits = found.waits || waits(operation);
+    found.add_flags(effects_of_node(operation));
     if (operation.kind == ExprKind::call || operation.kind == ExprKind::call_value) {
         add_call(operation);
         for (Expr const* argument : arguments_of(operation)) {
@@ -219,13 +182,6 @@ void Recorder::add_operation(Expr const& operation, Expr const* except)
                 add_argument(operation, *argument);
             }
         }
-    } else if (operation.kind == ExprKind::binary) {
-        found.calls_impls = found.calls_impls || may_have_impls(as<Binary>(operation).left->type);
-    } else if (operation.kind == ExprKind::index) {
-        found.calls_impls = found.calls_impls || may_have_impls(as<Index>(operation).index->type);
-    } else if (operation.kind == ExprKind::intrinsic || operation.kind == ExprKind::map ||
-               operation.kind == ExprKind::interpolation) {
-        found.calls_impls = true;
     }
 }
 
@@ -234,6 +190,11 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override;
     void visit(Stmt*& slot) override;
+    void visit(Pattern*& slot) override
+    {
+        recorder.found.add_flags(effects_of_node(*slot));
+        for_each_child(*slot, *this);
+    }
     void bind(Local& local) override { bound.insert(&local); }
 
     Recorder recorder;
@@ -331,7 +292,7 @@ void AccessCollector::visit_call(Call& call)
 
 void AccessCollector::visit(Stmt*& slot)
 {
-    Accesses& found = recorder.found;
+    recorder.found.add_flags(effects_of_node(*slot));
     if (slot->kind == StmtKind::assign) {
         auto& assignment = as<Assign>(*slot);
         read(*assignment.target, Access::Kind::count);
@@ -345,12 +306,6 @@ void AccessCollector::visit(Stmt*& slot)
                 read(*value, Access::Kind::copy);
             }
         }
-    } else if (slot->kind == StmtKind::while_) {
-        found.waits = found.waits || as<While>(*slot).may_yield;
-    } else if (slot->kind == StmtKind::for_) {
-        auto const& loop = as<For>(*slot);
-        found.waits = found.waits || loop.may_yield || receives(loop);
-        found.calls_values = found.calls_values || holds_callbacks(loop.iterable->type);
     }
     for_each_child(*slot, *this);
 }
@@ -438,10 +393,26 @@ Accesses accesses_of_body(Function const& function)
 Accesses accesses_beyond_parameters(Function const& function)
 {
     Accesses beyond = function.accesses;
+    beyond.add_flags(effects_of_entering(function));
     std::erase_if(beyond.places, [&](Access const& access) {
         return std::ranges::count(function.parameters, access.path.local) != 0;
     });
     return beyond;
+}
+
+Accesses with_indirect_calls(Program const& program, Accesses code)
+{
+    if (code.calls_values || code.effects.may_have({EffectKind::starts_task})) {
+        code.add(program.of_function_values);
+    } else if (code.calls_impls) {
+        code.add(program.of_impls);
+    }
+    return code;
+}
+
+bool writes_anything(Accesses const& code)
+{
+    return std::ranges::count(code.places, Access::Kind::write, &Access::kind) != 0;
 }
 
 bool writes_through(Function const& function, std::size_t parameter)

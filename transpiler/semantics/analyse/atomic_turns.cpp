@@ -195,11 +195,11 @@ private:
         Function& function = *call.function;
         if (function.is_broken) {
             note_reload(); // The missing statements may do anything.
-        } else if (function.cpp_name == "janus::grain_save") {
+        } else if (function.declared_effects.has({EffectKind::saves})) {
             note_wait(call.span);
-        } else if (function.cpp_name == "janus::grain_reload") {
+        } else if (function.declared_effects.has({EffectKind::reloads})) {
             note_reload();
-        } else if (function.cpp_name == "janus::grain_erase") {
+        } else if (function.declared_effects.has({EffectKind::erases})) {
             note_change(call.span);
         } else if (function.body && call_depth_ < max_call_depth) {
             // A recursive call finds the empty entry, and so counts as having no effect.

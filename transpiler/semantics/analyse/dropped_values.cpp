@@ -1,7 +1,10 @@
 #include "semantics/analyse/dropped_values.hpp"
 
-#include "semantics/analyse/side_effects.hpp"
+#include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/reached_code.hpp"
 #include "semantics/environment/lost_errors.hpp"
+#include "semantics/program/leaves.hpp"
+#include "semantics/program/places.hpp"
 
 #include <fmt/format.h>
 
@@ -71,6 +74,38 @@ Diagnostic unused_value(Expr const& value)
     return problem.suggest(help);
 }
 
+/// Returns whether a statement may be there for the sake of this node.
+bool is_wanted_for_effect(ReachedNode reached)
+{
+    Expr const& node = *reached.node;
+    Function const* const function =
+        node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
+    // The missing statements of a broken function, or another impl of a trait, may have an effect.
+    // So may the callbacks of an iterator.
+    return (function && (function->is_broken || function->implements)) ||
+           (node.kind == ExprKind::call && is_iterator(node.type)) ||
+           !reached.effects.is_within(
+               {EffectKind::clock, EffectKind::random, EffectKind::runs_defaults});
+}
+
+/// Returns whether the expression may do anything besides computing its value.
+bool may_have_effects(Program const& program, Expr& value)
+{
+    // Creating an iterator runs nothing.
+    if (value.kind == ExprKind::call && is_iterator(value.type) &&
+        as<Call>(value).function->declared_effects.empty()) {
+        return std::ranges::any_of(as<Call>(value).arguments, [&](Expr* argument) {
+            return may_have_effects(program, *argument);
+        });
+    }
+    if (leaves(value) ||
+        find_reached({program, Reach::named_calls}, {&value}, is_wanted_for_effect)) {
+        return true;
+    }
+    Accesses const summary = accesses_of(value);
+    return summary.calls_values || writes_anything(summary);
+}
+
 } // namespace
 
 void warn_of_dropped_errors(Environment& environment, BodyFindings& body)
@@ -96,7 +131,7 @@ void warn_of_unused_values(Environment& environment)
 {
     for (CheckedBody const& body : environment.bodies) {
         for (Expr* const value : body.found.unused_values) {
-            if (!may_have_effects(environment.builtins, *value)) {
+            if (!may_have_effects(environment.program, *value)) {
                 environment.report(unused_value(*value));
             }
         }

@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/accesses.hpp"
 #include "semantics/analyse/captures.hpp"
+#include "semantics/analyse/node_effects.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/program/places.hpp"
@@ -362,6 +363,29 @@ void find_indirect_accesses(Program& program)
     for (Actor& actor : program.actors) {
         add_concurrent(actor, program.during_waits);
     }
+}
+
+void mark_impure_impl_calls(Program& program)
+{
+    Accesses const& impls = program.of_impls;
+    auto const is_variable = [](Access const& access) {
+        return access.path.global ? access.path.global->mutable_
+                                  : access.kind == Access::Kind::write;
+    };
+    if (impls.effects.is_within({EffectKind::panics, EffectKind::dispatches}) &&
+        std::ranges::none_of(impls.places, is_variable)) {
+        return;
+    }
+    class Marker final : public Visitor {
+    public:
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            slot->runs_impure_impl = effects_of_node(*slot).calls_impls;
+            for_each_child(*slot, *this);
+        }
+    } marker;
+    for_each_root(program, marker);
 }
 
 } // namespace janus::semantics

@@ -17,4 +17,7 @@ void find_function_accesses(Selection const& selection);
 /// known.
 void find_indirect_accesses(Program& program);
 
+/// Sets `Expr::runs_impure_impl`. Call it after `find_indirect_accesses`.
+void mark_impure_impl_calls(Program& program);
+
 } // namespace janus::semantics

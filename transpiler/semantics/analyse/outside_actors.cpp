@@ -17,8 +17,7 @@ public:
     {
         if (slot->kind == ExprKind::call) {
             Function const& called = *as<Call>(*slot).function;
-            if (called.cpp_name == "janus::monitor" || called.cpp_name == "janus::link" ||
-                called.cpp_name == "janus::trap_exits") {
+            if (called.declared_effects.has({EffectKind::watches})) {
                 diagnostics_.add(diagnostics::Diagnostic{
                     diagnostics::Code::S2001, slot->span,
                     fmt::format("`{}` can only be used inside an actor", called.name)}

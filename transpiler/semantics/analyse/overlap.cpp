@@ -4,6 +4,7 @@
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -266,8 +267,7 @@ bool is_pinnable(Path const& place)
             return true;
         }
         TypeRef const whole = place.type_after(at);
-        bool const is_list =
-            whole->kind == TypeKind::structure && whole->structure->cpp_name == "janus::List";
+        bool const is_list = is_library_type(whole, {"List"});
         if (kind != PathStep::Kind::fixed && !is_list) {
             return false;
         }

@@ -1,8 +1,8 @@
 #include "semantics/analyse/shared_variables.hpp"
 
 #include "semantics/analyse/captures.hpp"
-#include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/task_sharing.hpp"
+#include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
@@ -59,7 +59,7 @@ public:
 };
 
 /// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
-/// is the address of a function or an actor.
+/// is the address of a function, an actor or `Program::of_impls`.
 class SharedVariables final : public Visitor {
 public:
     explicit SharedVariables(Program& program) : program_(program) {}
@@ -117,8 +117,7 @@ void SharedVariables::find_globals()
 
 void SharedVariables::record_call(Call& call)
 {
-    if (call.function->cpp_name == "janus::http_prelude::serve" ||
-        is_runtime_method(*call.function, "HttpServer", "serve")) {
+    if (call.function->role == LibraryRole::serves_http) {
         servers_.push_back(&call);
     }
     for (std::size_t at = 0; at < call.arguments.size(); ++at) {
@@ -130,6 +129,9 @@ void SharedVariables::record_call(Call& call)
 
 void SharedVariables::visit(Expr*& slot)
 {
+    if (slot->runs_impure_impl) {
+        link(&program_.of_impls);
+    }
     switch (slot->kind) {
     case ExprKind::global:
         if (globals_.contains(as<GlobalRef>(*slot).global)) {
@@ -215,6 +217,9 @@ void SharedVariables::collect()
         for (std::size_t at = 0; impl.trait && at < impl.methods.size(); ++at) {
             if (impl.methods[at] && at < impl.trait->methods.size()) {
                 calls_.emplace_back(impl.methods[at], impl.trait->methods[at]);
+            }
+            if (impl.methods[at] && is_built_in(*impl.trait)) {
+                calls_.emplace_back(impl.methods[at], &program_.of_impls);
             }
         }
     }

@@ -172,7 +172,7 @@ private:
     /// so they must not refer to anything on the caller's node.
     void check_function_for_node(Call& call)
     {
-        if (call.function->cpp_name != "janus::sim_on") {
+        if (call.function->role != LibraryRole::runs_on_node) {
             return;
         }
         Expr* action = call.arguments[1];

@@ -1,5 +1,7 @@
 #include "semantics/analyse/waits.hpp"
 
+#include "semantics/program/value_parts.hpp"
+
 namespace janus::semantics {
 
 static bool waits_as_intrinsic(IntrinsicCall const& call)
@@ -29,7 +31,7 @@ bool receives(Stmt const& loop)
         return false;
     }
     TypeRef const type = as<For>(loop).iterable->type;
-    return type->kind == TypeKind::structure && type->structure->cpp_name == "janus::Channel";
+    return is_library_type(type, {"Channel"});
 }
 
 bool waits(Expr const& expression)

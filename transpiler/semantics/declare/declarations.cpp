@@ -160,7 +160,6 @@ void Declarer::structure_here(ast::Struct const& syntax)
 {
     Struct& made = fill(environment_.program.structs.emplace_back(), syntax);
     made.builtin = scope_.module == nullptr;
-    made.is_value = made.builtin && find_annotation(syntax.annotations, "value") != nullptr;
     Symbol symbol;
     symbol.kind = SymbolKind::structure;
     symbol.structure = &made;

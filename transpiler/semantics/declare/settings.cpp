@@ -89,6 +89,7 @@ void declare_current(Environment& environment, Struct& settings, ModuleScope& sc
     Function& made = *make_function(environment, *syntax, scope, FunctionKind::builtin);
     made.module = nullptr; // like a function of the prelude, it has no body to lower
     made.cpp_name = name;
+    made.declared_effects = {EffectKind::io};
     made.is_static = true;
     made.owner = made.result = environment.types.structure(&settings);
     settings.methods.push_back(&made);

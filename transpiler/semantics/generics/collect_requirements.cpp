@@ -22,19 +22,16 @@ std::vector<TypeRef> types_of(std::vector<TypeParameter> const& generics)
 }
 
 /// Returns what a library function requires of its first type argument beyond its declared bounds.
-std::optional<Need> need_of_library(std::string_view cpp_name)
+std::optional<Need> need_of_library(LibraryRole role)
 {
-    if (cpp_name == "janus::zeros<>") {
+    if (role == LibraryRole::makes_zero_values) {
         return need::ZeroValue{};
     }
-    if (cpp_name == "janus::json_decode<>") {
+    if (role == LibraryRole::decodes_json) {
         return need::JsonDecodable{};
     }
-    for (std::string_view const writer :
-         {"janus::json_stringify", "janus::json_pretty", "janus::to_json", "janus::http_json"}) {
-        if (cpp_name == writer) {
-            return need::JsonEncodable{};
-        }
+    if (role == LibraryRole::encodes_json) {
+        return need::JsonEncodable{};
     }
     return std::nullopt;
 }
@@ -227,7 +224,7 @@ void RequirementCollector::add(Global& global)
 void RequirementCollector::add_use(Function const& function, TypeRef owner,
                                    std::span<TypeRef const> own, Span span)
 {
-    if (std::optional<Need> const need = need_of_library(function.cpp_name); need && !own.empty()) {
+    if (std::optional<Need> const need = need_of_library(function.role); need && !own.empty()) {
         require(*need, {own[0]}, span);
     }
     for (TypeRef const argument : own) {

@@ -1,6 +1,7 @@
 #include "semantics/prelude/prelude.hpp"
 
 #include "semantics/declare/declarations.hpp"
+#include "semantics/prelude/embedded_prelude.hpp"
 #include "source/source_file.hpp"
 #include "syntax/parser.hpp"
 
@@ -18,8 +19,10 @@ namespace {
 // mistaken for the user's.
 constexpr std::uint32_t first_prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
 
-ast::Module const& parse_part(Environment& environment, std::string name, std::string_view text)
+ast::Module const& parse_part(Environment& environment, std::string_view part)
 {
+    std::string const name = fmt::format("{}.jan", part);
+    std::string_view const text = embedded_template(name);
     diagnostics::Diagnostics problems;
     auto& sources = environment.program.prelude_sources;
     source::SourceFile const& file =
@@ -29,7 +32,7 @@ ast::Module const& parse_part(Environment& environment, std::string name, std::s
     // P0015 reports a method without a body, which the prelude is allowed to have.
     for (Diagnostic const& problem : problems.sorted()) {
         if (problem.code != Code::P0015) {
-            throw std::logic_error(fmt::format("the prelude does not parse at line {}: {}",
+            throw std::logic_error(fmt::format("the prelude does not parse at {}:{}: {}", name,
                                                file.position(problem.span.begin).line,
                                                problem.message));
         }
@@ -37,50 +40,22 @@ ast::Module const& parse_part(Environment& environment, std::string name, std::s
     return environment.program.prelude_syntax.back();
 }
 
-void declare_part(Environment& environment, Declarations& declarations, std::string name,
-                  std::string_view text)
-{
-    declare_module(environment, declarations, environment.prelude,
-                   parse_part(environment, std::move(name), text), false, false);
-}
-
-/// Declares a part whose free functions have no side effects if they return a value.
-void declare_computations(Environment& environment, Declarations& declarations, std::string name,
-                          std::string_view text)
-{
-    auto& functions = environment.program.functions;
-    std::size_t const first = functions.size();
-    declare_part(environment, declarations, std::move(name), text);
-    for (std::size_t at = first; at < functions.size(); ++at) {
-        functions[at].only_computes = true;
-    }
-}
-
 } // namespace
 
 void declare_prelude(Environment& environment, Declarations& declarations)
 {
-    declare_part(environment, declarations, "prelude types", prelude_types());
-    declare_part(environment, declarations, "prelude values", prelude_values());
-    declare_part(environment, declarations, "prelude collections", prelude_collections());
-    declare_computations(environment, declarations, "prelude functions", prelude_functions());
-    declare_computations(environment, declarations, "prelude characters", prelude_characters());
-    declare_part(environment, declarations, "prelude actors", prelude_actors());
-    declare_computations(environment, declarations, "prelude numbers", prelude_numbers());
-    declare_computations(environment, declarations, "prelude durations", prelude_durations());
-    declare_computations(environment, declarations, "prelude arithmetic", prelude_arithmetic());
-    declare_part(environment, declarations, "prelude C style", prelude_c_style());
-    declare_part(environment, declarations, "prelude C style handles", prelude_c_style_handles());
-    declare_part(environment, declarations, "prelude files", prelude_files());
-    declare_part(environment, declarations, "prelude metrics", prelude_metrics());
-    declare_part(environment, declarations, "prelude net", prelude_net());
-    declare_part(environment, declarations, "prelude http types", prelude_http_types());
-    declare_part(environment, declarations, "prelude http", prelude_http());
-    declare_computations(environment, declarations, "prelude encodings", prelude_encodings());
+    // The order of the parts decides the order of overloads.
+    for (std::string_view const part :
+         {"types", "values", "collections", "functions", "characters", "actors", "numbers",
+          "durations", "arithmetic", "c_style", "c_style_handles", "files", "metrics", "net",
+          "http_types", "http", "encodings"}) {
+        declare_module(environment, declarations, environment.prelude,
+                       parse_part(environment, part), false, false);
+    }
     find_builtins(environment);
     resolve_signatures(environment, declarations);
-    add_shared_methods(environment,
-                       parse_part(environment, "prelude shared methods", prelude_shared_methods()));
+    add_shared_methods(environment, parse_part(environment, "shared_methods"));
+    read_library_facts(environment);
     // These bounds have no methods and are useless to programs, so their names are hidden.
     environment.prelude.names.erase("Iterable");
     environment.prelude.names.erase("Comparison");

@@ -8,35 +8,23 @@
 //! - `@property`: the method may be called without parentheses.
 //! - `@yields`: the language specification does not define this method, so a program's own
 //!   function of the same name takes precedence.
+//! - `@role("…")`: the compiler has a special rule for the function; see `LibraryRole`.
+//! - `@pure`, or any of `@clock`, `@random`, `@io`, `@output`, `@panics`, `@sends`, `@watches`,
+//!   `@creates_reply`, `@saves`, `@reloads` and `@erases`: all the effects of the function, apart
+//!   from those of the code that it is given; see `EffectKind`. A method without such an attribute
+//!   has those of its struct. Any other unmarked function may do anything.
+//!
+//! A line `use cpp "janus/…"` names the header of the declarations that follow it.
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
 
-#include <string_view>
-
 namespace janus::semantics {
 
-// Each of these functions returns the Janus source text of one part of the prelude.
-std::string_view prelude_types();
-std::string_view prelude_values();
-std::string_view prelude_collections();
-std::string_view prelude_shared_methods();
-std::string_view prelude_c_style();
-std::string_view prelude_c_style_handles();
-std::string_view prelude_numbers();
-std::string_view prelude_durations();
-std::string_view prelude_arithmetic();
-std::string_view prelude_files();
-std::string_view prelude_encodings();
-std::string_view prelude_metrics();
-std::string_view prelude_net();
-std::string_view prelude_http_types();
-std::string_view prelude_http();
-std::string_view prelude_functions();
-std::string_view prelude_characters();
-std::string_view prelude_actors();
+/// Records the effects, roles and headers that the prelude declares. All its functions must exist.
+void read_library_facts(Environment& environment);
 
-/// Adds the methods of `shared`, the parsed `prelude_shared_methods()`, to the collections.
+/// Adds the methods of `shared`, the parsed shared_methods.jan, to the collections.
 /// The collections' own signatures must have been resolved.
 void add_shared_methods(Environment& environment, ast::Module const& shared);
 

@@ -93,6 +93,7 @@ void Accesses::add_flags(Accesses const& other)
     calls_impls = calls_impls || other.calls_impls;
     waits = waits || other.waits;
     resets_actor = resets_actor || other.resets_actor;
+    effects.add(other.effects);
 }
 
 void Accesses::add(Accesses const& other)

@@ -2,6 +2,7 @@
 //! whether a reference stays valid while that code runs (decision 102). Plain values.
 #pragma once
 
+#include "semantics/program/effect.hpp"
 #include "semantics/program/expression.hpp"
 
 #include <compare>
@@ -65,15 +66,18 @@ struct Access {
     friend auto operator<=>(Access const&, Access const&) = default;
 };
 
-/// Everything that a piece of code may do to variables.
+/// The summary of a piece of code: everything that it may do, to variables and otherwise.
 struct Accesses {
     std::set<Access> places;
     bool calls_values = false; ///< Calls a function value; see `Program::of_function_values`.
     bool calls_impls = false;  ///< May compare, hash or print a value; see `Program::of_impls`.
     bool waits = false;        ///< Lets other code run; see `Program::during_waits`.
     bool resets_actor = false; ///< Replaces the state of its grain with `reload` or `erase`.
+    /// Includes the effects of callees. An edit does not update the effects of callers, so a pass
+    /// that reports diagnostics must use `find_reached` instead.
+    EffectSet effects = {};
 
-    /// Adds the flags of `other`, but not its places.
+    /// Adds the flags and effects of `other`, but not its places.
     void add_flags(Accesses const& other);
     /// Adds the flags and the places of `other`.
     void add(Accesses const& other);

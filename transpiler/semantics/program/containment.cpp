@@ -11,8 +11,7 @@ namespace {
 
 bool can_be_viewed(TypeRef type)
 {
-    return type->kind == TypeKind::slice ||
-           (type->kind == TypeKind::structure && type->structure->cpp_name == "janus::List");
+    return type->kind == TypeKind::slice || is_library_type(type, {"List"});
 }
 
 class ContainmentSearch {

@@ -109,6 +109,7 @@ struct Expr {
     TypeRef type = nullptr;
     bool copies_objects = false;    // the value is stored, and needs its own trait objects
     bool is_viewed_as_copy = false; // the value is a list, and the view of it must view a copy
+    bool runs_impure_impl = false;  // the node may call a `to_string` or the like that has effects
 };
 
 /// An integer, character or boolean literal, as a 128-bit two's complement number.

@@ -68,10 +68,9 @@ struct Struct : Entity {
     std::vector<TypeParameter> generics;
     std::deque<Field> fields;
     std::vector<Function*> methods;
-    bool builtin = false;  // declared by the prelude for the runtime class `cpp_name`
-    bool is_value = false; // a built-in whose copies are independent, unlike a handle's
-    bool implied = false;  // created from a literal; its type parameters are implicit
-    bool is_row = false;   // declared by the compiler for the results of a grain's queries
+    bool builtin = false; // declared by the prelude for the runtime class `cpp_name`
+    bool implied = false; // created from a literal; its type parameters are implicit
+    bool is_row = false;  // declared by the compiler for the results of a grain's queries
     Function const* current = nullptr; // the method that `@settings` declares; null without it
 };
 
@@ -128,6 +127,17 @@ struct WaitCause {
     Function const* callee = nullptr; // null unless the place is a call
 };
 
+/// Marks the library functions for which the compiler has a special rule.
+enum class LibraryRole : std::uint8_t {
+    none,
+    serves_http,       ///< Its handler runs in parallel if it shares nothing.
+    runs_on_node,      ///< Its function argument runs on another node.
+    makes_zero_values, ///< Its first type argument needs a zero value.
+    decodes_json,      ///< Its first type argument must be readable from JSON.
+    encodes_json,      ///< Its first type argument must be writable as JSON.
+    iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
+};
+
 struct Function : Entity {
     FunctionKind kind = FunctionKind::free;
     TypeRef owner = nullptr; // the type of `self` in a method
@@ -151,7 +161,6 @@ struct Function : Entity {
     bool error_matters = true;         // ignoring its error causes W0008
     bool property = false;             // a built-in that may be called without parentheses
     bool yields = false;               // a built-in that a function of the program may shadow
-    bool only_computes = false;        // a free built-in function without side effects
     bool uses_variables = false;       // uses module-level variables, directly or through calls
     bool named = false;                // is called or used as a value somewhere
     bool task_body = false;            // the body of a `spawn do`; an escaping error fails the task
@@ -170,7 +179,16 @@ struct Function : Entity {
     Expr* body = nullptr;                   // null for extern and built-in functions
     std::vector<Expr*> defaults;            // one per parameter, null where there is none
     Accesses accesses;                      // the accesses of a call that the caller can observe
+    /// What the C++ code of an extern or built-in function does.
+    EffectSet declared_effects = {EffectKind::unknown};
+    LibraryRole role = LibraryRole::none;
 };
+
+/// Returns whether C++ code implements the function.
+inline bool is_native(Function const& function)
+{
+    return function.kind == FunctionKind::builtin || function.kind == FunctionKind::extern_;
+}
 
 inline bool is_flags(TypeRef type)
 {
@@ -216,7 +234,7 @@ struct Global : Entity {
     TypeRef type = nullptr;
     Expr* initial = nullptr;
     bool mutable_ = false;
-    bool deferred = false; // a script's variable, initialised by the `Let` that names it
+    bool deferred = false;     // a script's variable, initialised by the `Let` that names it
 };
 
 struct Hook {
@@ -464,6 +482,8 @@ struct Program {
     std::deque<Local> locals;
     std::deque<source::SourceFile> prelude_sources; // the prelude's names point into these
     std::deque<ast::Module> prelude_syntax;
+    /// The header of each name in `janus::` that the prelude declares outside of core.hpp.
+    std::unordered_map<std::string_view, std::string_view> library_headers;
 
     Accesses of_function_values; ///< What calling any function value may do.
     Accesses of_impls;           ///< What any `eq`, `compare`, `hash` or `to_string` may do.

@@ -70,7 +70,7 @@ void Handlers::missing_cases(Variants const& protocol)
     // No socket produces every kind of event, so its owner may handle only some of them.
     bool const takes_some =
         std::count(missing.begin(), missing.end(), '.') < std::ssize(protocol.cases);
-    if (missing.empty() || (takes_some && protocol.cpp_name == "janus::NetEvent")) {
+    if (missing.empty() || (takes_some && protocol.builtin && protocol.name == "NetEvent")) {
         return;
     }
     Diagnostic problem{Code::W0006, actor_.span,

@@ -1,0 +1,20 @@
+//! Defines what each kind of node does by itself, without its operands and without the Janus code
+//! that it calls. All summaries and searches of effects build on this. Pure; any thread.
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+/// Returns the effects and flags of the node itself. The result has no places.
+Accesses effects_of_node(Expr const& node);
+Accesses effects_of_node(Stmt const& node);
+Accesses effects_of_node(Pattern const& node);
+
+/// Returns the effects and flags of calling the function, without those of any Janus body.
+Accesses effects_of_entering(Function const& function);
+
+/// Returns whether the library may run functions that a value of this type was given earlier.
+bool holds_callbacks(TypeRef type);
+
+} // namespace janus::semantics
