@@ -81,7 +81,7 @@ std::string module_variables_text(cpp::Unit const& unit)
 {
     std::string variables;
     for (cpp::Global const& global : unit.globals) {
-        if (!global.constant && !global.type.ends_with(" const")) {
+        if (global.is_per_node) {
             variables += (variables.empty() ? "&" : ", &") + global.name;
         }
     }

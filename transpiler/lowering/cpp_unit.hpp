@@ -199,6 +199,7 @@ struct Global {
     std::string name;
     Expr value;
     bool constant = false;    // inline constexpr
+    bool is_per_node = false; // may change, so each node of a process has a copy
 };
 
 /// Refers to one definition of the source file. They are printed in the order of the Janus file.

@@ -1,6 +1,7 @@
 #include "semantics/analyze.hpp"
 
 #include "semantics/analyse/function_accesses.hpp"
+#include "semantics/analyse/global_order.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/shared_variables.hpp"
 #include "semantics/analyse/stored_objects.hpp"
@@ -21,6 +22,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mask_logged_secrets(*program);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);
+        find_on_demand_globals(*program);
         find_unchanged_state(*program);
         find_shared_variables(*program);
     }

@@ -6,6 +6,7 @@
 #include <janus/actor.hpp>
 #include <janus/detail/message/module_variables.hpp>
 #include <janus/detail/message/strips.hpp>
+#include <janus/detail/program/on_demand.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/testing.hpp>
 #include <janus/values/fused.hpp>

@@ -342,19 +342,6 @@ bool Values::is_last_use(Expr const& read) const
     return std::binary_search(body_.last_uses.begin(), body_.last_uses.end(), &read, std::less<>{});
 }
 
-cpp::Expr Values::global_variable(Global const& variable) const
-{
-    cpp::Expr name = cpp::name(module_.spell(variable));
-    bool const changes = variable.mutable_ || variable.deferred;
-    return changes ? cpp::call("janus::node_local", {std::move(name)}) : name;
-}
-
-cpp::Expr Values::global(Global const& read) const
-{
-    cpp::Expr name = global_variable(read);
-    return read.deferred ? cpp::method(std::move(name), "value", {}) : name;
-}
-
 cpp::Expr Values::local(Expr const& expression, Use use)
 {
     Local const& local = *as<LocalRef>(expression).local;

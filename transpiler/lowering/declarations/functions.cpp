@@ -4,6 +4,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "lowering/values/local_usage.hpp"
+#include "semantics/analyse/accesses.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/substitute.hpp"
 
@@ -190,12 +191,33 @@ static bool zero_runs_nothing(TypeRef type)
                        [](Expr* value) { return effect_of(*value) == Effect::none; });
 }
 
+/// Returns the name of the function that computes the variable's initial value.
+static std::string initialiser_name(ModuleContext const& module, Global const& global)
+{
+    std::string name = module.names.simple(&global) + "_initial";
+    while (module.names.declared(global.module).contains(name)) {
+        name += "_";
+    }
+    return name;
+}
+
+cpp::Expr on_demand_value(ModuleContext const& module, Global const& global)
+{
+    // The name is qualified, because a local or a field may hide it.
+    return cpp::call(fmt::format("janus::on_demand<{}{}, ::{}::{}>", module.spell(global.type),
+                                 global.mutable_ ? "" : " const",
+                                 module.names.name_space(global.module),
+                                 initialiser_name(module, global)),
+                     {cpp::name(quoted(global.name))});
+}
+
 void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
 {
     module.place = global.span;
     cpp::Global made;
     made.name = module.names.simple(&global);
     made.type = module.spell(global.type);
+    made.is_per_node = global.mutable_ || global.deferred;
     if (global.deferred) {
         made.type = fmt::format("janus::Lazy<{}>", made.type);
         made.value = cpp::construct(made.type, {});
@@ -207,24 +229,26 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
     Body body(module, names, {global.type, false, false, nullptr});
     made.value =
         global.initial ? body.lower_value(*global.initial, before) : cpp::construct(made.type, {});
-    bool const literal = global.initial
-                             ? effect_of(*global.initial) == Effect::none && before.empty() &&
-                                   made.value.kind == cpp::ExprKind::name
-                             : zero_runs_nothing(global.type);
-    made.constant = literal && is_small(global.type) && !global.mutable_;
+    bool const literal =
+        !global.is_on_demand &&
+        (global.initial ? effect_of(*global.initial) == Effect::none && before.empty() &&
+                              made.value.kind == cpp::ExprKind::name
+                        : zero_runs_nothing(global.type));
+    // Another variable that the value names may be known only at run time.
+    bool const names_variable = global.initial && !accesses_of(*global.initial).places.empty();
+    made.constant = literal && !names_variable && is_small(global.type) && !global.mutable_;
     if (!literal) {
         cpp::Function initial;
-        initial.name = made.name + "_initial";
-        while (module.names.declared(&module.module).contains(initial.name)) {
-            initial.name += "_";
-        }
+        initial.name = initialiser_name(module, global);
         initial.result = made.type;
         initial.body = std::move(before);
         initial.body.push_back(cpp::jump("return", return_operand(std::move(made.value))));
         if (global.declaration.file == module.module.file) {
             initial.body.front().span = global.declaration;
         }
-        made.value = cpp::call("janus::first_value", {cpp::name(initial.name)});
+        made.value = global.is_on_demand
+                         ? on_demand_value(module, global)
+                         : cpp::call("janus::first_value", {cpp::name(initial.name)});
         cpp::Definition definition;
         definition.kind = cpp::Definition::Kind::function;
         definition.index = unit.functions.size();
@@ -233,6 +257,9 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
     }
     if (!global.mutable_ && !made.constant) {
         made.type += " const";
+    }
+    if (global.is_on_demand) {
+        made.type += "&";
     }
     unit.globals.push_back(std::move(made));
 }

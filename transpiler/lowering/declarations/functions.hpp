@@ -38,4 +38,7 @@ std::vector<cpp::Function> lower_c_function(ModuleContext& module,
 /// source file.
 void lower_global(ModuleContext& module, semantics::Global& global, cpp::Unit& unit);
 
+/// Returns a reference to a variable with `Global::is_on_demand`, which initialises it if needed.
+cpp::Expr on_demand_value(ModuleContext const& module, semantics::Global const& global);
+
 } // namespace janus::lowering

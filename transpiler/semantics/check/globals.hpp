@@ -1,5 +1,4 @@
-//! Checks the initialisers of module-level values, and orders them by their dependencies rather
-//! than by their position in the source.
+//! Checks the initialisers of module-level values.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -12,9 +11,5 @@ void check_value(Environment& environment, GlobalSyntax const& syntax, Global& g
 /// Checks the initialiser and infers the type, once. A recursive call, for a value that depends on
 /// itself, leaves the type unknown.
 void check_global(Environment& environment, Global& global);
-
-/// Sorts the values of each module so that each comes after the values that it reads, directly or
-/// through calls. Reports S2002 for a cycle. All bodies must have been checked.
-void order_globals(Environment& environment);
 
 } // namespace janus::semantics

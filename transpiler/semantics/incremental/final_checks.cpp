@@ -4,6 +4,7 @@
 #include "semantics/analyse/dropped_values.hpp"
 #include "semantics/analyse/exclusivity.hpp"
 #include "semantics/analyse/function_accesses.hpp"
+#include "semantics/analyse/global_order.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/imported_methods.hpp"
 #include "semantics/analyse/lost_updates.hpp"
@@ -17,7 +18,6 @@
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/analyse/unread_results.hpp"
 #include "semantics/check/actors/actors.hpp"
-#include "semantics/check/globals.hpp"
 #include "semantics/generics/collect_requirements.hpp"
 
 #include <fmt/format.h>
@@ -286,7 +286,7 @@ void FinalChecks::check_program()
     Program& program = environment_.program;
     diagnostics::Diagnostics& diagnostics = environment_.diagnostics;
     warn_of_unused_values(environment_);
-    order_globals(environment_);
+    order_globals(program, diagnostics);
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_backfilled_fields(program, diagnostics);
     check_metric_names(metrics, diagnostics);

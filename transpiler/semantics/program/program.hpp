@@ -235,6 +235,7 @@ struct Global : Entity {
     Expr* initial = nullptr;
     bool mutable_ = false;
     bool deferred = false;     // a script's variable, initialised by the `Let` that names it
+    bool is_on_demand = false; // another initialiser may use it early, and then initialises it
 };
 
 struct Hook {
