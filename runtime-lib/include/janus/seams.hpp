@@ -92,6 +92,7 @@ namespace detail {
 class FileSystem;
 class Net;
 class SimulationObserver;
+class StateObserver;
 struct ProgramTypes;
 
 struct Runnable;
@@ -130,6 +131,7 @@ struct Seams {
     detail::SimulationObserver* sim_observer = nullptr; ///< Checks invariants in a simulation.
     /// The grain and message types of this system, if it must not have all that the process links.
     detail::ProgramTypes const* types = nullptr;
+    detail::StateObserver* state_observer = nullptr; ///< Checks what grains store, in tests.
 };
 
 } // namespace janus

@@ -9,6 +9,7 @@
 #include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_reminders.hpp"
+#include "grain/state_observer.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
@@ -132,6 +133,10 @@ bool Committer::commit(Moment moment, bool includes_changes)
                       "because a retry would repeat that change; do the waiting first");
     }
     bool const is_durable = grain_.type().persist != Persist::never;
+    StateObserver* const observer = grain_.host().state_observer;
+    if (observer != nullptr && state_.is_erased()) [[unlikely]] {
+        observer->on_erase(grain_, state_.erased_fields());
+    }
     Commit commit;
     if (state_.session != nullptr && !state_.is_untouched) {
         if (std::optional<ReplicaWrite> write = state_.session->take_write(*state_.object)) {
@@ -141,11 +146,15 @@ bool Committer::commit(Moment moment, bool includes_changes)
     if (is_durable) {
         commit.row = state_.take_write(moment, includes_changes);
     }
-    if (!commit.row && commit.replicas.empty()) {
-        return false;
-    }
     if (commit.row) {
         complete_row_write(*commit.row);
+    }
+    if (observer != nullptr) [[unlikely]] {
+        observer->on_commit(grain_, state_, commit,
+                            {.saves_fields = includes_changes, .has_effects = !effects_.empty()});
+    }
+    if (!commit.row && commit.replicas.empty()) {
+        return false;
     }
     if (grain_.runtime().spans != nullptr) {
         begin_span(commit);

@@ -37,7 +37,7 @@ std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
 
 bool has_expired(GrainContext const& grain, GrainState const& state)
 {
-    return can_expire(state) &&
+    return expires(grain.type()) && can_expire(state) &&
            wall_milliseconds(grain.cell()) >= expiry_time(grain, state.row.stored_at->millis());
 }
 
@@ -56,7 +56,7 @@ void reconcile_expiry(GrainContext const& grain, StoreRow const& row, GrainState
         row.next_reminder == expiry_time(grain, row.stored_at)) {
         return;
     }
-    bool const has_expired_by_both = expires(grain.type()) && has_expired(grain, state) &&
+    bool const has_expired_by_both = has_expired(grain, state) &&
                                      row.next_reminder != 0 &&
                                      row.next_reminder <= wall_milliseconds(grain.cell());
     state.reminders_changed |= !has_expired_by_both;

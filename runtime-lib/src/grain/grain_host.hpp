@@ -29,6 +29,7 @@ namespace janus::detail {
 
 class RecoveringStore;
 class SessionKeeper;
+class StateObserver;
 
 class GrainHost final : public GrainDirectory {
 public:
@@ -110,6 +111,8 @@ public:
     // These are set before the first lookup. They are null outside a cluster.
     GrainRoutes* routes = nullptr;
     SessionKeeper* sessions = nullptr;
+
+    StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.
 
 private:
     enum class Stage : std::uint8_t { running, stopping, closed };

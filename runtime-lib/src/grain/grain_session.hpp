@@ -49,6 +49,10 @@ public:
     /// Returns the write that brings the replica up to date, if one is needed, and assumes that it
     /// will succeed. Throws `StorageFailed` if the session is too large.
     std::optional<ReplicaWrite> take_write(Grain& object);
+    /// Encodes the session fields. Throws `StorageFailed` if they nest too deeply.
+    std::string encoded(Grain& object);
+    /// Returns the bytes of the last write.
+    std::string const& written() const { return written_; }
     /// Drops the fields that only another version of the program knows.
     void erase_unknown_fields() { unknown_ = {}; }
     /// Call it when an incarnation ends.
@@ -59,7 +63,6 @@ public:
 private:
     class LocalReplica;
 
-    std::string encoded(Grain& object);
     void use_local_replica();
 
     GrainContext const& grain_;

@@ -13,6 +13,7 @@
 #include "grain/grain_host.hpp"
 #include "grain/posts/grain_posts.hpp"
 #include "grain/posts/post_alarm.hpp"
+#include "grain/state_observer.hpp"
 #include "grain/state_restoring.hpp"
 #include "message/admitted_mark.hpp"
 #include "message/node_directory.hpp"
@@ -100,6 +101,9 @@ try {
 void Incarnation::restore()
 try {
     restore_state(grain_, std::get<LoadedRow>(*load_), state_);
+    if (StateObserver* const observer = grain_.host().state_observer) {
+        observer->on_restore(grain_, state_, std::get<LoadedRow>(*load_).result.row);
+    }
     reconcile_expiry(grain_, std::get<LoadedRow>(*load_).result.row, state_);
     if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
         restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
@@ -475,6 +479,9 @@ void Incarnation::end(Phase phase, ExitReason const& reason)
     }
     if (state_.session != nullptr) {
         state_.session->end_incarnation();
+    }
+    if (StateObserver* const observer = grain_.host().state_observer) {
+        observer->on_end(grain_);
     }
     using Ending = ReminderAlarm::Ending;
     Ending const ending = phase == Phase::starting          ? Ending::activation_failed

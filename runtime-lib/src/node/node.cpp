@@ -106,6 +106,7 @@ Node::Node(Options options, Seams seams, Tracing tracing)
     runtime_->names = names_.get();
     runtime_->grains = grains_.get();
     runtime_->grain_host = grains_.get();
+    grains_->state_observer = seams.state_observer;
     runtime_->root_supervisors = roots_.get();
     groups_ = std::make_unique<Groups>(*runtime_);
     runtime_->groups = groups_.get();

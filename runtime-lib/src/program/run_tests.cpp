@@ -18,6 +18,7 @@
 #include "program/command_line.hpp"
 #include "program/simulate.hpp"
 #include "program/test_run.hpp"
+#include "sim/checks/state_check.hpp"
 #include "task/task_failures.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -123,7 +124,12 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
 {
     std::string const start = fmt::format("{}:{}", test.file, test.line);
     std::optional<FailureText> lost_panic;
-    std::optional<TestFailure> failure = failure_of(
+    std::optional<TestFailure> lost_state;
+    StateCheck states([&](std::string const& violation) {
+        lost_state = TestFailure{violation + "; this is a bug in Janus, please report it", start};
+    });
+    seams.state_observer = &states;
+    std::optional<TestFailure> const failure = failure_of(
         [&] {
             Options own = options;
             if (test.change_settings) {
@@ -138,7 +144,7 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
     if (lost_panic) {
         return TestFailure{lost_panic->text, lost_panic->place.empty() ? start : lost_panic->place};
     }
-    return failure;
+    return lost_state ? lost_state : failure; // the lost state may have made the test fail
 }
 
 int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main)

@@ -150,9 +150,10 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
     }
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
-        options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-                       &made.files, made.stores.get(), made.net.get(), made.sockets.get(),
-                       &check_.checks, types != nullptr ? types : settings_.types});
+        options,
+        Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
+              &made.files, made.stores.get(), made.net.get(), made.sockets.get(), &check_.checks,
+              types != nullptr ? types : settings_.types, &check_.checks.states});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
         made.member = &made.system->node().join(made.clock);

@@ -14,6 +14,7 @@
 #include "sim/checks/progress_check.hpp"
 #include "sim/checks/reference_model.hpp"
 #include "sim/checks/session_check.hpp"
+#include "sim/checks/state_check.hpp"
 #include "sim/program_listener.hpp"
 
 namespace janus::detail {
@@ -74,6 +75,7 @@ public:
     ActivationCheck activations;
     GroupCheck groups;
     SessionCheck sessions;
+    StateCheck states{[this](std::string what) { verdict_.record_violation(std::move(what)); }};
     ProgramListener* listener = nullptr;
 
 private:

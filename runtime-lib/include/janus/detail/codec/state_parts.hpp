@@ -112,17 +112,20 @@ public:
         bool (*write_element)(StateWriter& writer, void const* value,
                               std::int64_t offset) = nullptr;
         std::uint64_t (*begin_journal)(void* value, bool renumber) = nullptr;
+        bool is_sorted = false; // the order in which the elements are stored does not matter
     };
     // The tags of the fields that lead to a part, ending with the part's own tag.
     using Path = std::vector<std::uint32_t>;
 
     template <class T> StateParts& operator&(boost::serialization::nvp<T> const& field)
     {
+        note_name(field.name());
         show(field_tag(field.name()), field.const_value());
         return *this;
     }
     template <class T> StateParts& operator&(StoredField<T> const& field)
     {
+        note_name(field.name());
         show(field_tag(field.key), field.const_value());
         return *this;
     }
@@ -134,7 +137,7 @@ public:
             const_cast<T&>(value).serialize(*this, 0u);
         } else if constexpr (SequenceShape<T> && !ArrayShape<T>) {
             visit(path_, {const_cast<T*>(&value), &write<T>, &JournalAccess::journal<T>,
-                          &JournalAccess::write<T>, &JournalAccess::begin<T>});
+                          &JournalAccess::write<T>, &JournalAccess::begin<T>, OrderedShape<T>});
         } else {
             visit(path_, {const_cast<T*>(&value), &write<T>});
         }
@@ -153,14 +156,23 @@ protected:
     ~StateParts() = default;
 
     virtual void visit(Path const& path, Part const& part) = 0;
+    // Returns the name of the grain's field that contains the part being visited.
+    char const* outermost_name() const { return outermost_name_; }
 
 private:
+    void note_name(char const* name)
+    {
+        if (path_.empty()) {
+            outermost_name_ = name;
+        }
+    }
     template <class T> static void write(StateWriter& writer, std::uint32_t tag, void const* value)
     {
         writer.write_field(tag, *static_cast<T const*>(value));
     }
 
     Path path_;
+    char const* outermost_name_ = "";
 };
 
 } // namespace janus::detail

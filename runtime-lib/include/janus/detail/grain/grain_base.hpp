@@ -151,9 +151,10 @@ public:
     virtual void decode(StateReader& reader) = 0;
     // Appends the value of each column of the type's view, if the type has one.
     virtual void expose(ColumnValues& values) const = 0;
-    // These write and read the fields that are tagged `Session.Replicated`.
+    // These write, read and show the fields that are tagged `Session.Replicated`.
     virtual void encode_session(StateWriter& writer) = 0;
     virtual void decode_session(StateReader& reader) = 0;
+    virtual void show_session(StateParts& parts) = 0;
     /// Runs the hook and then `complete_reminder`. The type must have the hook.
     virtual Behaviour on_reminder(String name, Timestamp at) = 0;
     /// Runs the hook, which the type must have, and frees the envelope.

@@ -107,6 +107,12 @@ public:
             actor_->janus_session(reader);
         }
     }
+    void show_session([[maybe_unused]] StateParts& parts) override
+    {
+        if constexpr (HasSession<T>) {
+            actor_->janus_session(parts);
+        }
+    }
     Behaviour on_reminder([[maybe_unused]] String name, [[maybe_unused]] Timestamp at) override
     {
         if constexpr (HasReminderHook<T>) {

@@ -1,0 +1,228 @@
+#include "sim/checks/state_check.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "codec/change_log.hpp"
+#include "grain/commit.hpp"
+#include "grain/expiry.hpp"
+#include "grain/grain_state.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Comparing a growing state at every commit would take quadratic time. An activation therefore has
+// a budget, which is large enough that an ordinary test never exhausts it.
+constexpr std::int64_t initial_check_budget_bytes = 4 << 20;
+constexpr std::int64_t check_budget_bytes_per_commit = 256;
+
+// Encoding realigns the unknown fields, so it gets a copy of them.
+std::string encode_own_fields(GrainState const& state)
+{
+    UnknownFields unknown = state.unknown;
+    StateWriter writer(&unknown);
+    state.object->encode(writer);
+    return writer.take();
+}
+
+// Returns the content of an encoded field that is a record or a collection.
+std::string_view content_of_field(std::string_view field)
+{
+    ByteCursor from(field);
+    from.varint();
+    return from.counted();
+}
+
+// Returns the key and the value of the field, or an empty view if the record lacks it.
+std::string_view field_at_path(std::string_view record, FieldPath path)
+{
+    for (ByteCursor from(record); !from.at_end() && !from.failed();) {
+        std::string_view field = from.rest();
+        u128 const key = from.varint();
+        from.skip(static_cast<WireKind>(key & 7));
+        field.remove_suffix(from.rest().size());
+        if (key >> 3 == path.front()) {
+            return path.size() == 1 ? field
+                                    : field_at_path(content_of_field(field), path.subspan(1));
+        }
+    }
+    return {};
+}
+
+std::vector<std::string_view> sorted_elements_of(std::string_view field)
+{
+    ByteCursor from(content_of_field(field));
+    auto const kind = static_cast<WireKind>(from.varint() & 7);
+    std::vector<std::string_view> elements;
+    while (!from.at_end() && !from.failed()) {
+        elements.push_back(from.rest());
+        from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
+        elements.back().remove_suffix(from.rest().size());
+    }
+    std::ranges::sort(elements);
+    return elements;
+}
+
+// Returns whether the field may contain a `Serialized<T>`.
+bool may_hold_archive(std::string_view field)
+{
+    std::string key;
+    append_varint(key, u128{field_tag("archive")} << 3 | static_cast<unsigned>(WireKind::bytes));
+    return field.find(key) != std::string_view::npos;
+}
+
+// Finds the first of the fields that it is shown in which two encoded states differ.
+class StateDifference final : public StateParts {
+public:
+    enum class Archives : std::uint8_t { compared, ignored };
+
+    StateDifference(std::string_view left, std::string_view right,
+                    Archives archives = Archives::compared)
+        : left_(left), right_(right), archives_(archives)
+    {}
+
+    std::string field; // empty if the states are equal
+
+private:
+    void visit(Path const& path, Part const& part) override
+    {
+        std::string_view const left = field_at_path(left_, path);
+        std::string_view const right = field_at_path(right_, path);
+        if (!field.empty() || left == right ||
+            (archives_ == Archives::ignored && may_hold_archive(left))) {
+            return;
+        }
+        // Changes append their elements, and a sorted collection orders them when it is loaded.
+        if (!part.is_sorted || sorted_elements_of(left) != sorted_elements_of(right)) {
+            field = outermost_name();
+        }
+    }
+
+    std::string_view const left_;
+    std::string_view const right_;
+    Archives const archives_;
+};
+
+} // namespace
+
+StateCheck::RowCopy& StateCheck::row_copy(GrainContext const& grain)
+{
+    LockGuard const guard(lock_);
+    return rows_[{&grain.runtime(), &grain.type(), grain.key()}];
+}
+
+void StateCheck::on_restore(GrainContext const& grain, GrainState& state, StoreRow const& row)
+{
+    if (grain.type().persist == Persist::never) {
+        return;
+    }
+    std::string const fields = encode_own_fields(state);
+    // A row that needs defaults or a schema migration stands for the fields that it has yielded.
+    row_copy(grain) = {.bytes = row.bytes.starts_with(fields) ? row.bytes : fields,
+                       .write_id = row.write_id,
+                       .budget_bytes = initial_check_budget_bytes};
+    lock_.lock();
+    auto const former = acknowledged_.extract({&grain.type(), grain.key()});
+    lock_.unlock();
+    if (former && former.mapped().write_id == row.write_id && former.mapped().fields != fields) {
+        // Equal C++ objects, such as two `std::unordered_map`s, need not have equal encodings.
+        StateDifference difference(former.mapped().fields, fields,
+                                   StateDifference::Archives::ignored);
+        state.object->show(difference);
+        report(grain, difference.field, "its next activation has not loaded");
+    }
+}
+
+void StateCheck::on_erase(GrainContext const& grain, std::string_view initial)
+{
+    RowCopy& row = row_copy(grain);
+    row.bytes = initial;
+    row.source = RowCopy::Source::erased;
+    LockGuard const guard(lock_);
+    acknowledged_.erase({&grain.type(), grain.key()});
+}
+
+void StateCheck::on_commit(GrainContext const& grain, GrainState& state, Commit const& commit,
+                           Occasion occasion)
+{
+    if (state.session != nullptr && occasion.has_effects) {
+        compare_session(grain, state);
+    }
+    bool const is_last = grain.phase() == Phase::stopping;
+    if (grain.type().persist == Persist::never ||
+        !(commit.row || occasion.has_effects || is_last)) {
+        return;
+    }
+    RowCopy& row = row_copy(grain);
+    if (auto const& write = commit.row) {
+        row.write_id = write->write_id;
+        if (write->appends) {
+            row.bytes += write->bytes;
+        } else if (!write->erase) {
+            row.bytes = write->bytes;
+        }
+        // An activation ignores the fields in a row that exists only for its posts.
+        if (!write->erase && write->revision != no_fields_revision) {
+            row.source = RowCopy::Source::written;
+        }
+    }
+    row.budget_bytes += check_budget_bytes_per_commit;
+    if (occasion.saves_fields && (row.budget_bytes > 0 || is_last) && !has_expired(grain, state)) {
+        row.budget_bytes -= std::ssize(row.bytes);
+        compare_with_row(grain, state, row, occasion.has_effects);
+    }
+}
+
+void StateCheck::compare_with_row(GrainContext const& grain, GrainState& state, RowCopy& row,
+                                  bool has_effects)
+{
+    std::string fields = encode_own_fields(state);
+    std::string stored = row.bytes;
+    fold_changes(stored);
+    if (!stored.starts_with(fields)) { // reminders and posts follow the fields
+        StateDifference difference(fields, stored);
+        state.object->show(difference);
+        report(grain, difference.field, "it has not stored");
+    }
+    // An erased grain starts with new initial values, and so may one that has shown nothing.
+    if (row.source == RowCopy::Source::written ||
+        (row.source == RowCopy::Source::restored && has_effects)) {
+        LockGuard const guard(lock_);
+        acknowledged_[{&grain.type(), grain.key()}] = {row.write_id, std::move(fields)};
+    }
+}
+
+// SessionCheck follows a session from its write to the next activation.
+void StateCheck::compare_session(GrainContext const& grain, GrainState& state)
+{
+    std::string const fields = state.session->encoded(*state.object);
+    if (fields != state.session->written()) {
+        StateDifference difference(fields, state.session->written());
+        state.object->show_session(difference);
+        report(grain, difference.field, "it has not replicated");
+    }
+}
+
+void StateCheck::on_end(GrainContext const& grain)
+{
+    LockGuard const guard(lock_);
+    rows_.erase({&grain.runtime(), &grain.type(), grain.key()});
+}
+
+void StateCheck::report(GrainContext const& grain, std::string_view field, std::string_view problem)
+{
+    if (field.empty()) {
+        return;
+    }
+    std::string text =
+        fmt::format("{} has acknowledged a value of `{}` that {}", grain.text(), field, problem);
+    LockGuard const guard(lock_);
+    if (report_) {
+        std::exchange(report_, nullptr)(std::move(text));
+    }
+}
+
+} // namespace janus::detail
