@@ -8,10 +8,12 @@ add_executable(oracle ${sources})
 janus_own_target(oracle)
 janus_compile_together(oracle ${sources})
 target_link_libraries(oracle PRIVATE janus_compiler fmt::fmt)
-target_compile_definitions(oracle PRIVATE
-  JANUS_ORACLE_SHARED_MODULE="${CMAKE_CURRENT_SOURCE_DIR}/shared.jan")
+target_compile_definitions(oracle PRIVATE JANUS_ORACLE_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}")
 add_test(NAME "${JANUS_TEST_PREFIX}oracle/random_programs"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/oracle.sh" "${JANUS_BUILD_TREE}" 1 40
           "${CMAKE_CXX_COMPILER}")
-set_tests_properties("${JANUS_TEST_PREFIX}oracle/random_programs" PROPERTIES
-  LABELS oracle TIMEOUT 240)
+add_test(NAME "${JANUS_TEST_PREFIX}oracle/random_grains"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/oracle.sh" "${JANUS_BUILD_TREE}" 1000000 20
+          "${CMAKE_CXX_COMPILER}")
+set_tests_properties("${JANUS_TEST_PREFIX}oracle/random_programs"
+  "${JANUS_TEST_PREFIX}oracle/random_grains" PROPERTIES LABELS oracle TIMEOUT 240)

@@ -14,6 +14,7 @@ fi
 build=$(realpath "$1") first=$2 last=$(($2 + $3 - 1))
 compilers=("${@:4}")
 family_size=100 # TypeFamily::size
+first_grain_seed=1000000
 
 toolchain() { sed -n -E "s,^($1) ,,p" "$build"/lib*/janus/toolchain.txt; }
 mapfile -t flags < <(toolchain flag && toolchain include | sed 's,^,-I,')
@@ -28,6 +29,7 @@ if [[ "${flags[*]}" != *-fsanitize=*address* ]]; then
     echo "oracle.sh: $build is not a build with AddressSanitizer; use build/address" >&2
     exit 2
 fi
+export JANUS_STORE=memory
 export ASAN_OPTIONS=detect_stack_use_after_return=1
 ! command -v llvm-symbolizer >/dev/null ||
     ASAN_OPTIONS+=":external_symbolizer_path=$(command -v llvm-symbolizer)"
@@ -37,9 +39,12 @@ touch "$work/failures" "$work/endings"
 trap '[[ -s "$work/failures" ]] || rm -rf "$work"' EXIT
 
 # Only clang checks for undefined behaviour, because that check slows g++ down by more than half.
+# Programs with grains go without it, because most of their code is the same in every program.
 cxx() { # CXX ARGUMENT...
     local options=(-fno-sanitize=undefined)
-    [[ "$1" != *clang* ]] || options=(-fpch-instantiate-templates -ferror-limit=0)
+    [[ "$1" != *clang* ]] || options=(-fpch-instantiate-templates -ferror-limit=0
+        -fsanitize-address-outline-instrumentation)
+    ((first < first_grain_seed)) || options+=(-fno-sanitize=undefined)
     "$1" "${flags[@]}" "${options[@]}" "${@:2}"
 }
 

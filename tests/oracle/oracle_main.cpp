@@ -94,8 +94,10 @@ void write_programs(std::filesystem::path const& folder, std::span<std::string c
         return modules.parse(path.string(), module.text);
     };
     std::filesystem::create_directories(folder);
-    std::vector const imported{add({"shared", read_file(JANUS_ORACLE_SHARED_MODULE)}),
-                               add({"types", family.module})};
+    std::vector const imported{
+        add({"shared", read_file(JANUS_ORACLE_FOLDER "/shared.jan")}),
+        add({"grain_driver", read_file(JANUS_ORACLE_FOLDER "/grain_driver.jan")}),
+        add({"types", family.module})};
     for (std::string const& seed : seeds) {
         if (std::stoull(seed) / oracle::TypeFamily::size != family_number) {
             throw std::runtime_error(fmt::format(

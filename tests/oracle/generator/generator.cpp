@@ -86,6 +86,10 @@ void declare_global(Writer& writer)
 
 Texts entry_point_body(Writer& writer)
 {
+    choose_types(writer);
+    if (writer.features.globals) {
+        declare_global(writer);
+    }
     Texts body;
     for (TypePointer const& type : writer.favourite_types) {
         body.push_back(variable_declaration(writer, type, Access::writing, 0));
@@ -100,6 +104,13 @@ Texts entry_point_body(Writer& writer)
     }
     body.push_back(observe_scope(writer, 0));
     return body;
+}
+
+Texts grain_program_body(Writer& writer)
+{
+    writer.features.generics = false;
+    writer.favourite_types = {writer.dice.pick(writer.family.composites)};
+    return {drive_new_grain(writer)};
 }
 
 } // namespace
@@ -143,13 +154,12 @@ std::vector<GeneratedModule> random_program(std::uint64_t seed, TypeFamily const
     std::string const number = std::to_string(seed);
     Writer writer{Dice(seed), family, "_" + number};
     writer.features = random_features(writer.dice);
-    choose_types(writer);
-    if (writer.features.globals) {
-        declare_global(writer);
-    }
-    std::string const entry_point = fill("pub func run_@() @\n\nfunc main() do run_@() end",
-                                         {number, block(entry_point_body(writer)), number});
-    std::string const imports = "import shared\nimport types";
+    bool const has_grain = seed >= first_grain_seed;
+    Texts const body = has_grain ? grain_program_body(writer) : entry_point_body(writer);
+    std::string const entry_point =
+        fill("pub func run_@() @\n\nfunc main() do run_@() end", {number, block(body), number});
+    std::string const imports =
+        join({has_grain ? "import grain_driver" : "", "import shared", "import types"}, "\n");
     std::string const declarations = join(writer.declarations, "\n\n");
     std::string const name = "p" + number;
     if (declarations.empty() || writer.dice.chance(70)) {

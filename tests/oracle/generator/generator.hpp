@@ -5,6 +5,9 @@
 
 namespace janus::oracle {
 
+/// The programs from this seed on consist of a grain, and also import grain_driver.jan.
+inline constexpr std::uint64_t first_grain_seed = 1'000'000;
+
 struct GeneratedModule {
     std::string name;
     std::string text;

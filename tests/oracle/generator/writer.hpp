@@ -188,6 +188,10 @@ std::string closure_statement(Writer& writer, int depth);
 Texts statements(Writer& writer, std::size_t count, int depth);
 std::string variable_declaration(Writer& writer, TypePointer const& type, Access access, int depth);
 
+// grains.cpp
+/// Declares a grain, and writes a statement that calls, kills and reloads it.
+std::string drive_new_grain(Writer& writer);
+
 // observations.cpp
 /// Writes statements that print all that can be seen of a variable or a field.
 std::string observation(Writer& writer, std::string const& place, TypePointer const& type);

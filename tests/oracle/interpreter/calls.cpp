@@ -159,6 +159,9 @@ Value call_closure(Machine& machine, Value const& closure, std::vector<Value> ar
 
 Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope)
 {
+    if (std::optional<Value> result = evaluate_grain_call(machine, node, scope)) {
+        return *std::move(result);
+    }
     if (auto const* const function =
             ast::get_if<ast::Function>(declaration_named(machine, *node.callee))) {
         return call_function(machine, *function, pass_arguments(machine, node, scope, *function));

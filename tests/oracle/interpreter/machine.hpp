@@ -36,6 +36,21 @@ struct LoopExit {
     bool continues = false;
 };
 
+/// The only grain of a program.
+struct GrainModel {
+    ast::Actor const* declaration = nullptr;
+    /// Binds the key and the fields.
+    Scope scope = nullptr;
+    std::map<std::string_view, Value> fields;
+    /// The stored fields as of the last commit.
+    std::map<std::string_view, Value> row;
+    bool is_active = false;
+    /// The turn has called `save()`, which also commits at the end of the turn.
+    bool has_saved = false;
+    /// Stands for the clock and for random numbers, and starts above every constant token.
+    Number last_token = 1000;
+};
+
 struct Machine {
     std::map<std::string_view, ast::Decl const*> declarations;
     /// The methods of all `impl`s, by the names of the type and of the method.
@@ -44,6 +59,7 @@ struct Machine {
     // Variables and bindings live until the run ends, so closures can simply point to them.
     std::deque<Value> variables;
     std::deque<Binding> bindings;
+    std::optional<GrainModel> grain;
     std::string output;
     std::size_t work = 0;
 
@@ -85,6 +101,10 @@ void store(Place const& place, Value value);
 Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope);
 Value call_function(Machine& machine, ast::Function const& function, std::vector<Place> arguments);
 Value call_closure(Machine& machine, Value const& closure, std::vector<Value> arguments);
+
+// grains.cpp
+/// Evaluates a call that only programs with a grain have. Returns nothing for any other call.
+std::optional<Value> evaluate_grain_call(Machine& machine, ast::Call const& node, Scope scope);
 
 // patterns.cpp
 /// Returns whether the value matches, and adds copies of the parts it binds to `scope`.
