@@ -55,5 +55,8 @@ if(TARGET janus_runtime)
     janus_add_driver_test(message_schemas)
     janus_add_driver_test(bad_disks)
     janus_add_driver_test(modes)
+    janus_add_driver_test(upgraded_values)
+    set_tests_properties("${JANUS_TEST_PREFIX}driver/upgraded_values"
+      PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   endif()
 endif()

@@ -322,6 +322,12 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    var items: Session.Replicated[i64]\n"
      "    receive do | Add => items += 1 end\n"
      "end\n"},
+    {Code::W0032,
+     "A `let` of a grain is not stored, but computed again at each activation. Declare it with\n"
+     "`var` to keep its first value, or mark it `@transient` if a new value is intended.",
+     "grain ApiKey(user: String) do\n"
+     "    let key = uuid.v4()\n"
+     "end\n"},
     {Code::W0034,
      "Nodes identify a message type by its module and its name, without its namespace. Give one\n"
      "of the two types another name with `@name`.",

@@ -256,6 +256,12 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (actor.has_transient_state) {
         facts += "static constexpr bool has_transient_state = true;\n";
     }
+    if (actor.initial_state_varies) {
+        facts += "static constexpr bool initial_state_varies = true;\n";
+    }
+    if (actor.upgraded_state_varies) {
+        facts += "static constexpr bool upgraded_state_varies = true;\n";
+    }
     if (actor.is_movable) {
         facts += "static constexpr bool is_movable = true;\n";
     }

@@ -141,6 +141,8 @@ struct Actor {
     std::string inbox;               // the name of the parameter of `run`
     bool grain = false;
     bool durable = false;
+    bool initial_state_varies = false;
+    bool upgraded_state_varies = false;
     bool has_transient_state = false; // a migration would reset a variable, or drop a `Reply`
     bool is_movable = false;          // @placement(.movable)
     bool is_pinned = false;           // @placement(.pinned)

@@ -6,6 +6,7 @@
 #include "semantics/analyse/shared_variables.hpp"
 #include "semantics/analyse/stored_objects.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
+#include "semantics/analyse/varying_state.hpp"
 #include "semantics/incremental/analysis.hpp"
 
 namespace janus::semantics {
@@ -24,6 +25,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);
         find_unchanged_state(*program);
+        find_varying_state(*program);
         find_shared_variables(*program);
     }
     return program;

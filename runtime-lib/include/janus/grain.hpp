@@ -27,6 +27,7 @@ namespace detail {
 
 void activate_grain(Address grain);
 void deactivate_grain(Address grain);
+void note_varying_field_used() noexcept;
 // Implements `grain_keys` on encoded keys. `after` is an encoded key, or empty to start at the
 // beginning. Keys for which `fits` returns false are skipped.
 Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string after,
@@ -144,6 +145,15 @@ inline void grain_erase()
 inline Option<Timestamp> grain_stored_at()
 {
     return stored_at();
+}
+
+/// Returns `field`, which is a stored field whose initial value varies. After `erase`, this makes
+/// the grain store its new initial values, because the caller may pass them on. Does nothing
+/// outside a grain. Used by generated code.
+template <class T> T& grain_use(T& field) noexcept
+{
+    detail::note_varying_field_used();
+    return field;
 }
 
 /// Promises that the current message changes no stored field, so that the runtime need not encode

@@ -25,6 +25,7 @@ void Committer::request_save()
 
 void Committer::save_now()
 {
+    note_values_seen();
     request_save();
     if (is_save_requested_ && commit(Moment::mid_turn, true)) {
         has_committed_mid_turn_ = true;
@@ -38,6 +39,9 @@ void Committer::begin_message(bool is_send)
 
 void Committer::end_message(Moment moment)
 {
+    if (handling_ != Handling::nothing || !effects_.empty()) {
+        note_values_seen();
+    }
     if (expires(grain_.type()) && handling_ != Handling::nothing && !is_atomic_) {
         renew_expiry(grain_, state_);
     }
@@ -58,6 +62,9 @@ void Committer::end_message(Moment moment)
 
 void Committer::settle_wait()
 {
+    if (handling_ != Handling::nothing || !effects_.empty()) {
+        note_values_seen();
+    }
     Persist const persist = grain_.type().persist;
     for (collect(); !queue_; collect()) {
         bool const must_save =
@@ -76,6 +83,28 @@ void Committer::settle_wait()
             return;
         }
         has_committed_mid_turn_ = true;
+    }
+}
+
+void Committer::end_activation()
+{
+    if (effects_.empty()) {
+        return;
+    }
+    note_values_seen();
+    bool const must_write = grain_.type().persist == Persist::turn &&
+                            (state_.unstored_values == UnstoredValues::seen || state_.is_erased() ||
+                             state_.has_changed(Moment::mid_turn));
+    if (!must_write && !queue_ && state_.session == nullptr) {
+        effects_.release();
+    }
+}
+
+// A write would renew a state that has expired.
+void Committer::note_values_seen()
+{
+    if (state_.unstored_values == UnstoredValues::unseen && !has_expired(grain_, state_)) {
+        state_.unstored_values = UnstoredValues::seen;
     }
 }
 

@@ -41,6 +41,10 @@ public:
     /// or if a held message must leave before the handler can continue.
     void settle_wait();
 
+    /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
+    /// and otherwise wait for the commit that precedes the first message.
+    void end_activation();
+
     /// Forgets the queue once its commits are complete. Throws if a commit has failed permanently.
     void collect();
     /// Returns the queue, which is null unless a commit was in flight at the last `collect`.
@@ -53,6 +57,7 @@ private:
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     struct Interval : Pooled, Timer {};
 
+    void note_values_seen();
     bool take_due_save();
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;

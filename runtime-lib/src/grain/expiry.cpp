@@ -56,8 +56,7 @@ void reconcile_expiry(GrainContext const& grain, StoreRow const& row, GrainState
         row.next_reminder == expiry_time(grain, row.stored_at)) {
         return;
     }
-    bool const has_expired_by_both = has_expired(grain, state) &&
-                                     row.next_reminder != 0 &&
+    bool const has_expired_by_both = has_expired(grain, state) && row.next_reminder != 0 &&
                                      row.next_reminder <= wall_milliseconds(grain.cell());
     state.reminders_changed |= !has_expired_by_both;
 }

@@ -153,6 +153,19 @@ Behaviour Grain::deactivate_without_hooks()
     finish_deactivation();
 }
 
+void note_varying_field_used() noexcept
+{
+    Cell* const cell = current().cell;
+    if (cell == nullptr || cell->cold_state == nullptr || cell->cold_state->grain == nullptr) {
+        return;
+    }
+    // An `on_deactivate` that logs a field must not bring an erased grain back.
+    GrainActivation& grain = activation_of(*cell);
+    if (grain.type().initial_state_varies && grain.phase() != Phase::stopping) {
+        grain.incarnation().state().note_varying_field_used();
+    }
+}
+
 void add_to_outbox(GrainId const& receiver, Envelope* message)
 {
     OwnedEnvelope const owned(message);

@@ -46,22 +46,30 @@ bool GrainState::has_changed(Moment moment)
 // The changes that followed an `erase` replace the row instead of leaving it erased.
 std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_changes)
 {
-    std::unique_ptr<std::string> const erased = std::move(erased_);
+    std::unique_ptr<Erasure> const erased = std::move(erased_);
     if (erased) {
         if (posts) {
-            posts->unstored_fields = *erased;
+            posts->unstored_fields = erased->fields;
         }
-        row.contents.restart(std::move(*erased));
+        row.contents.restart(std::move(erased->fields));
         newer_revision = 0;
     }
     std::optional<StoreWrite> write;
-    if ((includes_changes || (erased && used_posts() != nullptr)) && has_changed(moment)) {
+    bool const has_seen_values = unstored_values == UnstoredValues::seen;
+    if ((includes_changes || (erased && used_posts() != nullptr)) &&
+        (has_seen_values || has_changed(moment))) {
+        if (has_seen_values) {
+            row.contents.restart({}); // only a snapshot includes values that have not changed
+        }
         row.contents.write(*this, moment, write.emplace());
         reminders_changed = false;
         write->next_reminder = reminders.earliest();
-        if (stores_only_posts() &&
-            (!reminders.is_empty() || *posts->unstored_fields != encode(nullptr))) {
+        if (stores_only_posts() && (has_seen_values || !reminders.is_empty() ||
+                                    *posts->unstored_fields != encode(nullptr))) {
             posts->unstored_fields.reset();
+        }
+        if (!stores_only_posts()) {
+            unstored_values = UnstoredValues::none;
         }
         if (used_posts() != nullptr) {
             posts->note_written();
@@ -76,7 +84,9 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
 void GrainState::reload()
 {
     StateReader reader{std::string_view(row.contents.rewind())};
-    erased_.reset();
+    if (auto const erased = std::move(erased_)) {
+        unstored_values = erased->unstored_before;
+    }
     reminders = {};
     reminders.read(reader);
     if (posts) {
@@ -95,7 +105,9 @@ void GrainState::reload()
 
 void GrainState::erase(bool is_durable)
 {
+    UnstoredValues const unstored_before = erased_ ? erased_->unstored_before : unstored_values;
     object->construct();
+    unstored_values = UnstoredValues::none;
     unknown = {};
     if (session != nullptr) {
         session->erase_unknown_fields();
@@ -103,7 +115,7 @@ void GrainState::erase(bool is_durable)
     reminders = {};
     reminders_changed = false;
     if (is_durable) {
-        erased_ = std::make_unique<std::string>(encode(nullptr));
+        erased_ = std::make_unique<Erasure>(Erasure{encode(nullptr), unstored_before});
     }
     // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
     if (used_posts() != nullptr) {
@@ -127,6 +139,22 @@ void GrainState::begin(std::string_view loaded)
     row.contents.begin(*this, loaded);
     if (posts && !posts->is_changed() && row.stored_at.is_none()) {
         posts->unstored_fields = encode(nullptr);
+    }
+}
+
+bool GrainState::defer_changes()
+{
+    if (is_erased() || !row.contents.has_changed(*this, Moment::mid_turn)) {
+        return false;
+    }
+    row.contents.restart(encoded());
+    return true;
+}
+
+void GrainState::note_varying_field_used()
+{
+    if (is_erased() || row.stored_at.is_none()) {
+        unstored_values = UnstoredValues::seen;
     }
 }
 

@@ -27,6 +27,14 @@ struct KnownRow {
     Option<Timestamp> stored_at;
 };
 
+/// Says whether the state has values that are neither in the row nor the result of a change, and
+/// that the next activation would not compute again, such as a random initial value.
+enum class UnstoredValues : std::uint8_t {
+    none,
+    unseen, ///< Nothing outside the grain can know them, so they need no write yet.
+    seen,   ///< The next save must write the state, even if it has not changed.
+};
+
 class GrainState final : public LiveState {
 public:
     std::string encoded() override;
@@ -37,7 +45,7 @@ public:
     /// Returns true from `erase` until the next write.
     bool is_erased() const { return erased_ != nullptr; }
     /// Returns the encoded fields as `erase` left them. The state must be erased.
-    std::string const& erased_fields() const { return *erased_; }
+    std::string const& erased_fields() const { return erased_->fields; }
     /// Returns the write that brings the row up to date, if one is needed, and assumes that it will
     /// succeed. Without `includes_changes`, only an `erase` is written.
     std::optional<StoreWrite> take_write(Moment moment, bool includes_changes);
@@ -50,6 +58,11 @@ public:
     PostState& ensure_posts();
     /// Makes the present state count as unchanged, given the bytes that were loaded.
     void begin(std::string_view loaded);
+    /// Makes the changes so far count as unchanged, although the next write includes them. Returns
+    /// whether there were any.
+    bool defer_changes();
+    /// Reports that the program uses a field whose initial value varies; see `grain_use`.
+    void note_varying_field_used();
     /// Returns true if the last write, or else the loaded row, holds only the posts.
     bool stores_only_posts() const { return posts && posts->unstored_fields; }
 
@@ -67,14 +80,20 @@ public:
     bool reminders_changed = false;
     /// True if the message being handled changes no field, which saves encoding and comparing them.
     bool is_untouched = false;
+    UnstoredValues unstored_values = UnstoredValues::none;
 
 private:
+    struct Erasure {
+        std::string fields;             // the encoded fields as `erase` left them
+        UnstoredValues unstored_before; // what `reload` returns to
+    };
+
     // Returns the posts if they belong into the row. A request alone must not change the encoding,
     // because its atomic turn would take that for a change of its handler.
     PostState* used_posts() const { return posts && !posts->is_unused() ? posts.get() : nullptr; }
     std::string encode(PostState const* with_posts);
 
-    std::unique_ptr<std::string> erased_; // the encoded fields as `erase` left them
+    std::unique_ptr<Erasure> erased_;
 };
 
 } // namespace janus::detail

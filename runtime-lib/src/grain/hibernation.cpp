@@ -31,7 +31,8 @@ bool fits_hibernation(GrainContext const& grain, GrainState const& state)
     bool const holds_replica = grain.type().has_session && grain.route() != nullptr;
     return grain.type().hibernates && !holds_replica && !state.reminders_changed &&
            state.reminders.is_empty() && state.unknown.is_empty() && state.newer_revision == 0 &&
-           grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state);
+           state.unstored_values == UnstoredValues::none && grain.cell().waiter->ready == nullptr &&
+           is_unattached(*grain.cell().cold_state);
 }
 
 bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration timeout_at)

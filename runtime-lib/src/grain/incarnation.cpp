@@ -100,15 +100,18 @@ try {
 
 void Incarnation::restore()
 try {
-    restore_state(grain_, std::get<LoadedRow>(*load_), state_);
+    LoadedRow& loaded = std::get<LoadedRow>(*load_);
+    bool const varies =
+        restore_state(grain_, loaded, state_) && grain_.type().persist != Persist::never;
     if (StateObserver* const observer = grain_.host().state_observer) {
-        observer->on_restore(grain_, state_, std::get<LoadedRow>(*load_).result.row);
+        observer->on_restore(grain_, state_, loaded.result.row);
     }
-    reconcile_expiry(grain_, std::get<LoadedRow>(*load_).result.row, state_);
+    reconcile_expiry(grain_, loaded.result.row, state_);
     if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
         restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
-                                  std::get<LoadedRow>(*load_), state_);
+                                  loaded, state_);
     }
+    state_.unstored_values = varies ? UnstoredValues::unseen : UnstoredValues::none;
     if (state_.session != nullptr) {
         state_.session->restore(*state_.object);
     }
@@ -117,30 +120,20 @@ try {
         state_.posts->unstored_fields.reset(); // a delivery may have come before the row
         ensure_posts();
     }
+    begin_tracking_changes(grain_, loaded, state_, has_tasks());
 } catch (...) {
     record_failure();
     throw;
 }
 
-// Later changes are compared with the state after `on_activate`, so that activating a grain writes
-// nothing.
 void Incarnation::finish_activation()
 try {
     bind_own_messages();
+    defer_changes_of_hooks(grain_, std::get<LoadedRow>(*load_), state_);
     if (check_lease()) {
-        committer_.effects().release();
+        committer_.end_activation();
     }
     idle_.start();
-    StoreRow& row = std::get<LoadedRow>(*load_).result.row;
-    GrainType const& type = grain_.type();
-    if (std::get<LoadedRow>(*load_).is_baseline_set) {
-        // The state has come with a migration, and differs from the row by unsaved changes.
-    } else if (row.bytes.size() >= StoredState::huge && row.revision == type.revision &&
-               !has_tasks()) {
-        state_.row.contents.adopt(state_, std::move(row.bytes));
-    } else if (type.persist != Persist::never) {
-        state_.begin(row.bytes);
-    }
     load_.reset();
 } catch (...) {
     record_failure();
@@ -184,10 +177,13 @@ try {
     }
     if (grain_.phase() == Phase::starting) {
         bind_own_messages();
-        committer_.effects().release();
-    } else {
-        committer_.settle_wait();
+        auto const* const loaded = std::get_if<LoadedRow>(load_.get());
+        if (loaded == nullptr || !loaded->is_restored || has_expired(grain_, state_)) {
+            committer_.effects().release();
+            return Step::proceed;
+        }
     }
+    committer_.settle_wait();
     return Step::proceed;
 } catch (...) {
     record_failure();

@@ -7,6 +7,7 @@
 #include <janus/error.hpp>
 
 #include "actor/failure.hpp"
+#include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
 #include "memory/prefault.hpp"
 
@@ -120,22 +121,22 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
     throw ReportedError(error);
 }
 
-void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
 {
     GrainType const& type = grain.type();
     StoreRow const& row = loaded.result.row;
     if (!row.has_state) {
-        return;
+        return type.initial_state_varies;
     }
     if (!row.has_fields()) {
         StateReader reader(std::string_view(row.bytes), Unknown::skip);
         restore_posts(reader, state);
         throw_if_unreadable(type, reader.reason());
-        return;
+        return type.initial_state_varies;
     }
     state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
     if (row.revision < type.revision && migrate_schema(type, row, state)) {
-        return;
+        return type.upgraded_state_varies;
     }
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type.unknown);
@@ -148,6 +149,34 @@ void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
         report_unknown_fields(grain, reader);
     }
     state.unknown = reader.take_unknown();
+    return type.upgraded_state_varies && !reader.absent_field().empty();
+}
+
+void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
+                            bool has_tasks)
+{
+    loaded.is_restored = true;
+    if (loaded.is_transferred || grain.type().persist == Persist::never) {
+        return; // `restore_transferred_state` has begun before it applied the unsaved changes
+    }
+    StoreRow& row = loaded.result.row;
+    if (row.bytes.size() >= StoredState::huge && row.revision == grain.type().revision &&
+        state.unstored_values == UnstoredValues::none && !has_tasks) {
+        state.row.contents.adopt(state, std::move(row.bytes));
+    } else {
+        state.begin(row.bytes);
+    }
+}
+
+void defer_changes_of_hooks(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+{
+    if (has_expired(grain, state)) {
+        state.defer_changes(); // a write would renew the state, which would then never expire
+    } else if (grain.type().persist == Persist::manual && grain.type().has_reminder_hook &&
+               !loaded.is_transferred && state.defer_changes()) {
+        // Such a grain stores the completion of a reminder only while it has no unsaved change.
+        state.unstored_values = UnstoredValues::seen;
+    }
 }
 
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)

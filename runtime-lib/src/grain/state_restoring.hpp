@@ -11,8 +11,17 @@ namespace janus::detail {
 void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state);
 
 /// Decodes an accepted row into the newly constructed object. Throws `StorageFailed` if the
-/// program cannot read it.
-void restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
+/// program cannot read it. Returns whether another activation might get different values from the
+/// same row.
+bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
+
+/// Makes the restored state count as unchanged. Call it before the hooks, so that their changes are
+/// committed like those of a handler. `has_tasks` says whether a task may refer to the state.
+void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
+                            bool has_tasks);
+
+/// Handles the grains whose activation must not count as a change. Call it after the hooks.
+void defer_changes_of_hooks(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
 
 /// Decodes a row that has the grain's fields into a new object, as an activation would. Throws if
 /// the row cannot be read.

@@ -62,6 +62,7 @@ bool StoredState::has_changed(LiveState& state, Moment moment)
         next_ = std::move(next);
         return true;
     }
+    next_.clear(); // an earlier call may have found a change that was never written
     advance_baseline(state, moment);
     return false;
 }

@@ -25,8 +25,8 @@ public:
     // produced.
     void begin(LiveState& state, std::string_view loaded);
 
-    /// Forgets the row, which is being erased. The state counts as unchanged while it equals
-    /// `initial`, and its next write is a snapshot.
+    /// Forgets the row. The state counts as unchanged while it equals `initial`, and its next write
+    /// is a snapshot.
     void restart(std::string initial);
 
     // Call this instead of `begin` for a state of `huge` size, which would take too long to encode.
@@ -35,7 +35,8 @@ public:
     void adopt(LiveState& state, std::string loaded);
     static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);
-    // Fills in the bytes to store. Call it right after `has_changed` has returned true.
+    // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
+    // after `restart`.
     void write(LiveState& state, Moment moment, StoreWrite& write);
     // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();

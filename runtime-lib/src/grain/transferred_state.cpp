@@ -81,7 +81,7 @@ void restore_transferred_state(GrainContext const& grain, TransferredState trans
 {
     if (grain.type().persist != Persist::never) {
         state.row.contents.begin(state, loaded.result.row.bytes);
-        loaded.is_baseline_set = true;
+        loaded.is_transferred = true;
     }
     Option<Timestamp> const stored_at = state.row.stored_at;
     auto const restore_from = [&](LoadedRow const& source) {

@@ -349,6 +349,9 @@ cpp::Expr Values::local(Expr const& expression, Use use)
     if (local.shared_cell && local.kind == LocalKind::variable) {
         made = cpp::prefix("*", std::move(made));
     }
+    if (local.reports_use) {
+        made = cpp::call("janus::grain_use", {std::move(made)});
+    }
     // Copying the receiving end of a reply makes a sending end. That is right for a message;
     // elsewhere, `held()` preserves the receiving end.
     if (use.taken && body_.reply_receivers.contains(&local)) {

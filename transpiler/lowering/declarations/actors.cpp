@@ -374,6 +374,8 @@ private:
         if (actor_.options.persist_interval_ms) {
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
         }
+        made_.initial_state_varies = actor_.state_variation == StateVariation::initial;
+        made_.upgraded_state_varies = actor_.state_variation == StateVariation::upgraded;
         made_.is_movable = actor_.options.is_movable;
         made_.is_pinned = actor_.options.is_pinned;
         made_.refuses_unknown = actor_.options.refuses_unknown;

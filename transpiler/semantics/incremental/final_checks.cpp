@@ -17,6 +17,7 @@
 #include "semantics/analyse/shared_names.hpp"
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/analyse/unread_results.hpp"
+#include "semantics/analyse/varying_state.hpp"
 #include "semantics/check/actors/actors.hpp"
 #include "semantics/generics/collect_requirements.hpp"
 
@@ -289,6 +290,7 @@ void FinalChecks::check_program()
     order_globals(program, diagnostics);
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_backfilled_fields(program, diagnostics);
+    warn_of_varying_constants(program, diagnostics);
     check_metric_names(metrics, diagnostics);
     check_shared_names(program, diagnostics);
     warn_of_shared_globals(program, tasks, diagnostics);

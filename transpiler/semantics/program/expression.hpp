@@ -47,6 +47,9 @@ struct Local {
     bool has_alias = false;
     /// The local refers into a collection that may be changed or copied while it is in scope.
     bool is_disturbed = false;
+    /// The local is a stored field to which `erase()` gives a value that must be stored if it is
+    /// used.
+    bool reports_use = false;
     /// The local is a parameter, and a function that is passed for it may outlive the call.
     bool is_kept = false;
     /// The local is marked `@secret`, or is bound to a secret value.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "semantics/program/access.hpp"
+#include "semantics/program/actor_policies.hpp"
 #include "semantics/program/expression.hpp"
 #include "semantics/program/pattern.hpp"
 #include "semantics/program/type.hpp"
@@ -274,15 +275,6 @@ struct Migration {
     Expr* body = nullptr;
 };
 
-enum class MailboxPolicy : std::uint8_t { suspend, reject, drop_new, drop_oldest, unbounded };
-struct MailboxOptions {
-    std::optional<std::int64_t> capacity;
-    std::optional<std::int64_t> bytes;
-    std::optional<MailboxPolicy> policy;
-};
-
-enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
-
 /// The annotations of an actor or grain.
 struct ActorOptions {
     std::optional<std::int64_t> idle_timeout_ms;
@@ -345,6 +337,7 @@ struct Actor : Entity {
     bool posts = false;         // calls `post`, or has the hook `on_returned`
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
     std::vector<ExposedField> columns;
+    StateVariation state_variation = StateVariation::none;
     Struct* row = nullptr; // holds the key and the columns; null if the grain exposes no field
 
     /// Returns true for a grain that is stored even without fields, so that it can use posts.

@@ -58,7 +58,7 @@ void PostState::add(StoredPost post, std::string_view sender_type, Duration wall
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
     outbox_bytes_ += size_of(post);
     stored_.outbox.set(stored_.clock, std::move(post));
-    // The post may have its cause in `on_activate`, whose changes are not otherwise stored.
+    // The post may have its cause in the fields, so the row must have them from now on.
     unstored_fields.reset();
     is_changed_ = true;
 }

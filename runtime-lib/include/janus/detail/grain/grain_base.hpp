@@ -96,6 +96,9 @@ struct GrainType {
     ExposedType const* exposed = nullptr; // null unless the type has `@index`, `@column` or `@view`
     bool has_secret_key = false;          // the key may be shown only through `key_text`
     void (*show_key)(PartVisitor& visitor) = nullptr; // passes a default key to `element`
+    // Two activations may compute different values for a stored field, for example from the clock,
+    bool initial_state_varies = false;  // if the grain has no stored state
+    bool upgraded_state_varies = false; // if that state lacks a field or has an older revision
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

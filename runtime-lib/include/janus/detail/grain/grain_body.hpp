@@ -337,7 +337,9 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          expiry_of<T>(),
                                          exposed_type_of<T>(),
                                          HasSecretKey<T>,
-                                         &show_default_key<typename actor_traits<T>::key>};
+                                         &show_default_key<typename actor_traits<T>::key>,
+                                         InitialStateVaries<T>,
+                                         UpgradedStateVaries<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

@@ -172,6 +172,10 @@ concept Posts = actor_traits<T>::posts;
 template <class T>
 concept HasTransientState = actor_traits<T>::has_transient_state;
 template <class T>
+concept InitialStateVaries = actor_traits<T>::initial_state_varies;
+template <class T>
+concept UpgradedStateVaries = InitialStateVaries<T> || actor_traits<T>::upgraded_state_varies;
+template <class T>
 concept IsMovable = actor_traits<T>::is_movable;
 template <class T>
 concept IsPinned = actor_traits<T>::is_pinned;
