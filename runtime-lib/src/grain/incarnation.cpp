@@ -157,6 +157,9 @@ void Incarnation::bind_own_messages()
 Incarnation::Step Incarnation::before_wait(Activation::Wait wait, bool has_listeners)
 try {
     resumed_from_.reset();
+    if (state_.is_untouched && has_tasks()) {
+        state_.is_untouched = false; // the promise of a handler does not cover the grain's tasks
+    }
     if (grain_.host().outage().has_retries()) [[unlikely]] {
         admit_messages();
     }
