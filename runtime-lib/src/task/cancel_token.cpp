@@ -134,24 +134,31 @@ CancelToken CancelToken::made_child(Option<Timestamp> deadline) const
 
 void CancelToken::cancel(State& state, bool by_parent)
 {
-    std::vector<std::weak_ptr<State>> children;
-    std::vector<std::shared_ptr<Callback>> callbacks;
-    {
-        detail::LockGuard guard(state.lock);
-        if (state.cancelled.load(std::memory_order_relaxed)) {
-            return;
+    // Tokens can nest to any depth, so the descendants are visited without recursion.
+    std::vector<std::weak_ptr<State>> pending;
+    auto const cancel_one = [&pending](State& one, bool is_descendant) {
+        std::vector<std::shared_ptr<Callback>> callbacks;
+        {
+            detail::LockGuard guard(one.lock);
+            if (one.cancelled.load(std::memory_order_relaxed)) {
+                return;
+            }
+            one.by_parent.store(is_descendant, std::memory_order_relaxed);
+            one.cancelled.store(true, std::memory_order_release);
+            pending.insert(pending.end(), one.children.rbegin(), one.children.rend());
+            one.children.clear();
+            callbacks.swap(one.callbacks);
         }
-        state.by_parent.store(by_parent, std::memory_order_relaxed);
-        state.cancelled.store(true, std::memory_order_release);
-        children.swap(state.children);
-        callbacks.swap(state.callbacks);
-    }
-    for (std::shared_ptr<Callback> const& callback : callbacks) {
-        tell(callback);
-    }
-    for (std::weak_ptr<State> const& child : children) {
-        if (std::shared_ptr<State> const alive = child.lock()) {
-            cancel(*alive, true);
+        for (std::shared_ptr<Callback> const& callback : callbacks) {
+            tell(callback);
+        }
+    };
+    cancel_one(state, by_parent);
+    while (!pending.empty()) {
+        std::shared_ptr<State> const descendant = pending.back().lock();
+        pending.pop_back();
+        if (descendant) {
+            cancel_one(*descendant, true);
         }
     }
 }
