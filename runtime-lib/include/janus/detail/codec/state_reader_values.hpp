@@ -30,6 +30,22 @@ template <class T> bool has_no_empty_box(T const& value)
     return whole;
 }
 
+// Runs `step` in a frame of its own. The reader recurses, and must be able to load whatever was
+// stored, so its own frames hold no value, which might contain a large array.
+template <class Step> [[gnu::noinline]] auto in_own_frame(Step step)
+{
+    return step();
+}
+
+// A default value for the reader to fill in. A large one is on the heap, for the same reason.
+template <class T, bool is_large = (sizeof(T) > 1'024)> struct ValueToRead {
+    T value{};
+};
+template <class T> struct ValueToRead<T, true> {
+    std::unique_ptr<T> storage{in_own_frame([] { return new T{}; })};
+    T& value = *storage;
+};
+
 // Returns the name of a type for error messages.
 template <class T> constexpr std::string_view wanted_name()
 {
@@ -123,12 +139,12 @@ template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& f
             }
             kind = static_cast<Kind>(inner);
         }
-        Content content{};
-        read_value(kind, from, content);
-        value = T(std::move(content));
+        ValueToRead<Content> content;
+        read_value(kind, from, content.value);
+        value.emplace(std::move(content.value));
     } else if constexpr (BoxShape<T>) {
         if (!value) {
-            value = T(typename T::value_type{});
+            in_own_frame([&value] { value = T::of_default(); });
         }
         read_value(kind, from, *value);
     } else if constexpr (UniqueShape<T>) {
@@ -261,15 +277,15 @@ template <class T, class Add> void StateReader::read_elements(std::string_view b
         }
         Step const step{step_, {}, i};
         step_ = &step;
-        T element{};
+        detail::ValueToRead<T> element;
         if (kind == Kind::mixed || (!mixed && (kind == Kind::null || kind == Kind::some))) {
             from.fail();
         } else {
-            read_value(kind, from, element);
+            read_value(kind, from, element.value);
         }
         if (from.failed()) {
             fail("is damaged");
-        } else if (add(std::move(element))) {
+        } else if (detail::in_own_frame([&] { return add(std::move(element.value)); })) {
             if (!below.is_empty()) {
                 outer->elements.resize(taken);
                 outer->elements.push_back(std::exchange(below, {}));
@@ -351,7 +367,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
             return false;
         }
         using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;
-        value.value = Payload{};
+        detail::in_own_frame([&value] { value.value = Payload{}; });
         auto& payload = janus::as<Payload>(value);
         read_nested(body, [&] {
             if constexpr (detail::Record<std::remove_reference_t<decltype(payload)>>) {
@@ -387,9 +403,9 @@ template <class T> void StateReader::read_result(std::string_view body, T& value
     detail::ByteCursor from(body);
     u128 const side = from.varint();
     if (side == 1) {
-        typename T::value_type content{};
-        read_nested(from.rest(), [&] { read_field(1, content); });
-        value = T(std::move(content));
+        detail::ValueToRead<typename T::value_type> content;
+        read_nested(from.rest(), [&] { read_field(1, content.value); });
+        detail::in_own_frame([&] { value = T(std::move(content.value)); });
     } else if (side == 2) {
         typename T::error_type error{};
         read_nested(from.rest(), [&] { read_field(1, error); });
