@@ -125,6 +125,8 @@ void write_json_float(std::string& out, float value);
 void write_json_duration(std::string& out, Duration duration);
 // Reformats compact JSON with line breaks and two spaces for each level.
 std::string indented_json(std::string_view compact);
+// Parses what `write_json` has written. Panics with P008 if that nests too deeply.
+JsonValue parse_written_json(std::string_view text, std::source_location where);
 
 template <class T> void write_json(std::string& out, T const& value);
 
@@ -222,24 +224,18 @@ void write_json_fields(std::string& out, T const& record, std::string_view case_
     });
     // A payload with one positional field is written without the surrounding array.
     bool const bare = positional && count == 1;
-    std::string content;
+    out += bare ? "" : positional ? "[" : "{";
     bool first = true;
     for_each_field(record, [&](std::string_view name, auto const& field) {
-        content += first ? "" : ",";
+        out += first ? "" : ",";
         first = false;
         if (!positional) {
-            write_json_text(content, json_name<Owner>(case_name, name));
-            content += ':';
+            write_json_text(out, json_name<Owner>(case_name, name));
+            out += ':';
         }
-        write_json(content, field);
+        write_json(out, field);
     });
-    if (bare) {
-        out += content;
-    } else {
-        out += positional ? '[' : '{';
-        out += content;
-        out += positional ? ']' : '}';
-    }
+    out += bare ? "" : positional ? "]" : "}";
 }
 
 template <class T> void write_json_sum(std::string& out, T const& sum)
@@ -352,10 +348,12 @@ template <class T> String json_pretty(T const& value)
     return String(detail::indented_json(out));
 }
 
-/// Converts any value to a `JsonValue` by the rules of `json_stringify`.
-template <class T> JsonValue to_json(T const& value)
+/// Converts any value to a `JsonValue` by the rules of `json_stringify`. Panics with P008 if the
+/// result would have more than 512 levels.
+template <class T>
+JsonValue to_json(T const& value, std::source_location where = std::source_location::current())
 {
-    return JsonValue::parse(json_stringify(value).view()).unwrap_or(JsonValue());
+    return detail::parse_written_json(json_stringify(value).view(), where);
 }
 
 } // namespace janus

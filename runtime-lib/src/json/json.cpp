@@ -229,6 +229,16 @@ void write_json_float(std::string& out, float value)
     std::isfinite(value) ? write_float(out, value) : void(out += "null");
 }
 
+JsonValue parse_written_json(std::string_view text, std::source_location where)
+{
+    Result<JsonValue, JsonError> const parsed = JsonValue::parse(text);
+    if (parsed.is_error()) {
+        String const& reason = as<JsonError::Syntax>(parsed.error()).message;
+        panic("P008", "cannot convert the value to a JsonValue: " + reason.to_std(), where);
+    }
+    return *parsed;
+}
+
 std::string indented_json(std::string_view compact)
 {
     std::string out;
