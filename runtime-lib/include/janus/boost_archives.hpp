@@ -70,6 +70,7 @@ public:
 
     template <class T> void parts_of(T& value)
     {
+        check_nesting_of<T>();
         if constexpr (std::is_same_v<T, String>) {
             field("text", value);
         } else if constexpr (std::is_same_v<T, Bytes>) {

@@ -6,6 +6,7 @@
 
 #include <janus/values/forward.hpp>
 #include <janus/values/shared.hpp>
+#include <janus/values/stack.hpp>
 
 namespace janus {
 
@@ -33,7 +34,11 @@ public:
     T* operator->() { return &content_.own(); }
     T const* operator->() const { return content_.get(); }
 
-    friend bool operator==(Box const& a, Box const& b) { return *a == *b; }
+    friend bool operator==(Box const& a, Box const& b)
+    {
+        detail::check_nesting_of<T>();
+        return *a == *b;
+    }
     friend auto operator<=>(Box const& a, Box const& b)
         requires requires(T const& x) { x <=> x; }
     {

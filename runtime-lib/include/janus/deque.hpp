@@ -12,6 +12,7 @@
 #include <janus/values/forward.hpp>
 #include <janus/values/index.hpp>
 #include <janus/values/shared.hpp>
+#include <janus/values/stack.hpp>
 
 namespace janus {
 
@@ -123,6 +124,7 @@ public:
 
     friend bool operator==(Deque const& a, Deque const& b)
     {
+        detail::check_nesting_of<T>();
         return std::equal(a.begin(), a.end(), b.begin(), b.end());
     }
 

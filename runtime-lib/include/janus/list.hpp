@@ -17,6 +17,7 @@
 #include <janus/values/sequence.hpp>
 #include <janus/values/shared_array.hpp>
 #include <janus/values/stable_sort.hpp>
+#include <janus/values/stack.hpp>
 #include <janus/values/unit.hpp>
 
 // g++ gives a false warning for a coroutine in a header whose frame holds a lambda.
@@ -339,6 +340,7 @@ public:
     }
     friend bool operator==(List const& a, List const& b)
     {
+        detail::check_nesting_of<T>();
         if (a.len() != b.len()) {
             return false;
         }

@@ -9,6 +9,7 @@
 #include <janus/values/forward.hpp>
 #include <janus/values/hash_table.hpp>
 #include <janus/values/shared.hpp>
+#include <janus/values/stack.hpp>
 
 namespace janus {
 
@@ -109,6 +110,7 @@ public:
     /// Returns whether both sets have the same elements, in any order.
     friend bool operator==(Set const& a, Set const& b)
     {
+        detail::check_nesting_of<T>();
         return a.len() == b.len() && a.is_subset(b);
     }
 

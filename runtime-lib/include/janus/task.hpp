@@ -15,6 +15,7 @@
 namespace janus {
 
 template <class T = void> class Task;
+template <class T> class RecursiveCall;
 
 namespace detail {
 
@@ -22,7 +23,17 @@ namespace detail {
 // call in unoptimised builds, so that the stack would grow with every completed task.
 void continue_with(std::coroutine_handle<> caller) noexcept;
 
-struct TaskPromiseBase : Pooled {
+// Allocates like `allocate_block`, and remembers the size for a RecursiveCall.
+void* allocate_large_frame(std::size_t size);
+
+struct TaskPromiseBase {
+    static void* operator new(std::size_t size)
+    {
+        constexpr std::size_t large_frame = 2 * largest_block;
+        return size > large_frame ? allocate_large_frame(size) : allocate_block(size);
+    }
+    static void operator delete(void* frame, std::size_t size) noexcept { free_block(frame, size); }
+
     std::coroutine_handle<> caller; // set once the task has suspended its caller
     std::exception_ptr failure;
 
@@ -146,6 +157,7 @@ public:
 
 private:
     friend promise_type;
+    friend RecursiveCall<T>;
     explicit Task(std::coroutine_handle<promise_type> handle) : handle_(handle) {}
 
     std::coroutine_handle<promise_type> handle_;

@@ -27,6 +27,7 @@
 #include <janus/values/range.hpp>
 #include <janus/values/recursive.hpp>
 #include <janus/values/slice.hpp>
+#include <janus/values/stack.hpp>
 #include <janus/values/text.hpp>
 #include <janus/values/time_values.hpp>
 #include <janus/values/type_info.hpp>

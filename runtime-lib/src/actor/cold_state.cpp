@@ -4,7 +4,7 @@
 
 namespace janus::detail {
 
-void end_tasks(ColdState& cold_state) noexcept
+void end_tasks_and_calls(ColdState& cold_state) noexcept
 {
     while (Scope* const scope = std::exchange(cold_state.scopes, nullptr)) {
         cold_state.scopes = scope->outer;
@@ -13,6 +13,7 @@ void end_tasks(ColdState& cold_state) noexcept
     if (std::shared_ptr<Scope> const loose = std::exchange(cold_state.loose_tasks, nullptr)) {
         loose->abandon();
     }
+    cold_state.recursive_calls.destroy_all();
 }
 
 } // namespace janus::detail

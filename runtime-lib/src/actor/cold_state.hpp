@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <janus/detail/actor/cancellable.hpp>
+#include <janus/detail/actor/recursive_call.hpp>
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/behaviour.hpp>
@@ -62,6 +63,8 @@ struct ColdState : Pooled {
     // Reentrant requests from the actor's own call chain that arrived before it began to wait.
     std::vector<Envelope*> pending_callbacks;
     Timer stop_limit; // limits first the draining of the mailbox, then on_stop
+
+    RecursiveCalls recursive_calls;
 
     Address supervisor;
     std::unique_ptr<ChildHome> home; // null unless this child is meant for another node
@@ -126,8 +129,8 @@ inline bool is_interleaved(ColdState const& cold_state) noexcept
     return !cold_state.interrupted.empty() && cold_state.interrupted.back().by_message;
 }
 
-// Ends the cell's tasks. Call it before the cell's coroutine frames are destroyed.
-void end_tasks(ColdState& cold_state) noexcept;
+// Ends the cell's tasks and its recursive calls. Call it before its root coroutine is destroyed.
+void end_tasks_and_calls(ColdState& cold_state) noexcept;
 
 inline ColdState& cold_state_of(Cell& cell)
 {

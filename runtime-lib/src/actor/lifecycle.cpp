@@ -94,7 +94,7 @@ void release_request(std::uintptr_t request) noexcept
 void destroy_frames(Cell& cell) noexcept
 {
     if (cell.cold_state != nullptr) {
-        end_tasks(*cell.cold_state);
+        end_tasks_and_calls(*cell.cold_state);
     }
     if (cell.root) {
         std::exchange(cell.root, {}).destroy();

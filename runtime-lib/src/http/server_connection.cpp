@@ -146,7 +146,7 @@ private:
             auto sending = send_body(std::move(response));
             co_await sending;
         }
-        end_tasks(*current_cell().cold_state);
+        end_tasks_and_calls(*current_cell().cold_state);
         if (connection_ != nullptr && connection_->stream().unsent() != 0) {
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;

@@ -41,9 +41,8 @@ struct AddressRange {
     std::uintptr_t end = 0;
 };
 
-/// Returns where a fault means that the stack of the calling thread is exhausted. The thread must
-/// be a std::thread that has just started.
-AddressRange stack_overflow_range() noexcept;
+/// Returns the addresses of the calling thread's stack, or an estimate if they are unknown.
+AddressRange stack_range() noexcept;
 
 // Clocks
 

@@ -11,6 +11,7 @@
 #include <janus/values/panic.hpp>
 #include <janus/values/print.hpp>
 
+#include "actor/backtrace.hpp"
 #include "grain/type_names.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
@@ -39,7 +40,12 @@ void report(std::exception_ptr const& failure)
         }
     } catch (Panic const& panic) {
         eprintln("PANIC: ", panic.text());
-        eprintln(panic.code().empty() ? " " : "  " + panic.code(), at_place(panic.where()));
+        std::string place = at_place(panic.where());
+        // Only the backtrace shows where the program has used a value that is too deep.
+        if (place.empty() && panic.code() == "P008") {
+            place = backtrace_text({panic.addresses(), panic.addresses() + panic.address_count()});
+        }
+        eprintln(panic.code().empty() ? " " : "  " + panic.code(), place);
     } catch (std::bad_alloc const&) {
         eprintln("PANIC: out of memory\n  P006");
     } catch (...) {

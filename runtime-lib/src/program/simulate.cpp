@@ -15,6 +15,7 @@
 #include "program/duration_option.hpp"
 #include "program/number_option.hpp"
 #include "program/sim_run.hpp"
+#include "seams/thread_stack.hpp"
 
 namespace janus {
 
@@ -261,7 +262,10 @@ int simulate(SimSettings const& settings, Options const& options, std::vector<Si
     }
     SimRun const run{&settings, &options, jobs, settings.first_seed,
                      FaultPlan::parse(settings.inject)};
-    int const code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run);
+    // A recursion must get as deep as on a worker, whatever the stack of the main thread is.
+    int code = 0;
+    run_on_program_thread(
+        [&] { code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run); });
     output().flush();
     return code;
 }

@@ -10,6 +10,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "platform/platform.hpp"
+#include "seams/thread_stack.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -42,7 +43,7 @@ extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
         ::alarm(timeout_seconds);
         write_error(
             {buffer, message_describer.load(std::memory_order_relaxed)(buffer, sizeof buffer)});
-        write_error(" (infinite or very deep recursion)\n");
+        write_error(" (deep recursion in C++, or very large local variables)\n");
     }
     // The instruction faults again after the return, and the previous handler then gets the signal.
     ::sigaction(signal, signal == SIGBUS ? &previous_bus_action : &previous_segv_action, nullptr);
@@ -60,7 +61,10 @@ StackGuard::StackGuard()
     stack.ss_sp = handler_stack_.get();
     stack.ss_size = handler_stack_size;
     if (::sigaltstack(&stack, nullptr) == 0) {
-        guarded = platform::stack_overflow_range();
+        // The range may include the whole stack, because the stack itself never faults.
+        constexpr std::size_t largest_guard = std::size_t{64} << 10;
+        guarded = this_thread_stack();
+        guarded.begin -= largest_guard;
     }
 }
 

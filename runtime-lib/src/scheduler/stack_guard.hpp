@@ -1,6 +1,7 @@
 #pragma once
 // StackGuard reports which actor and message overflowed a thread's stack, before the process dies.
-// It is disabled in sanitizer builds, which have their own report.
+// Recursion in Janus panics before that happens, but hand-written C++ has no checks. The guard is
+// disabled in sanitizer builds, which have their own report.
 
 #include <cstddef>
 #include <memory>

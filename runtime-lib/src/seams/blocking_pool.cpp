@@ -3,8 +3,9 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
-#include <thread>
 #include <utility>
+
+#include "seams/thread_stack.hpp"
 
 namespace janus::detail {
 
@@ -18,7 +19,7 @@ public:
         queue_.push_back(std::move(work));
         if (idle_ < static_cast<int>(queue_.size()) && threads_ < max_blocking_threads) {
             ++threads_;
-            std::thread([this] { loop(); }).detach();
+            ::pthread_detach(start_program_thread([this] { loop(); }));
         }
         wakes_.notify_one();
     }

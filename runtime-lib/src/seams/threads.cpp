@@ -9,6 +9,7 @@
 
 #include "platform/platform.hpp"
 #include "seams/poller.hpp"
+#include "seams/thread_stack.hpp"
 
 namespace janus::detail {
 
@@ -87,7 +88,7 @@ void yield_thread() noexcept
 
 void WorkerThreads::start(void (*run)(void*), void* argument)
 {
-    threads_.push_back({std::thread(run, argument), argument});
+    threads_.push_back({start_program_thread([run, argument] { run(argument); }), argument});
 }
 
 bool WorkerThreads::join(bool (*lost)(void* argument))
@@ -95,10 +96,10 @@ bool WorkerThreads::join(bool (*lost)(void* argument))
     bool all = true;
     for (Started& started : threads_) {
         if (lost(started.argument)) {
-            started.thread.detach();
+            ::pthread_detach(started.thread);
             all = false;
         } else {
-            started.thread.join();
+            ::pthread_join(started.thread, nullptr);
         }
     }
     threads_.clear();

@@ -10,6 +10,8 @@
 #include <thread>
 #include <vector>
 
+#include <pthread.h>
+
 namespace janus::detail {
 
 class Poller;
@@ -67,7 +69,7 @@ public:
 
 private:
     struct Started {
-        std::thread thread;
+        pthread_t thread;
         void* argument;
     };
     std::vector<Started> threads_;

@@ -243,6 +243,10 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
         record->link_ = new TaskLink(spawner, record->group_->is_nursery());
     }
     inherit(cell, spawner, record->link_, shares);
+    // A task in the nursery of another cell is a sibling of its spawner, and so is not nested.
+    if (&record->group_->parent() == &spawner) {
+        cold_state_of(cell).recursive_calls.continue_from(cold_state_of(spawner).recursive_calls);
+    }
     Address const address = address_of(cell);
     record->cell_ = address;
     cold_state_of(cell).task = record;

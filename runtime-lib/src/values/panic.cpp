@@ -1,5 +1,7 @@
 #include <janus/values/panic.hpp>
 
+#include <algorithm>
+
 #include <execinfo.h>
 
 #include <fmt/format.h>
@@ -9,8 +11,15 @@ namespace janus {
 Panic::Panic(std::string_view code, std::string_view text, std::source_location where)
     : code_(code), text_(text), where_(where)
 {
-    int const count = ::backtrace(addresses_.data(), static_cast<int>(addresses_.size()));
+    constexpr int max_frames = 32; // Only a stack overflow needs more to reach its cause.
+    int const count = ::backtrace(addresses_.data(), max_frames);
     address_count_ = count > 0 ? static_cast<std::size_t>(count) : 0;
+}
+
+void Panic::set_addresses(void* const* addresses, std::size_t count)
+{
+    address_count_ = std::min(count, addresses_.size());
+    std::copy_n(addresses + (count - address_count_), address_count_, addresses_.begin());
 }
 
 void panic(std::string_view code, std::string_view text, std::source_location where)

@@ -9,6 +9,7 @@
 
 #include <janus/detail/codec/archive_error.hpp>
 #include <janus/values/checked.hpp>
+#include <janus/values/stack.hpp>
 
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
@@ -225,6 +226,8 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
         depth_ += levels_of(type);
         if (depth_ > max_message_depth) {
             fail(too_deep);
+        } else if (levels_of(type) > 1 && is_stack_low()) { // Small values fit in the reserve.
+            fail("nests too deeply for the stack of the receiver");
         } else {
             read_counted(body, value, type);
         }

@@ -11,6 +11,7 @@
 #include <janus/option.hpp>
 #include <janus/values/sequence.hpp>
 #include <janus/values/shared.hpp>
+#include <janus/values/stack.hpp>
 
 namespace janus {
 
@@ -229,7 +230,11 @@ public:
     List<value_type> entries() const { return this->to_list(); }
 
     /// Returns whether both maps have equal entries, in any order.
-    friend bool operator==(BasicMap const& a, BasicMap const& b) { return a.has_entries_of(b); }
+    friend bool operator==(BasicMap const& a, BasicMap const& b)
+    {
+        detail::check_nesting_of<value_type>();
+        return a.has_entries_of(b);
+    }
 
 protected:
     friend detail::JournalAccess;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <janus/string.hpp>
+#include <janus/values/deep_drop.hpp>
 
 namespace janus {
 
@@ -40,7 +41,7 @@ public:
     friend bool operator==(Dyn const& a, Dyn const& b) { return a.object_ == b.object_; }
 
 private:
-    std::shared_ptr<Trait> object_;
+    detail::ChainedPtr<Trait> object_;
     Separate separate_ = nullptr;
 };
 

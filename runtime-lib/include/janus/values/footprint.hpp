@@ -60,9 +60,16 @@ template <class T> std::size_t footprint(T const& value)
         visit_case(value, [&bytes](auto const& payload) { bytes = footprint(payload); });
         return bytes;
     } else if constexpr (Record<T>) {
+        // Unlike `for_each_field`, this does not panic, so that a value of any depth can be sent.
+        if constexpr (is_recursive<T>) {
+            if (is_stack_low()) {
+                return 0;
+            }
+        }
         std::size_t bytes = 0;
-        for_each_field(
-            value, [&bytes](std::string_view, auto const& field) { bytes += footprint(field); });
+        auto add = [&bytes](std::string_view, auto const& field) { bytes += footprint(field); };
+        FieldVisitor visitor(add);
+        const_cast<T&>(value).serialize(visitor, 0u);
         return bytes;
     } else {
         return 0;

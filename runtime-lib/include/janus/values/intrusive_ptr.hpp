@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <utility>
 
+#include <janus/values/deep_drop.hpp>
+
 namespace janus::detail {
 
 // The base class of objects that an IntrusivePtr can own.
@@ -14,10 +16,10 @@ class RefCounted {
 public:
     RefCounted(RefCounted const&) = delete;
     RefCounted& operator=(RefCounted const&) = delete;
+    virtual ~RefCounted() = default;
 
 protected:
     RefCounted() = default;
-    virtual ~RefCounted() = default;
 
 private:
     template <class> friend class IntrusivePtr;
@@ -45,7 +47,7 @@ public:
     ~IntrusivePtr()
     {
         if (object_ != nullptr && object_->owners_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-            delete static_cast<RefCounted*>(object_);
+            delete_chained<RefCounted>(object_);
         }
     }
 

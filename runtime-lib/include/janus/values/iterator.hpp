@@ -8,6 +8,7 @@
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
+#include <janus/values/deep_drop.hpp>
 #include <janus/values/sequence.hpp>
 
 namespace janus {
@@ -26,6 +27,11 @@ public:
         virtual ~Source() = default;
         /// Returns the next element, or null at the end.
         virtual Option<T> next() = 0;
+
+    private:
+        template <class> friend class Iter;
+
+        int unchecked_adapters_ = 0; // how many nest in a call of `next` without a stack check
     };
 
     /// Creates an iterator without elements.
@@ -42,6 +48,7 @@ public:
     /// Returns the next element, or null at the end.
     Option<T> next() const
     {
+        detail::check_nesting();
         // An adapter's function may assign to the variable that holds this iterator.
         return source_ ? Iter(*this).pull() : Option<T>();
     }
@@ -64,8 +71,10 @@ public:
     template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const
     {
         using U = typename Out::value_type;
-        auto produce = [input = *this, function = std::move(function), step, rest = Iter<U>(),
-                        wants_more = true]() mutable {
+        Iter from = as_input();
+        int const adapters = from.source_ ? from.source_->unchecked_adapters_ + 1 : 1;
+        auto produce = [input = std::move(from), function = std::move(function), step,
+                        rest = Iter<U>(), wants_more = true]() mutable {
             if (rest.source_) {
                 if (Option<U> queued = rest.next()) {
                     return queued;
@@ -84,7 +93,9 @@ public:
             }
             return Option<U>();
         };
-        return Iter<U>::calling(std::move(produce));
+        Iter<U> adapted = Iter<U>::calling(std::move(produce));
+        adapted.source_->unchecked_adapters_ = adapters;
+        return adapted;
     }
 
     /// The sentinel of a range-based `for` loop.
@@ -118,6 +129,16 @@ private:
     // Does what `next` does, for a handle that the program cannot reach.
     Option<T> pull() const { return source_ ? source_->next() : Option<T>(); }
 
+    // A loop can stack any number of adapters. Only a long chain pays for checks of the stack.
+    Iter as_input() const
+    {
+        constexpr int max_unchecked_adapters = 16;
+        if (source_ && source_->unchecked_adapters_ >= max_unchecked_adapters) {
+            return calling([input = *this] { return input.next(); });
+        }
+        return *this;
+    }
+
     // What one step of an adapter has produced: at most one element, or an iterator.
     struct Output {
         Option<T> first;
@@ -145,7 +166,7 @@ private:
         return Iter(std::make_shared<Calling>(std::move(produce)));
     }
 
-    std::shared_ptr<Source> source_;
+    detail::ChainedPtr<Source> source_;
 };
 
 // The functions of `std.iter`. Each accepts any collection.

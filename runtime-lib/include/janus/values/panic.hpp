@@ -11,7 +11,7 @@
 namespace janus {
 
 /// The exception that a panic throws. In an actor it crashes only that actor, and in `main` it ends
-/// the program. It captures its source location and up to 32 return addresses, which are resolved
+/// the program. It captures its source location and some return addresses, which are resolved
 /// to names only when they are printed.
 class Panic : public std::exception {
 public:
@@ -19,7 +19,7 @@ public:
     Panic(std::string_view code, std::string_view text,
           std::source_location where = std::source_location::current());
 
-    /// Returns a code from P001 to P007, or an empty string for `panic("text")`.
+    /// Returns a code from P001 to P008, or an empty string for `panic("text")`.
     std::string const& code() const { return code_; }
     /// Returns the message.
     std::string const& text() const { return text_; }
@@ -31,12 +31,14 @@ public:
     void* const* addresses() const { return addresses_.data(); }
     /// Returns the number of `addresses()`.
     std::size_t address_count() const { return address_count_; }
+    /// Replaces the backtrace. If there are too many addresses, the outermost ones are kept.
+    void set_addresses(void* const* addresses, std::size_t count);
 
 private:
     std::string code_;
     std::string text_;
     std::source_location where_;
-    std::array<void*, 32> addresses_{};
+    std::array<void*, 96> addresses_{};
     std::size_t address_count_ = 0;
 };
 

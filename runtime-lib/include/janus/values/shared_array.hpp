@@ -15,6 +15,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include <janus/values/deep_drop.hpp>
 #include <janus/values/journal.hpp>
 
 namespace janus::detail {
@@ -118,8 +119,7 @@ public:
             header()->viewing->leave(size_);
         }
         if (header()->release()) {
-            std::destroy_n(data_, size_);
-            deallocate(data_);
+            destroy(data_, size_);
         }
     }
 
@@ -265,8 +265,24 @@ private:
         is_over_aligned ? ::operator delete(header, std::align_val_t{alignment})
                         : ::operator delete(header);
     }
+    [[gnu::always_inline]] static void destroy(T* data, std::size_t size) noexcept
+    {
+        if constexpr (is_recursive<T>) {
+            if (is_stack_low()) [[unlikely]] {
+                auto const later = [](void* elements, std::size_t count) noexcept {
+                    std::destroy_n(static_cast<T*>(elements), count);
+                    deallocate(static_cast<T*>(elements));
+                };
+                drop_iteratively(later, data, size);
+                return;
+            }
+        }
+        std::destroy_n(data, size);
+        deallocate(data);
+    }
     void copy_from(T const* source)
     {
+        check_nesting_of<T>();
         T* const made = allocate(capacity_);
         try {
             std::uninitialized_copy_n(source, size_, made);
@@ -327,8 +343,7 @@ public:
         header()->views.fetch_sub(1, std::memory_order_relaxed);
         if (header()->release()) {
             void* const successor = viewing().successor;
-            std::destroy_n(data_, viewing().left);
-            SharedArray<T>::deallocate(data_);
+            SharedArray<T>::destroy(data_, viewing().left);
             end(successor);
         }
     }

@@ -65,6 +65,9 @@ template <class T> void separate(T& value)
 
 template <class Trait, class T> void separate_object(std::shared_ptr<Trait>& handle)
 {
+    if constexpr (may_hold_objects<T>()) {
+        check_nesting();
+    }
     using Object = typename Trait::template Of<T>;
     std::shared_ptr<T> const& object = static_cast<Object&>(*handle).object;
     // A lent object has no owner.
@@ -109,7 +112,13 @@ public:
     {}
     LentObject(LentObject const&) = delete;
     LentObject& operator=(LentObject const&) = delete;
-    ~LentObject() { end(); }
+    ~LentObject()
+    {
+        try {
+            end();
+        } catch (...) { // The exception that has interrupted the call is the more informative one.
+        }
+    }
 
     Dyn<Trait> const& operator*() const { return handle_; }
 
@@ -125,7 +134,9 @@ public:
         if (object.get() != lent) {
             *lent = *object;
         } else if (handle_.is_shared()) {
-            object = std::make_shared<T>(separated(*lent));
+            // The handle must release the caller's object even if `separate` panics.
+            object = std::make_shared<T>(*lent);
+            detail::separate(*object);
         }
     }
 

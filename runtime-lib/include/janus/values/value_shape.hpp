@@ -13,6 +13,7 @@
 #include <boost/core/nvp.hpp>
 
 #include <janus/values/forward.hpp>
+#include <janus/values/stack.hpp>
 #include <janus/values/type_info.hpp>
 
 namespace janus {
@@ -90,8 +91,10 @@ private:
 
 // Calls `function(name, field)` for each field of a record, in declaration order. A type without
 // `serialize` has none. If `function` accepts a third argument, it gets `true` for a secret field.
+// Panics with P008 if the record is recursive and the stack is nearly full.
 template <class T, class Function> void for_each_field(T const& record, Function function)
 {
+    check_nesting_of<T>();
     if constexpr (Record<T>) {
         FieldVisitor<Function> visitor(function);
         // `serialize` is not const because it also loads, but this visitor only reads.

@@ -16,6 +16,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "platform/stack_estimate.hpp"
+
 namespace janus::detail::platform {
 
 namespace {
@@ -49,23 +51,19 @@ unsigned processor_count() noexcept
     return std::max(std::thread::hardware_concurrency(), 1U);
 }
 
-AddressRange stack_overflow_range() noexcept
+AddressRange stack_range() noexcept
 {
     pthread_attr_t attributes;
+    // For the main thread, this fails if /proc is not mounted.
     if (::pthread_getattr_np(::pthread_self(), &attributes) != 0) {
-        return {};
+        return estimate_stack_range();
     }
     void* lowest = nullptr;
     std::size_t size = 0;
-    std::size_t guard = 0;
     ::pthread_attr_getstack(&attributes, &lowest, &size);
-    ::pthread_attr_getguardsize(&attributes, &guard);
     ::pthread_attr_destroy(&attributes);
-    // On aarch64, glibc maps at least this much guard, but reports the size that was asked for.
-    guard = std::max(guard, std::size_t{64} << 10);
-    // Whether the guard pages count as a part of the stack differs between versions of the library.
-    auto const edge = reinterpret_cast<std::uintptr_t>(lowest);
-    return {edge - guard, edge + guard};
+    auto const begin = reinterpret_cast<std::uintptr_t>(lowest);
+    return {begin, begin + size};
 }
 
 clockid_t const boot_clock = CLOCK_BOOTTIME;

@@ -10,6 +10,8 @@
 #include <thread>
 #include <vector>
 
+#include "platform/stack_estimate.hpp"
+
 namespace janus::detail::platform {
 
 namespace {
@@ -108,18 +110,9 @@ unsigned processor_count() noexcept
     return std::max(std::thread::hardware_concurrency(), 1U);
 }
 
-// The end of the stack is unknown, but the stack has the default size and begins just above this
-// frame. The range may include the whole stack, because the stack itself never faults.
-AddressRange stack_overflow_range() noexcept
+AddressRange stack_range() noexcept
 {
-    constexpr std::size_t largest_guard = std::size_t{64} << 10;
-    pthread_attr_t defaults;
-    std::size_t size = 0;
-    ::pthread_attr_init(&defaults);
-    ::pthread_attr_getstacksize(&defaults, &size);
-    ::pthread_attr_destroy(&defaults);
-    auto const here = reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
-    return {here - size - largest_guard, here};
+    return estimate_stack_range();
 }
 
 } // namespace janus::detail::platform

@@ -15,6 +15,7 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/values/ask_error.hpp>
+#include <janus/values/deep_drop.hpp>
 
 namespace janus::detail {
 
@@ -132,7 +133,14 @@ template <class T> struct TypedReplySlot final : ReplySlot {
             publish_reply(slot);
         }
     }
-    static void destroy(ReplySlot* slot) noexcept { delete static_cast<TypedReplySlot*>(slot); }
+    static void destroy(ReplySlot* slot) noexcept
+    {
+        if constexpr (is_recursive<T>) {
+            delete_chained(static_cast<TypedReplySlot*>(slot));
+        } else {
+            delete static_cast<TypedReplySlot*>(slot);
+        }
+    }
 
     static constexpr ReplyOperations own_operations{&fail, &destroy};
 };

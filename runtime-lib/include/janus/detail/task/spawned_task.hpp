@@ -14,6 +14,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/detail/task/task_record.hpp>
 #include <janus/string.hpp>
+#include <janus/values/deep_drop.hpp>
 
 namespace janus {
 
@@ -83,7 +84,7 @@ public:
 private:
     template <class> friend class SpawnedTask;
 
-    std::shared_ptr<detail::TaskRecordOf<T>> record_;
+    detail::ChainedPtr<detail::TaskRecordOf<T>> record_;
 };
 
 namespace detail {
