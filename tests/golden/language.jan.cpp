@@ -29,6 +29,7 @@ std::int32_t twice([[maybe_unused]] Rc const& self)
 
 std::int64_t depth(Node const& n)
 {
+    janus::StackCheck const stack_check;
     std::int64_t most = 0;
     for (Node const& c : n.children) {
         std::int64_t value = most;

@@ -36,6 +36,7 @@ struct Node {
     janus::String name;
     janus::List<Node> children;
 
+    using janus_recursive = void;
     friend bool operator==(Node const&, Node const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

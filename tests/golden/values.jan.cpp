@@ -22,6 +22,7 @@ void move_by(Point& self, double d)
 
 std::int64_t sum(Tree const& t)
 {
+    janus::StackCheck const stack_check;
     switch (janus::which(t)) {
     case Tree::Case::Leaf: {
         std::int64_t const n = janus::as<Tree::Leaf>(t).item0;

@@ -65,6 +65,7 @@ struct Tree {
         janus::Box<Tree> l;
         janus::Box<Tree> r;
 
+        using janus_recursive = void;
         template <std::same_as<Node> Same>
         friend bool operator==(Same const& left, Same const& right)
         {
@@ -85,6 +86,7 @@ struct Tree {
 
     janus::Variant<Leaf, Node, Nil> value;
 
+    using janus_recursive = void;
     friend bool operator==(Tree const&, Tree const&) = default;
 };
 

@@ -114,3 +114,12 @@ TEST_CASE("a Boost archive with an unknown case or enum value is refused")
     CHECK_THROWS_WITH(changed(">50000<", ">2<"),
                       "`size` has a value that the program does not know");
 }
+
+TEST_CASE("a value that is too deep for the stack is not saved in a Boost archive")
+{
+    samples::Tree tree;
+    for (int level = 0; level < 400'000; ++level) {
+        tree = samples::Tree{samples::Tree::Node{tree, level}};
+    }
+    CHECK_THROWS_AS(Binary::saved(tree), janus::Panic);
+}

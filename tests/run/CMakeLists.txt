@@ -24,8 +24,10 @@ foreach(main IN LISTS mains)
   janus_add_program_test("run/${name}" run "${main}" ${others})
 endforeach()
 
-add_test(NAME "${JANUS_TEST_PREFIX}run/limits"
-  COMMAND bash "${folder}/limits.sh" "$<TARGET_FILE:janusc>")
-set_tests_properties("${JANUS_TEST_PREFIX}run/limits" PROPERTIES
-  LABELS run TIMEOUT 300
-  ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+foreach(name IN ITEMS limits stack)
+  add_test(NAME "${JANUS_TEST_PREFIX}run/${name}"
+    COMMAND bash "${folder}/${name}.sh" "$<TARGET_FILE:janusc>")
+  set_tests_properties("${JANUS_TEST_PREFIX}run/${name}" PROPERTIES
+    LABELS run TIMEOUT 300
+    ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+endforeach()

@@ -1,18 +1,21 @@
 #!/usr/bin/env bash
-# Tests stack overflow and running out of memory. Also tests SIGUSR1, which prints the actors of a
-# running program.
+# Tests a stack overflow in C++ and running out of memory. Also tests SIGUSR1, which prints the
+# actors of a running program.
 set -uo pipefail
 . "$(dirname "$0")/../driver/expect.sh"
 limit=250
 export ASAN_OPTIONS=allocator_may_return_null=1
 
+cat >deep.hpp <<'TEXT'
+inline long deep_in_cpp(long n) { return n == 0 ? 0 : deep_in_cpp(n + 1) % 1000 + 1; }
+TEXT
+
 cat >limits.jan <<'TEXT'
+use cpp "deep.hpp"
+
 message WorkMsg { Deep { n: i64 }, Large { n: i64 }, Small(Reply[i64]) }
 
-func deep(n: i64) -> i64 do
-    if n == 0 do return 0 end
-    return deep(n + 1) % 1000 + 1
-end
+extern func deep(n: i64) -> i64 = "deep_in_cpp"
 
 actor Worker implements WorkMsg do
     var kept := ""

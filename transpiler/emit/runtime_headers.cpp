@@ -18,6 +18,7 @@ struct Header {
 
 // tests/cmake/headers.sh checks that these are the right ones, and that core.hpp has the others.
 constexpr std::array headers{
+    Header{"detail/actor/recursive_call.hpp", " RecursiveCall "},
     Header{"detail/codec/stored_field.hpp", " local_field secret_field stored_field "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},

@@ -97,6 +97,17 @@ std::string equality_text(std::string const& name, std::vector<cpp::Field> const
     return equality_text(name, is_comparable(fields));
 }
 
+bool has_recursive_field(std::vector<cpp::Field> const& fields)
+{
+    return std::ranges::any_of(fields, &cpp::Field::is_recursive);
+}
+
+/// Returns the member that makes the library check the stack when it walks through a value.
+std::string recursion_marker(bool is_recursive)
+{
+    return is_recursive ? "using janus_recursive = void;\n" : "";
+}
+
 std::string record_text(std::string const& name, std::string const& head, cpp::Lines const& doc,
                         std::vector<cpp::Field> const& fields, std::string equality,
                         std::string const& more = {})
@@ -106,7 +117,8 @@ std::string record_text(std::string const& name, std::string const& head, cpp::L
                   {"template", head},
                   {"name", name},
                   {"fields", fields_text(fields) + more},
-                  {"equality", default_functions_text(fields) + equality}};
+                  {"equality", recursion_marker(has_recursive_field(fields)) +
+                                   default_functions_text(fields) + equality}};
     if (stored.empty()) {
         return render("struct_empty.hpp.in", values);
     }
@@ -172,12 +184,16 @@ std::string sum_text(cpp::DataType const& type)
 {
     std::string cases;
     bool comparable = true;
+    bool is_recursive = false;
     for (cpp::Case const& one : type.cases) {
         cases += record_text(one.name, {}, one.doc, one.fields,
                              equality_text(one.name, one.fields, type.defers_equality),
                              reply_member(type, one));
         comparable = comparable && is_comparable(one.fields);
+        is_recursive = is_recursive || has_recursive_field(one.fields);
     }
+    std::string const equality = type.has_custom_equality ? own_equality_text(type.name, {})
+                                                          : equality_text(type.name, comparable);
     return render(
         "sum.hpp.in",
         {{"doc", lines_text(type.doc)},
@@ -187,8 +203,7 @@ std::string sum_text(cpp::DataType const& type)
          {"enumeration",
           list_text("enum class Case : std::uint8_t { ", case_names(type), " };", 4)},
          {"value", list_text("janus::Variant<", case_names(type), ">" + first_case_text(type), 4)},
-         {"equality", type.has_custom_equality ? own_equality_text(type.name, {})
-                                               : equality_text(type.name, comparable)}});
+         {"equality", recursion_marker(is_recursive) + equality}});
 }
 
 std::string enum_text(cpp::DataType const& type)

@@ -28,6 +28,7 @@ struct Field {
     bool has_default = false;          // the program gives the field a default
     std::string json_name = {};        // empty if it equals the Janus name
     bool is_secret = false;
+    bool is_recursive = false; // can hold the type that it belongs to
 };
 
 struct Function {

@@ -3,6 +3,7 @@
 #include "semantics/analyse/function_accesses.hpp"
 #include "semantics/analyse/global_order.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
+#include "semantics/analyse/recursion.hpp"
 #include "semantics/analyse/shared_variables.hpp"
 #include "semantics/analyse/stored_objects.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
@@ -21,6 +22,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     // These passes report nothing. Only lowering needs their results.
     if (!diagnostics.has_errors()) {
         mask_logged_secrets(*program);
+        find_recursion(*program);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);

@@ -4,6 +4,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/local_usage.hpp"
 #include "lowering/values/written_order.hpp"
+#include "semantics/program/places.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <algorithm>
@@ -60,6 +61,15 @@ cpp::Expr Calls::awaited(cpp::Expr operand, std::string const& type, AwaitNames 
         return cpp::name(wanted.name);
     }
     return cpp::name(temporary(hints.result, result, await));
+}
+
+/// Returns the type of the variable that holds the task of `call`. `plain` is "auto" or a task.
+std::string Calls::task_type(Expr const& call, std::string const& plain) const
+{
+    if (!module_.program.recursion.calls.contains(&call)) {
+        return plain;
+    }
+    return "janus::RecursiveCall" + plain.substr(std::min(plain.find('<'), plain.size()));
 }
 
 void Calls::name_task(Call const& call, ResultVariable& wanted)
@@ -175,7 +185,7 @@ cpp::Expr Calls::call(Expr& expression)
     if (!function.suspends) {
         return called;
     }
-    return awaited(std::move(called), module_.spell_task(function_result(made)),
+    return awaited(std::move(called), task_type(made, module_.spell_task(function_result(made))),
                    AwaitNames::of_call(function.name), function_result(made), wanted);
 }
 
@@ -368,8 +378,9 @@ cpp::Expr Calls::call_builtin(Expr& expression)
             fmt::format("janus::Asking<{}>", module_.spell(expression.type->arguments[0])),
             {"pending_reply", "reply"}, expression.type, wanted);
     }
-    return awaited(std::move(called), "auto", AwaitNames::of_call(function.name), expression.type,
-                   wanted);
+    // A method with a callback that waits returns a task, and others return any awaitable.
+    return awaited(std::move(called), takes_callbacks(function) ? task_type(made, "auto") : "auto",
+                   AwaitNames::of_call(function.name), expression.type, wanted);
 }
 
 cpp::Expr Calls::blocking_call(std::string const& function, std::vector<cpp::Expr> arguments)
@@ -398,8 +409,8 @@ cpp::Expr Calls::call_value(Expr& expression)
     if (!made.callee->type->flag) {
         return called;
     }
-    return awaited(std::move(called), "auto", AwaitNames::of_call(name_hint(expression)),
-                   expression.type, wanted);
+    return awaited(std::move(called), task_type(made, "auto"),
+                   AwaitNames::of_call(name_hint(expression)), expression.type, wanted);
 }
 
 cpp::Expr Calls::function_value(Expr& expression)

@@ -49,6 +49,7 @@ public:
                       semantics::TypeRef result, ResultVariable const& wanted);
 
 private:
+    std::string task_type(semantics::Expr const& call, std::string const& plain) const;
     /// Wraps the lambdas passed to parameters of kind `wanted` in their `janus::Function` type,
     /// because C++ gives each lambda a type of its own.
     void annotate_function_types(semantics::Call const& call, semantics::TypeKind wanted,

@@ -22,12 +22,27 @@ static bool awaits(std::vector<cpp::Stmt> const& statements)
     });
 }
 
+/// A coroutine checks at its calls instead; see `Calls::task_type`.
+void FunctionBodies::check_stack(Expr const& body)
+{
+    auto const& recursive = module_.program.recursion.bodies;
+    auto const found = recursive.find(&body);
+    if (found == recursive.end() || shape_.coroutine) {
+        return;
+    }
+    body_.pending.span = found->second;
+    cpp::Stmt check = cpp::declare("janus::StackCheck const", names_.make("stack_check"));
+    check.braced = true;
+    add(std::move(check));
+}
+
 std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
 {
     Stmts statements;
     body_.out = &statements;
     body_.last_uses = last_uses(body);
     body_.usage = std::move(usage);
+    check_stack(body);
     parts_.loops.begin_turn(body);
     bool const counts =
         std::any_of(body_.usage.bound.begin(), body_.usage.bound.end(), [](Local const* local) {
@@ -61,6 +76,7 @@ cpp::Expr FunctionBodies::lower_value(Expr& expression, std::vector<cpp::Stmt>& 
     body_.out = &before;
     body_.last_uses = last_uses(expression);
     body_.usage = local_usage_in(expression);
+    check_stack(expression);
     cpp::Expr lowered = value(expression, use_store);
     body_.out = nullptr;
     return lowered;
@@ -70,6 +86,7 @@ cpp::Expr FunctionBodies::lower_argument(Expr& expression, std::vector<cpp::Stmt
 {
     body_.out = &before;
     body_.usage = local_usage_in(expression);
+    check_stack(expression);
     cpp::Expr lowered = value(expression, use_read);
     body_.out = nullptr;
     return lowered;

@@ -16,6 +16,9 @@ public:
     cpp::Expr lower_guard(semantics::Expr& value);
     std::vector<cpp::Stmt> lower_guard_with_jump(semantics::Expr& value,
                                                  std::vector<cpp::Stmt> passed);
+
+private:
+    void check_stack(semantics::Expr const& body);
 };
 
 } // namespace janus::lowering

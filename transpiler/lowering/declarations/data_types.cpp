@@ -197,6 +197,7 @@ private:
         made.has_default = declared.initial != nullptr;
         made.json_name = std::string(declared.json_name);
         made.is_secret = declared.is_secret;
+        made.is_recursive = module_.program.recursion.fields.contains(&declared);
         return made;
     }
 

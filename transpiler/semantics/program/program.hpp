@@ -8,6 +8,7 @@
 #include "semantics/program/actor_policies.hpp"
 #include "semantics/program/expression.hpp"
 #include "semantics/program/pattern.hpp"
+#include "semantics/program/recursion.hpp"
 #include "semantics/program/type.hpp"
 #include "source/source_file.hpp"
 #include "source/span.hpp"
@@ -462,6 +463,7 @@ struct Program {
     std::vector<Module*> siblings; // see `Module::siblings`
     /// The types that each type parameter of a function or an actor is instantiated with.
     std::unordered_multimap<TypeRef, TypeRef> type_arguments;
+    Recursion recursion;
     // These containers own the entities. They are deques, so that pointers to entities stay valid.
     std::deque<Module> module_storage;
     std::deque<Struct> structs;
