@@ -7,6 +7,7 @@
 #include "semantics/program/access.hpp"
 #include "semantics/program/actor_policies.hpp"
 #include "semantics/program/expression.hpp"
+#include "semantics/program/library_role.hpp"
 #include "semantics/program/pattern.hpp"
 #include "semantics/program/recursion.hpp"
 #include "semantics/program/type.hpp"
@@ -127,17 +128,6 @@ struct WaitCause {
     Span span;
     std::string what;                 // describes the place in a message, for example "`ask`"
     Function const* callee = nullptr; // null unless the place is a call
-};
-
-/// Marks the library functions for which the compiler has a special rule.
-enum class LibraryRole : std::uint8_t {
-    none,
-    serves_http,       ///< Its handler runs in parallel if it shares nothing.
-    runs_on_node,      ///< Its function argument runs on another node.
-    makes_zero_values, ///< Its first type argument needs a zero value.
-    decodes_json,      ///< Its first type argument must be readable from JSON.
-    encodes_json,      ///< Its first type argument must be writable as JSON.
-    iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
 };
 
 struct Function : Entity {

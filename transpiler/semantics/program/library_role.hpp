@@ -1,0 +1,19 @@
+//! The roles that the prelude can give to its functions.
+#pragma once
+
+#include <cstdint>
+
+namespace janus::semantics {
+
+/// Marks the library functions for which the compiler has a special rule.
+enum class LibraryRole : std::uint8_t {
+    none,
+    serves_http,       ///< Its handler runs in parallel if it shares nothing.
+    runs_on_node,      ///< Its function argument runs on another node.
+    makes_zero_values, ///< Its first type argument needs a zero value.
+    decodes_json,      ///< Its first type argument must be readable from JSON.
+    encodes_json,      ///< Its first type argument must be writable as JSON.
+    iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
+};
+
+} // namespace janus::semantics
