@@ -3,6 +3,7 @@
 #include <clash.jan.hpp>
 #include <janus/detail/message/run_strip.hpp>
 #include <janus/detail/message/strips.hpp>
+#include <janus/detail/wire/error_codec.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
@@ -189,6 +190,8 @@ janus::Task<> main_()
 
 janus::WireMessage const janus::type_info<clash::Clash>::wire =
     janus::wire_message<clash::Clash>();
+janus::ErrorCodec const janus::type_info<clash::Err>::codec =
+    janus::error_codec<clash::Err>("clash.Err");
 
 int main(int argc, char** argv)
 {

@@ -148,6 +148,7 @@ template <> struct janus::type_info<clash::Err> {
     static constexpr std::string_view name = "clash.Err";
     static constexpr bool is_error = true;
     static constexpr std::array<std::string_view, 2> cases{"value", "Error"};
+    static janus::ErrorCodec const codec;
 };
 
 namespace clash {

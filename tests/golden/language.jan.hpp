@@ -163,6 +163,7 @@ template <> struct janus::type_info<language::E> {
     static constexpr std::string_view name = "language.E";
     static constexpr bool is_error = true;
     static constexpr std::array<std::string_view, 2> cases{"A", "B"};
+    static janus::ErrorCodec const codec;
 };
 
 template <> struct janus::type_info<language::fields_t> {

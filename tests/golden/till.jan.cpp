@@ -2,6 +2,7 @@
 #define JANUS_GENERATED
 #include <till.jan.hpp>
 #include <janus/cluster.hpp>
+#include <janus/detail/wire/error_codec.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
@@ -205,6 +206,8 @@ janus::Task<janus::Result<janus::Unit>> main_()
 
 }  // namespace till
 
+janus::ErrorCodec const janus::type_info<till::PayError>::codec =
+    janus::error_codec<till::PayError>("till.PayError");
 janus::WireMessage const janus::type_info<till::LogMsg>::wire =
     janus::wire_message<till::LogMsg>();
 janus::WireMessage const janus::type_info<till::TillMsg>::wire =

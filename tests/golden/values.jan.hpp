@@ -187,12 +187,14 @@ template <> struct janus::type_info<values::CalcError> {
     static constexpr std::string_view name = "values.CalcError";
     static constexpr bool is_error = true;
     static constexpr std::array<std::string_view, 2> cases{"DivByZero", "Overflow"};
+    static janus::ErrorCodec const codec;
 };
 
 template <> struct janus::type_info<values::WideError> {
     static constexpr std::string_view name = "values.WideError";
     static constexpr bool is_error = true;
     static constexpr std::array<std::string_view, 3> cases{"DivByZero", "Overflow", "Other"};
+    static janus::ErrorCodec const codec;
 };
 
 template <> struct janus::type_info<values::Point> {

@@ -3,6 +3,7 @@
 #include <waiting.jan.hpp>
 #include <janus/cluster.hpp>
 #include <janus/detail/task/bind_coroutine.hpp>
+#include <janus/detail/wire/error_codec.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
@@ -304,6 +305,8 @@ janus::Task<> main_()
 
 janus::WireMessage const janus::type_info<waiting_::BoxMsg>::wire =
     janus::wire_message<waiting_::BoxMsg>();
+janus::ErrorCodec const janus::type_info<waiting_::BoxError>::codec =
+    janus::error_codec<waiting_::BoxError>("waiting.BoxError");
 
 int main(int argc, char** argv)
 {

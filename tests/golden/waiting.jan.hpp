@@ -116,6 +116,7 @@ template <> struct janus::type_info<waiting_::BoxError> {
     static constexpr std::string_view name = "waiting.BoxError";
     static constexpr bool is_error = true;
     static constexpr std::array<std::string_view, 2> cases{"Empty", "TooBig"};
+    static janus::ErrorCodec const codec;
 };
 
 namespace waiting_ {
