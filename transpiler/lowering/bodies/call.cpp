@@ -320,7 +320,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     std::string const name = foreign_name(function, made.type_arguments);
-    bool const declared = function.owner || (!function.module && function.cpp_name != "janus::min");
+    bool const declared = function.owner || !function.module;
     bool const deduced = !function.generics.empty() || !declared;
     std::vector<Operand> wanted_operands;
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {

@@ -7,6 +7,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::lowering {
 
@@ -56,10 +57,7 @@ bool prints(Intrinsic which)
 
 cpp::Expr as_time(Expr const& given, cpp::Expr spelled, std::string_view unit)
 {
-    TypeRef const type = given.type;
-    bool const is_time =
-        type->kind == TypeKind::structure && (type->structure->cpp_name == "janus::Duration" ||
-                                              type->structure->cpp_name == "janus::Timestamp");
+    bool const is_time = is_library_type(given.type, {"Duration", "Timestamp"});
     return is_time ? spelled : cpp::call("janus::" + std::string(unit), {std::move(spelled)});
 }
 

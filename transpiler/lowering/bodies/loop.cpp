@@ -4,6 +4,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/analyse/waits.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -24,9 +25,7 @@ bool may_yield(Stmt const& loop)
 
 bool is_indexed(TypeRef type)
 {
-    bool const is_range =
-        type->kind == TypeKind::range ||
-        (type->kind == TypeKind::structure && type->structure->cpp_name == "janus::Range");
+    bool const is_range = type->kind == TypeKind::range || is_library_type(type, {"Range"});
     return is_list(type) ||
            (is_range && is_integer(type->arguments[0]) && integer_bits(type->arguments[0]) <= 64);
 }

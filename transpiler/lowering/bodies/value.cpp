@@ -4,6 +4,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "lowering/values/written_order.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -128,7 +129,7 @@ cpp::Expr Values::element(semantics::Index const& made, cpp::Expr base, cpp::Exp
 {
     TypeRef const type = made.base->type;
     bool const shares = type->kind == TypeKind::structure &&
-                        type->structure->cpp_name != "janus::String"; // strings are immutable
+                        !is_library_type(type, {"String"}); // strings are immutable
     if (made.hides_key) { // The type is spelled out, because `at` may rely on a C++ conversion.
         at = cpp::construct("janus::SecretKey<" + module_.spell(made.index->type) + ">", {at});
     }
