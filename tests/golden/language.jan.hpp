@@ -49,7 +49,11 @@ template <class T>
 struct Stack {
     janus::List<T> items;
 
-    friend bool operator==(Stack const&, Stack const&) = default;
+    template <std::same_as<Stack> Same>
+    friend bool operator==(Same const& left, Same const& right)
+    {
+        return left.items == right.items;
+    }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive & boost::serialization::make_nvp("items", items);

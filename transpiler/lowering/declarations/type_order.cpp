@@ -59,7 +59,8 @@ private:
             visit(part.type, part.by_value, *entry);
             // Looking up `==` for a box makes C++ ask too early whether the enclosing type is
             // default-constructible.
-            late = late || !part.by_value || needs_incomplete_type(part.type, *entry);
+            late = late || !part.by_value || needs_incomplete_type(part.type, *entry) ||
+                   may_need_incomplete_argument(part.type);
         }
         placed_.insert(entry);
         order_.push_back({entry, nullptr, false, late});
@@ -148,6 +149,15 @@ private:
                 entry && !placed_.contains(entry) && (entry != &owner || owner.variants);
             return (looked_into && open) || needs_incomplete_type(argument, owner);
         });
+    }
+
+    /// Returns whether a type parameter occurs in the arguments of a container or a declared type.
+    /// It may then stand for a type that is still incomplete, as in `struct P { bag: Bag[P] }`.
+    static bool may_need_incomplete_argument(TypeRef type)
+    {
+        bool const is_named = type->structure || type->variants || type->kind == TypeKind::unique;
+        return type->open &&
+               (is_named || std::ranges::any_of(type->arguments, may_need_incomplete_argument));
     }
 
     Declaration const* find(TypeRef type) const
