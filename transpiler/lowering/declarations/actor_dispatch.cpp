@@ -319,10 +319,11 @@ private:
             cpp::Lambda handling;
             handling.captures.push_back("&");
             handling.body.push_back(cpp::expression(std::move(called)));
-            called = cpp::call(resume_after(arm), {cpp::lambda(std::move(handling))});
+            called = cpp::call(resume_after(arm),
+                               {cpp::name(names_.message), cpp::lambda(std::move(handling))});
         }
         if (arm.suspends && !arm.resumes.empty()) {
-            called = cpp::call(resume_after(arm), {std::move(called)});
+            called = cpp::call(resume_after(arm), {cpp::name(names_.message), std::move(called)});
         }
         if (arm.suspends || !names_.waits) {
             made.push_back(cpp::jump("return", std::move(called)));

@@ -1,5 +1,5 @@
 #pragma once
-// resume_after<E...>(handling) implements `@resume(E)` on a receive arm. If an error of a listed
+// resume_after<E...>(message, handling) implements `@resume(E)` on an arm. If an error of a listed
 // type escapes, the message is dropped and its caller gets the error. The actor keeps its state,
 // and no crash is counted. Other exceptions propagate. Use it only in a message handler.
 
@@ -34,7 +34,7 @@ template <class E> bool is_error_of(Error const& error)
 }
 
 // Call it from a `catch` block. The handler of a post crashes instead, so that the post is retried.
-inline void drop_failed_message(Error const& error)
+template <class M> void drop_failed_message(M& message, Error const& error)
 {
     if (ReplySlot const* const slot = request_slot(current_cell().request); slot && slot->is_post) {
         throw;
@@ -43,11 +43,19 @@ inline void drop_failed_message(Error const& error)
     if (ReplySlot* const slot = share_acknowledgement(current_cell())) {
         Reply<void>::adopt(slot).fail(error);
     }
+    // A `Reply` that the arm has not taken from the message fails like one that it has taken.
+    AskError const crashed{AskError::ActorCrashed{}};
+    AskError const* const outer = std::exchange(current().drop_reason, &crashed);
+    {
+        [[maybe_unused]] M const dropped = std::move(message);
+    }
+    current().drop_reason = outer;
 }
 
 } // namespace detail
 
-template <class... Errors, std::invocable Handling> void resume_after(Handling handling)
+template <class... Errors, class M, std::invocable Handling>
+void resume_after(M& message, Handling handling)
 {
     try {
         handling();
@@ -57,11 +65,11 @@ template <class... Errors, std::invocable Handling> void resume_after(Handling h
         if (!(detail::is_error_of<Errors>(escaped.error()) || ...)) {
             throw;
         }
-        detail::drop_failed_message(escaped.error());
+        detail::drop_failed_message(message, escaped.error());
     }
 }
 
-template <class... Errors> Task<> resume_after(Task<> handling)
+template <class... Errors, class M> Task<> resume_after(M& message, Task<> handling)
 {
     try {
         // Owning the task here destroys the arm's variables during unwinding, as in a plain arm.
@@ -73,7 +81,7 @@ template <class... Errors> Task<> resume_after(Task<> handling)
         if (!(detail::is_error_of<Errors>(escaped.error()) || ...)) {
             throw;
         }
-        detail::drop_failed_message(escaped.error());
+        detail::drop_failed_message(message, escaped.error());
     }
 }
 
