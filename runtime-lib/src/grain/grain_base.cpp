@@ -155,14 +155,26 @@ Behaviour Grain::deactivate_without_hooks()
 
 void note_varying_field_used() noexcept
 {
-    Cell* const cell = current().cell;
-    if (cell == nullptr || cell->cold_state == nullptr || cell->cold_state->grain == nullptr) {
+    Cell* const user = current().cell;
+    if (user == nullptr || user->cold_state == nullptr) {
+        return;
+    }
+    // A task that uses a field is in the strand of its grain, so the grain is not running.
+    Cell* const owner = user->cold_state->acts_for.cell;
+    Cell& cell = owner != nullptr && user->cold_state->strand ? *owner : *user;
+    if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
         return;
     }
     // An `on_deactivate` that logs a field must not bring an erased grain back.
-    GrainActivation& grain = activation_of(*cell);
-    if (grain.type().initial_state_varies && grain.phase() != Phase::stopping) {
-        grain.incarnation().state().note_varying_field_used();
+    GrainActivation& grain = activation_of(cell);
+    if (!grain.type().initial_state_varies || grain.phase() == Phase::stopping) {
+        return;
+    }
+    GrainState& state = grain.incarnation().state();
+    UnstoredValues const before = state.unstored_values;
+    state.note_varying_field_used();
+    if (&cell != user && state.unstored_values != before) {
+        wake(cell); // an idle grain would not commit until its next message
     }
 }
 
