@@ -5,6 +5,7 @@
 #include "semantics/declare/state_parts.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/program/schema.hpp"
+#include "semantics/program/sendable.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -45,6 +46,48 @@ static bool is_unknown(TypeRef type)
            std::any_of(type->arguments.begin(), type->arguments.end(), is_unknown);
 }
 
+/// Returns why a member of an error set `A | B` in a valid type cannot be stored, or null. It reads
+/// the syntax, because the type of such a set is just `Error`.
+static std::optional<std::string> why_error_set_is_not_storable(Environment& environment,
+                                                                TypeContext const& context,
+                                                                ast::Type const& written,
+                                                                bool is_member = false)
+{
+    std::vector<ast::Type const*> parts;
+    if (auto const* const named = ast::get_if<ast::NamedType>(&written)) {
+        Symbol const symbol = TypeReader{environment, context}.find_path(named->path);
+        std::optional<std::string> reason;
+        if (symbol.alias && symbol.alias->syntax && symbol.alias->generics.empty()) {
+            reason = why_error_set_is_not_storable(environment, {symbol.alias->scope, {}},
+                                                   *symbol.alias->syntax->type, is_member);
+        } else if (is_member) {
+            TypeRef const member = TypeReader{environment, context}.read(named);
+            reason = is_error_type(member) ? why_not_storable(member) : std::nullopt;
+        }
+        if (reason) {
+            return reason;
+        }
+        parts.assign(named->arguments.begin(), named->arguments.end());
+    } else if (auto const* const result = ast::get_if<ast::ResultType>(&written)) {
+        parts = {result->left, result->right};
+    } else if (auto const* const array = ast::get_if<ast::ArrayType>(&written)) {
+        parts.push_back(array->element);
+    } else if (written.kind == ast::TypeKind::optional || written.kind == ast::TypeKind::list) {
+        parts.push_back(static_cast<ast::WrappedType const&>(written).inner);
+    } else if (written.kind == ast::TypeKind::tuple || written.kind == ast::TypeKind::one_of) {
+        auto const& many = static_cast<ast::ManyType const&>(written);
+        parts.assign(many.parts.begin(), many.parts.end());
+    }
+    bool const is_set = written.kind == ast::TypeKind::one_of;
+    for (ast::Type const* const part : parts) {
+        if (auto reason = part ? why_error_set_is_not_storable(environment, context, *part, is_set)
+                               : std::nullopt) {
+            return reason;
+        }
+    }
+    return std::nullopt;
+}
+
 void ActorState::state(ast::StateField const& syntax)
 {
     auto const* var = ast::get_if<ast::Var>(syntax.statement);
@@ -74,6 +117,16 @@ void ActorState::state(ast::StateField const& syntax)
     field.type = type;
     field.mutable_ = var != nullptr;
     storage_of(field, syntax, tag);
+    bool const is_encoded = !field.transient || is_session_field(field);
+    if (actor_.grain && is_encoded && written && !is_unknown(type)) {
+        if (auto const reason = why_error_set_is_not_storable(environment_, context, *written)) {
+            environment_.report(
+                Diagnostic{Code::S3002, name.span,
+                           fmt::format("`{}` may hold an error that cannot be stored", name.text)}
+                    .note(*reason)
+                    .suggest("write `@transient` before the field to leave it out"));
+        }
+    }
     for (Local const* earlier : actor_.state_locals) {
         if (earlier->name == name.text) {
             environment_.report(
