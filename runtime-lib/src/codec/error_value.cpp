@@ -114,7 +114,7 @@ std::string ErrorValue::encoded(String const& known_text) const
     if (held_->type == nullptr) {
         append_counted(bytes, as_encoded(*held_).fields);
     } else {
-        append_counted(bytes, held_->type->codec->encode(held_->value));
+        append_counted(bytes, held_->type->codec->encode(*held_));
     }
     return bytes;
 }

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/codec/archive_error.hpp>
+
 namespace janus {
 
 namespace {
@@ -55,8 +57,12 @@ void StateWriter::write_kept()
 void StateWriter::save_error(detail::ErrorValue const& error, String const& known_text)
 {
     if (error.can_travel() && enums_ == detail::Enums::by_name) {
-        write_field(detail::field_tag(detail::error_value_field),
-                    String(error.encoded(known_text)));
+        try {
+            write_field(detail::field_tag(detail::error_value_field),
+                        String(error.encoded(known_text)));
+        } catch (ArchiveError const&) {
+            failed_ = true;
+        }
     }
 }
 

@@ -105,7 +105,9 @@ std::string GrainSession::encoded(Grain& object)
     object.encode_session(writer);
     writer.write_record(NoKnownFields());
     if (writer.failed()) {
-        throw EscapedError(Error("StorageFailed", "the session nests too deep to be replicated"));
+        throw EscapedError(Error(
+            "StorageFailed",
+            "the session nests too deep to be replicated, or holds an error of more than 64 MiB"));
     }
     return writer.take();
 }

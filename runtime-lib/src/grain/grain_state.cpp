@@ -20,7 +20,9 @@ std::string GrainState::encode(PostState const* with_posts)
         writer.write_field(StoredPosts::tag, with_posts->stored());
     }
     if (writer.failed()) {
-        throw EscapedError(Error("StorageFailed", "the state nests too deep to be stored"));
+        throw EscapedError(
+            Error("StorageFailed",
+                  "the state nests too deep to be stored, or holds an error of more than 64 MiB"));
     }
     return writer.take();
 }

@@ -4,6 +4,7 @@
 
 #include <janus/cancel_token.hpp>
 #include <janus/context.hpp>
+#include <janus/detail/codec/archive_error.hpp>
 #include <janus/json.hpp>
 #include <janus/log.hpp>
 #include <janus/values/ask_error.hpp>
@@ -14,6 +15,7 @@
 #include <janus/values/parse_error.hpp>
 
 #include "wire/fields.hpp"
+#include "wire/limits.hpp"
 #include "wire/no_references.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
@@ -68,14 +70,27 @@ private:
 
 } // namespace
 
-std::string encode_error_fields(void const* value, WireType const& type)
+std::string encode_error_fields(HeldError& held, WireType const& type)
 {
     NoLocalNames references;
     ErrorWriter encoding(references);
-    encoding.writer.field(wire_field::content, const_cast<void*>(value), type);
+    encoding.writer.field(wire_field::content, const_cast<void*>(held.value), type);
     encoding.writer.finish();
-    bool const is_local = encoding.writer.failed() || references.was_used || references.names_node;
-    return is_local ? std::string() : encoding.writer.take_bytes();
+    for (std::string_view const limit : {too_deep, too_large, too_much_memory}) {
+        if (encoding.writer.reason().ends_with(limit)) {
+            throw ArchiveError(std::string(limit));
+        }
+    }
+    if (!encoding.writer.failed() && !references.was_used && !references.names_node) {
+        return encoding.writer.take_bytes();
+    }
+    // A grain encodes its state after every turn.
+    if (!held.is_loss_logged.exchange(true)) {
+        log::warn(fmt::format("this {} is stored or sent without its fields, because it holds a "
+                              "handle such as an `ActorRef`; use a `GrainRef` or a name instead",
+                              held.type->codec->name));
+    }
+    return {};
 }
 
 bool decode_error_fields(std::string_view bytes, void* value, WireType const& type,
@@ -84,7 +99,7 @@ bool decode_error_fields(std::string_view bytes, void* value, WireType const& ty
     NoReferences references;
     ValueReader reader(bytes, references);
     if (bytes.empty()) {
-        reader.fail("held a handle such as an `ActorRef`, or was too large or too deep");
+        reader.fail("held a handle such as an `ActorRef`");
     } else if (reader.expect(wire_field::content)) {
         reader.read_guarded(wire_field::content, value, type);
     }

@@ -72,7 +72,11 @@ void ValueWriter::field(std::string_view name, void* value, WireType const& type
 void ValueWriter::save_error(ErrorValue const& error, String const& known_text)
 {
     if (error.can_travel() && !failed()) {
-        write(error_value_field, String(error.encoded(known_text)));
+        try {
+            write(error_value_field, String(error.encoded(known_text)));
+        } catch (ArchiveError const& refusal) {
+            fail(refusal.what());
+        }
     }
 }
 

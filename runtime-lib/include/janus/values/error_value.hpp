@@ -24,7 +24,8 @@ struct ErrorCodec {
     std::string_view name;      ///< Identifies the type in stores and between nodes.
     std::string_view arguments; ///< The type arguments, such as "[i64]", or an empty string.
     /// Returns the encoding of a value, or an empty string if the value cannot leave its process.
-    std::string (*encode)(void const* value);
+    /// Throws `ArchiveError` if the value is too deep or too large.
+    std::string (*encode)(detail::HeldError& held);
     /// Returns a new object, whose `value` is null if `bytes` does not fit the type.
     detail::HeldError* (*decode)(std::string_view bytes);
 };
@@ -56,7 +57,8 @@ struct HeldError : RefCounted {
     ErrorIdentity const* type = nullptr; // null if the error is encoded
     void const* value = nullptr;
     String text;
-    bool shows_text = false; // the type implements `Display`
+    bool shows_text = false;                 // the type implements `Display`
+    std::atomic<bool> is_loss_logged{false}; // the log says that the fields cannot be encoded
     // An encoded error owns a list of its decoded forms, one for each type that has its name.
     std::atomic<HeldError*> next{nullptr};
 };
@@ -105,7 +107,7 @@ public:
     friend bool operator==(ErrorValue const& a, ErrorValue const& b) { return a.may_equal(b); }
 
     // Returns an empty string unless the value can travel. The text is left out if it equals
-    // `known_text`, which the caller stores itself.
+    // `known_text`, which the caller stores itself. Throws as `ErrorCodec::encode` does.
     std::string encoded(String const& known_text) const;
     // Reverses `encoded`. Returns an empty value if `bytes` is empty or malformed.
     static ErrorValue from_encoded(std::string_view bytes, String const& known_text);

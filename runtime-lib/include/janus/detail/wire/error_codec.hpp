@@ -13,14 +13,14 @@ namespace janus {
 
 namespace detail {
 
-std::string encode_error_fields(void const* value, WireType const& type);
+std::string encode_error_fields(HeldError& held, WireType const& type);
 // Logs a warning and returns false if the bytes do not fit the type.
 bool decode_error_fields(std::string_view bytes, void* value, WireType const& type,
                          std::string_view type_name);
 
-template <class E> std::string encode_error_of(void const* value)
+template <class E> std::string encode_error_of(HeldError& held)
 {
-    return encode_error_fields(value, wire_type<E>);
+    return encode_error_fields(held, wire_type<E>);
 }
 
 template <class E> HeldError* decode_error_of(std::string_view bytes)
