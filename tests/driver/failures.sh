@@ -53,6 +53,13 @@ run test --sim --seed 1 --filter fine failures.jan
 expect_code 0
 expect_count 0 error 'index 5'
 
+# A grain that sends without end crashes, instead of holding ever more messages back.
+run "${program[@]:1}" sends
+expect_code 0
+expect_output $'Err(ActorCrashed)\nErr(ActorCrashed)'
+expect_count 1 error "^crash: $(job many): panic P006: .* at $(place send)"
+expect_count 1 error "^crash: $(job large): panic P006: .* at $(place large)"
+
 # Endless handlers are logged, and so is a panic in a task that a grain keeps forever.
 mkfifo log out
 "${program[@]}" --workers 4 endless >log 2>&1 &
@@ -62,9 +69,11 @@ sampled=("stuck: $(job spin) has been handling Msg.Spin * at $(place spin), call
 [ "${SAMPLES_STACKS:-1}" = 1 ] || sampled=("stuck: $(job spin) *")
 read_until 3 "${sampled[@]}" "not awaited: a task of $(job keep): panic P001*$(place explode)" \
     "stuck: $(job loop) has been handling Msg.Loop * in a loop at $(place loop)" \
+    "stuck: $(job pace) * in a loop at $(place pace)" \
+    "stuck: Source * in a loop at $(place pace)" \
     "stuck: $(job nested) * in a loop at failures.jan:*" "usleep: *"
 [ "${SAMPLES_STACKS:-1}" = 0 ] || expect_count 1 seen '^usleep: 0'
-expect_count 0 seen 'Busy .* in a loop'
+expect_count 0 seen 'Busy.* in a loop'
 { kill -9 $! && wait $!; } 2>/dev/null
 exec 3<&-
 

@@ -7,6 +7,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/fair_turn.hpp>
+#include <janus/values/panic.hpp>
 
 #include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"
@@ -90,7 +91,8 @@ void check_age_at_yield(Cell& cell, Yield& yield)
         return;
     }
     // The actor now suspends before it takes another message, which ends the count.
-    if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
+    if (std::uint8_t const left = cell.messages_left.load(std::memory_order_relaxed); left > 1) {
+        this_thread().sends_left = left;
         cell.messages_left.store(1, std::memory_order_relaxed);
     }
     if (age_ms >=
@@ -123,6 +125,15 @@ void report_stuck_turn(StuckTurn const& turn)
     });
 }
 
+Turn crash_for_held_messages(Cell& cell)
+{
+    Panic failure("P006",
+                  "a grain holds its messages back until it commits, and this turn has "
+                  "sent more than 2,000,000 messages or 1 GiB; send them over several turns",
+                  static_cast<YieldWaiter*>(cell.waiter)->last_yield.where);
+    return crash(cell, std::make_exception_ptr(std::move(failure)));
+}
+
 Turn resume_after_yield(Cell& cell)
 {
     Yield yield = static_cast<YieldWaiter*>(std::exchange(cell.waiter, nullptr))->last_yield;
@@ -132,10 +143,12 @@ Turn resume_after_yield(Cell& cell)
            cell.signals.load(std::memory_order_relaxed) == nullptr) {
         std::exchange(cell.next, {}).resume();
         if (!cell.next && cell.root.done()) {
+            this_thread().sends_left = 0;
             return root_ended(cell);
         }
     }
-    if (cell.waiter != nullptr && cell.waiter->yields) {
+    this_thread().sends_left = 0;
+    if (cell.waiter != nullptr && (cell.waiter->yields || cell.waiter->sends)) {
         Yield& next = static_cast<YieldWaiter*>(cell.waiter)->last_yield;
         next = {next.where, yield.first_yield_ms, yield.reported_age_ms};
     }

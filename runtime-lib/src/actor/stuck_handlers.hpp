@@ -10,7 +10,10 @@ namespace janus::detail {
 
 /// Logs the turn soon, from the thread that writes backtraces. Any thread may call it.
 void report_stuck_turn(StuckTurn const& turn);
-/// Resumes a handler that has yielded, until it next suspends. Call it in the cell's turn.
+/// Crashes a grain that has yielded with an overfull EffectBuffer. Call it in the cell's turn.
+Turn crash_for_held_messages(Cell& cell);
+/// Resumes a handler that has yielded or paused at a `send`, until it next suspends. Call it in the
+/// cell's turn.
 Turn resume_after_yield(Cell& cell);
 
 } // namespace janus::detail

@@ -19,6 +19,7 @@
 #include "actor/stuck_handlers.hpp"
 #include "actor/turn_sampler.hpp"
 #include "message/backpressure.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/in_place.hpp"
 #include "message/observer.hpp"
 #include "message/receiving.hpp"
@@ -197,6 +198,9 @@ bool has_own_limit(Cell const& cell) noexcept
 Turn yield_turn(Cell& cell)
 {
     Current& now = this_thread();
+    if (now.effects != nullptr && now.effects->is_overfull()) [[unlikely]] {
+        return crash_for_held_messages(cell);
+    }
     bool const is_sliced = now.worker != nullptr && !has_own_limit(cell);
     if (cell.waiter->ready(*cell.waiter)) {
         if (is_sliced) {
@@ -243,6 +247,9 @@ Turn yield_turn(Cell& cell)
     }
     if (waiter.receives && cell.cold_state != nullptr && cell.cold_state->grain != nullptr) {
         cell.cold_state->grain->begin_message();
+    }
+    if (waiter.sends && this_thread().worker != nullptr) [[unlikely]] {
+        return resume_after_yield(cell);
     }
     // Resume at once, because handling a signal first could drop the message that was found.
     cell.waiter = nullptr;

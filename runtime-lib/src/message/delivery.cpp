@@ -291,6 +291,10 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     }
     std::uint8_t const left = sender->messages_left.load(std::memory_order_relaxed);
     if (left <= kept_from_senders) {
+        if (left != 0 && this_thread().sends_left > kept_from_senders) {
+            --this_thread().sends_left;
+            return false;
+        }
         end_turn_soon(*sender);
         full = Address{};
         return true;

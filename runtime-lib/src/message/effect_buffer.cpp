@@ -23,6 +23,11 @@ void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted
         sampled_turn->add_receiver(to);
     }
     effects_.push_back(Effect{to, envelope, nullptr, is_admitted});
+    bytes_ += envelope->weight * weight_unit;
+    if (is_overfull() && current().cell != nullptr) [[unlikely]] {
+        // The next yield crashes the grain, which cannot be done from here.
+        current().cell->iterations_left.store(0, std::memory_order_relaxed);
+    }
 }
 
 Level EffectBuffer::held_for(Address receiver)
@@ -48,6 +53,7 @@ Level EffectBuffer::held_for(Address receiver)
 std::vector<EffectBuffer::Effect> EffectBuffer::take_all() noexcept
 {
     totals_.reset();
+    bytes_ = 0;
     return std::exchange(effects_, {});
 }
 
@@ -74,6 +80,7 @@ bool EffectBuffer::holds_message() const
 void EffectBuffer::append(EffectBuffer& other)
 {
     other.totals_.reset();
+    bytes_ += std::exchange(other.bytes_, 0);
     if (effects_.empty()) {
         return effects_.swap(other.effects_);
     }

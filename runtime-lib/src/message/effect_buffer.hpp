@@ -26,6 +26,8 @@ public:
 
     bool empty() const { return effects_.empty(); }
     bool holds_message() const;
+    /// Returns whether the buffer holds more than one turn may send.
+    bool is_overfull() const { return effects_.size() > max_effects || bytes_ > max_bytes; }
     /// Holds a message back. One that `is_admitted` has been promised a place in the mailbox, and
     /// gets it even if the mailbox fills up before the commit.
     void hold_message(Address to, Envelope* envelope, bool is_admitted);
@@ -58,6 +60,9 @@ public:
     std::unique_ptr<SpanContext> ended_turn;
 
 private:
+    static constexpr std::size_t max_effects = 2'000'000;
+    static constexpr std::size_t max_bytes = std::size_t{1} << 30;
+
     struct Effect {
         Address to;
         Envelope* envelope;
@@ -74,6 +79,7 @@ private:
     std::vector<Effect> take_all() noexcept;
 
     std::vector<Effect> effects_;
+    std::size_t bytes_ = 0; // the estimated size of the held messages
     std::unique_ptr<Totals> totals_;
 };
 

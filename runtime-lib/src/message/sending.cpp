@@ -6,26 +6,26 @@
 
 namespace janus {
 
-void Sending::await_suspend(std::coroutine_handle<> caller)
+void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location where)
 {
     detail::Cell& sender = detail::current_cell();
+    Pause pause{detail::YieldWaiter(&Sending::is_ready), full_, &sender};
+    std::construct_at(&pause.last_yield, detail::Yield{where});
     // A grain only yields, because a wait would commit the first part of its turn.
-    if (detail::current().effects != nullptr) {
-        auto const has_new_turn = [](detail::Waiter const& waiter) noexcept {
-            detail::Cell const& grain = *static_cast<Pause const&>(waiter).sender;
-            return grain.iterations_left.load(std::memory_order_relaxed) > 0;
-        };
-        Pause pause{{has_new_turn}, {}, &sender};
-        pause.yields = true;
-        detail::suspend(sender, caller, late_, pause);
-        return;
+    if (detail::current().effects == nullptr) {
+        pause.yields = false;
+        pause.cancellable = true;
+        pause.sends = sender.owner.load(std::memory_order_relaxed) != detail::Owner::function;
     }
-    detail::suspend(sender, caller, late_, {{&Sending::is_ready, false, true}, full_, &sender});
+    detail::suspend(sender, caller, late_, pause);
 }
 
 bool Sending::is_ready(detail::Waiter const& waiter) noexcept
 {
     auto const& pause = static_cast<Pause const&>(waiter);
+    if (pause.yields) {
+        return pause.sender->iterations_left.load(std::memory_order_relaxed) > 0;
+    }
     return pause.to.cell == nullptr || detail::capacity_or_wait(*pause.sender, pause.to);
 }
 

@@ -4,8 +4,10 @@
 // deadlock, an actor does not pause if it sends to itself or has senders waiting for it.
 
 #include <coroutine>
+#include <source_location>
 
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/message/fair_turn.hpp>
 #include <janus/detail/message/suspend.hpp>
 
 namespace janus {
@@ -27,11 +29,12 @@ public:
     Sending& operator=(Sending const&) = delete;
 
     bool await_ready() const noexcept { return !pauses_; }
-    void await_suspend(std::coroutine_handle<> caller);
+    void await_suspend(std::coroutine_handle<> caller,
+                       std::source_location where = std::source_location::current());
     void await_resume() const noexcept {}
 
 private:
-    struct Pause : detail::Waiter {
+    struct Pause : detail::YieldWaiter {
         detail::Address to;
         detail::Cell* sender;
     };

@@ -42,6 +42,8 @@ struct Current {
     Consumption consumed;
     // The number of messages sent in this turn to actors with short inboxes.
     std::uint8_t sent_to_few = 0;
+    // Replaces `Cell::messages_left` for sends while a long handler may take no further message.
+    std::uint8_t sends_left = 0;
 };
 
 Current& current() noexcept;
