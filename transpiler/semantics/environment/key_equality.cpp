@@ -9,14 +9,28 @@ namespace janus::semantics {
 
 namespace {
 
+bool has_own_order(Environment& environment, TypeRef type)
+{
+    auto const reject_own_order = [&](ValuePart part) -> PartVerdict {
+        if (own_operation(environment, part.type, environment.builtins.ord)) {
+            return RejectPart{"has its own `compare`"};
+        }
+        return InspectPart{};
+    };
+    return find_rejected_part(environment.types, type, reject_own_order).has_value();
+}
+
 /// Returns an empty string if the type is as good a key as its parts are.
-std::string_view ambiguity_of(Environment const& environment, TypeRef type)
+std::string_view ambiguity_of(Environment& environment, TypeRef type)
 {
     if (is_float(type)) {
         return "has 0.0 and -0.0, which are equal but would name two grains; use an integer";
     }
-    if (is_library_type(type, {"Set", "HashMap"})) {
+    if (is_library_type(type, {"Set", "HashMap", "PriorityQueue"})) {
         return "would name another grain for each order of insertion; use a sorted list";
+    }
+    if (is_library_type(type, {"SortedMap"}) && has_own_order(environment, type->arguments[0])) {
+        return "uses a `compare` of this program, which the store cannot call; use a sorted list";
     }
     if (is_library_type(type, {"JsonValue"})) {
         return "would name another grain for each order of its members; decode it into a struct";
