@@ -49,8 +49,9 @@ expect_code 1
 grep -q 'finite Ok(10000)' output && grep -q P008 output error ||
     fail "$called: $(cat output error)"
 
-start 8192 calls defer
-expect_output $'still open: 0\ndefer Err(ActorCrashed)'
+start 8192 calls also_in_defer defer
+expect_output $'also_in_defer Err(ActorCrashed)\nstill open: 0\ndefer Err(ActorCrashed)'
+[ "$(wc -l <error)" -lt 200 ] || fail "$called: each failed defer is logged"
 start 8192 kill
 expect_code 0
 expect_output "frames ended in order: 240001"

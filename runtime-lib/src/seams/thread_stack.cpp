@@ -60,6 +60,16 @@ struct ThreadStack {
 
 thread_local constinit ThreadStack thread_stack;
 
+// A P008 whose lifetime its thread can observe.
+struct StackOverflow final : Panic {
+    using Panic::Panic;
+
+    std::shared_ptr<int> repeats =
+        std::make_shared<int>(0); // overflows in the `defer`s that it runs
+};
+
+thread_local std::weak_ptr<int> last_overflow_repeats;
+
 void adopt_stack(platform::AddressRange range) noexcept
 {
     constexpr std::size_t max_cleanup_bytes = std::size_t{256} << 10;
@@ -100,11 +110,17 @@ std::vector<void*> distinct_return_addresses()
 {
     thread_stack.is_unwinding = true;
     stack_threshold = UINTPTR_MAX;
-    Panic failure("P008", text, where);
+    StackOverflow failure("P008", text, where);
     // A panic in a `defer` is discarded while another one unwinds, so it needs no backtrace.
     if (std::uncaught_exceptions() == 0) {
         std::vector<void*> const addresses = distinct_return_addresses();
         failure.set_addresses(addresses.data(), addresses.size());
+    }
+    if (auto const repeats = last_overflow_repeats.lock();
+        repeats && std::uncaught_exceptions() > 0) {
+        ++*repeats;
+    } else {
+        last_overflow_repeats = failure.repeats;
     }
     throw failure;
 }
@@ -119,6 +135,12 @@ platform::AddressRange this_thread_stack() noexcept
     return thread_stack.range;
 }
 
+int repeated_stack_overflows() noexcept
+{
+    auto const repeats = std::uncaught_exceptions() > 0 ? last_overflow_repeats.lock() : nullptr;
+    return repeats ? *repeats : 0;
+}
+
 bool is_past_stack_limit() noexcept
 {
     auto const here = reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
@@ -126,6 +148,11 @@ bool is_past_stack_limit() noexcept
         return false; // C++ code has switched to the stack of a fiber, whose bounds are unknown.
     }
     ThreadStack& stack = thread_stack;
+    // If a `defer` recurses without end too, each frame that unwinds would start a new recursion,
+    // which would take exponential time.
+    if (stack.is_unwinding && repeated_stack_overflows() > 0) {
+        return true;
+    }
     if (stack.is_unwinding && here < stack.limit + stack.cleanup_bytes) {
         return here < stack.limit - stack.cleanup_bytes;
     }

@@ -20,4 +20,8 @@ void run_on_program_thread(std::function<void()> const& run);
 /// Returns the addresses of the calling thread's stack.
 platform::AddressRange this_thread_stack() noexcept;
 
+/// Returns how many `defer`s have overflowed the stack again while the calling thread unwinds from
+/// a stack overflow. After the first of them, every stack check fails until the unwinding ends.
+int repeated_stack_overflows() noexcept;
+
 } // namespace janus::detail

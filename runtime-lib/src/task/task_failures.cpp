@@ -13,6 +13,7 @@
 #include "actor/lazy_backtraces.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
+#include "seams/thread_stack.hpp"
 
 namespace janus::detail {
 
@@ -100,7 +101,7 @@ void TaskFailure::log()
 void report_failed_defer() noexcept
 {
     Cell* const cell = current().cell;
-    if (cell == nullptr) {
+    if (cell == nullptr || repeated_stack_overflows() > 1) {
         return;
     }
     if (must_cancel(*cell) && cell->cold_state->task != nullptr) {
