@@ -23,7 +23,8 @@ TEXT
 cat >shop.jan <<'TEXT'
 @name("bank.Card")
 error Card { Declined { code: i64, @secret pin: String } }
-message JobMsg { Replace(Reply[?Error]), Refuse(Reply[i64]) }
+error Local { Plain, Again { call: fn() -> i64 } }
+message JobMsg { Replace(Reply[?Error]), Refuse(Reply[i64]), KeepLocal }
 @key(.by_encoding)
 grain Job(tags: Set[String]) implements JobMsg do
     var last: ?Error
@@ -32,6 +33,7 @@ grain Job(tags: Set[String]) implements JobMsg do
             reply.send(last)
             last = Card.Declined { code: 3, pin: "1234" }
         end
+        | KeepLocal => last = Local.Plain
         | Refuse(reply) => reply.fail(last.?)
     end
 end
@@ -42,6 +44,7 @@ func main() -> !void do
     let job = Job(Set.from(["b", "a"]))
     println(describe(job.ask(.Replace)?))
     return when args().is_empty()
+    if args() == ["local"] do job.ask(.KeepLocal)?; return end
     for node in ["node-2", "node-1"] do
         cluster.migrate(job, node)?
         job.ask(.Refuse) catch |e| do println("refused ", describe(e)) end
@@ -76,6 +79,8 @@ run run shop.jan
 expect_output 'Some(Declined)'
 
 unset JANUS_STORE
+run run shop.jan -- local
+expect_code 0 'the error Plain is stored or sent without its type'
 run run shop.jan -- --sim --nodes 2 --seed 1 --faults none remote
 expect_code 0
 [ "$(grep -cE '(refused|sent) 3 1234' output)" = 4 ] || fail "between nodes: $(cat output)"

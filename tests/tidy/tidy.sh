@@ -163,9 +163,9 @@ lsp: platform source diagnostics syntax semantics driver ide'
 runtime_layers='
 values:
 platform: values
-codec: values
 seams: values platform
 observe: values seams
+codec: values observe
 spans: values seams observe
 memory: values platform seams
 scheduler: values platform seams memory

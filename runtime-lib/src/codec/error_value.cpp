@@ -5,7 +5,9 @@
 
 #include <memory>
 
+#include <fmt/format.h>
 #include <janus/detail/codec/codec_format.hpp>
+#include <janus/log.hpp>
 
 #include "values/assertion.hpp"
 
@@ -104,6 +106,12 @@ std::string ErrorValue::encoded(String const& known_text) const
 {
     std::string bytes;
     if (!can_travel()) {
+        if (!is_empty() && !held_->is_loss_logged.exchange(true)) {
+            log::warn(fmt::format("the error {} is stored or sent without its type and will match "
+                                  "no pattern, because a case of that type holds a function or "
+                                  "another local value; move that case to a type of its own",
+                                  held_->text.view()));
+        }
         return bytes;
     }
     bool const is_known = held_->text == known_text;

@@ -56,10 +56,11 @@ void StateWriter::write_kept()
 // The key of a grain holds only the name and the text, because its bytes must never change.
 void StateWriter::save_error(detail::ErrorValue const& error, String const& known_text)
 {
-    if (error.can_travel() && enums_ == detail::Enums::by_name) {
+    if (enums_ == detail::Enums::by_name) {
         try {
-            write_field(detail::field_tag(detail::error_value_field),
-                        String(error.encoded(known_text)));
+            if (std::string const value = error.encoded(known_text); !value.empty()) {
+                write_field(detail::field_tag(detail::error_value_field), String(value));
+            }
         } catch (ArchiveError const&) {
             failed_ = true;
         }

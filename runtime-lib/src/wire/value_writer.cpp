@@ -71,9 +71,11 @@ void ValueWriter::field(std::string_view name, void* value, WireType const& type
 
 void ValueWriter::save_error(ErrorValue const& error, String const& known_text)
 {
-    if (error.can_travel() && !failed()) {
+    if (!failed()) {
         try {
-            write(error_value_field, String(error.encoded(known_text)));
+            if (std::string const value = error.encoded(known_text); !value.empty()) {
+                write(error_value_field, String(value));
+            }
         } catch (ArchiveError const& refusal) {
             fail(refusal.what());
         }
