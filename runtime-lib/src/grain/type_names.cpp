@@ -11,9 +11,6 @@ namespace janus::detail {
 
 std::string type_name_clash()
 {
-    if (holds_several_programs) {
-        return {};
-    }
     std::set<std::string_view> names;
     for (GrainType const* const type : program_grain_types()) {
         if (!names.insert(type->name).second) {

@@ -10,8 +10,4 @@ namespace janus::detail {
 // may call it once `main` has begun.
 std::string type_name_clash();
 
-// Turns the check off for a process that holds several versions of a program on purpose, as the
-// runtime's tests do. Set it before `main`.
-inline bool holds_several_programs = false;
-
 } // namespace janus::detail

@@ -97,16 +97,22 @@ void throw_cancelled()
 
 } // namespace detail
 
-// A simulation ignores the `OTEL_*` variables, because only its seed may decide what it does.
-ActorSystem::ActorSystem(Options options, Seams seams)
-    : node_(std::make_unique<detail::Node>(std::move(options), seams,
-                                           seams.executor == nullptr
-                                               ? detail::Node::Tracing::by_environment
-                                               : detail::Node::Tracing::off))
+static std::unique_ptr<detail::Node> make_system_node(Options options, Seams seams)
 {
-    if (seams.executor == nullptr && !detail::type_name_clash().empty()) {
-        throw StoreError(detail::type_name_clash());
+    using detail::Node;
+    // A simulation ignores the `OTEL_*` variables, because only its seed may decide what it does.
+    if (seams.executor != nullptr) {
+        return std::make_unique<Node>(std::move(options), seams, Node::Tracing::off);
     }
+    if (std::string const clash = detail::type_name_clash(); !clash.empty()) {
+        throw StoreError(clash);
+    }
+    return std::make_unique<Node>(std::move(options), seams, Node::Tracing::by_environment);
+}
+
+ActorSystem::ActorSystem(Options options, Seams seams)
+    : node_(make_system_node(std::move(options), seams))
+{
     ClusterOptions const& cluster = node_->options().cluster;
     // A simulation starts all its nodes before it waits for any.
     if (!cluster.name.empty() && cluster.connect.is_empty() && seams.executor == nullptr) {

@@ -1,20 +1,29 @@
 #include <catch2.hpp>
 
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <janus/detail/grain/grain_body.hpp>
 #include <janus/store.hpp>
 #include <janus/system.hpp>
 
-#include "grain/type_names.hpp"
-
-namespace {
-
-// The tests of upgrades link several versions of their grains into this executable.
-bool const allows_versions = (janus::detail::holds_several_programs = true);
-
-} // namespace
+#include "grain/grain_host.hpp"
 
 TEST_CASE("grain: a system does not start if two grain types have one stored name")
 {
-    janus::detail::holds_several_programs = false;
-    CHECK_THROWS_AS(janus::ActorSystem(), janus::StoreError);
-    janus::detail::holds_several_programs = allows_versions;
+    // A registration cannot be undone, so it is made in a child process.
+    pid_t const child = ::fork();
+    if (child == 0) {
+        janus::detail::GrainType const twin = *janus::detail::program_grain_types().front();
+        janus::detail::GrainTypeRegistration const registration(twin);
+        try {
+            janus::ActorSystem const system;
+        } catch (janus::StoreError const& error) {
+            ::_exit(std::string_view(error.what()).starts_with("two grain types") ? 0 : 1);
+        }
+        ::_exit(2);
+    }
+    int status = -1;
+    REQUIRE(::waitpid(child, &status, 0) == child);
+    CHECK(status == 0);
 }
