@@ -27,6 +27,10 @@ template <class E> bool is_error_of(Error const& error)
     if constexpr (std::is_same_v<E, Error>) {
         return true;
     } else {
+        // Two types may have a case of one name, so names decide only if the type is unknown.
+        if (!error.declared_value().is_empty()) {
+            return error.declared_value().as<E>() != nullptr;
+        }
         auto const& names = type_info<E>::cases;
         return std::find(names.begin(), names.end(), std::string_view(error.name().view())) !=
                names.end();
