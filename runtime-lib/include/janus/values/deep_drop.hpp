@@ -21,8 +21,8 @@ namespace janus::detail {
 template <class T> void delete_chained(T* object) noexcept
 {
     if (is_stack_low()) [[unlikely]] {
-        drop_iteratively([](void* later, std::size_t) noexcept { delete static_cast<T*>(later); },
-                         object, 1);
+        detail::drop_iteratively(
+            [](void* later, std::size_t) noexcept { delete static_cast<T*>(later); }, object, 1);
     } else {
         delete object;
     }
@@ -42,7 +42,7 @@ public:
     ~ChainedPtr()
     {
         if (this->get() != nullptr && is_stack_low()) [[unlikely]] {
-            drop_iteratively(std::move(*this));
+            detail::drop_iteratively(std::move(*this));
         }
     }
 };

@@ -47,7 +47,7 @@ public:
     ~IntrusivePtr()
     {
         if (object_ != nullptr && object_->owners_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-            delete_chained<RefCounted>(object_);
+            detail::delete_chained<RefCounted>(object_);
         }
     }
 

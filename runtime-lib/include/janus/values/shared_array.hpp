@@ -273,7 +273,7 @@ private:
                     std::destroy_n(static_cast<T*>(elements), count);
                     deallocate(static_cast<T*>(elements));
                 };
-                drop_iteratively(later, data, size);
+                detail::drop_iteratively(later, data, size);
                 return;
             }
         }

@@ -42,7 +42,7 @@ template <class T, bool is_large = (sizeof(T) > 1'024)> struct ValueToRead {
     T value{};
 };
 template <class T> struct ValueToRead<T, true> {
-    std::unique_ptr<T> storage{in_own_frame([] { return new T{}; })};
+    std::unique_ptr<T> storage{detail::in_own_frame([] { return new T{}; })};
     T& value = *storage;
 };
 
@@ -144,7 +144,7 @@ template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& f
         value.emplace(std::move(content.value));
     } else if constexpr (BoxShape<T>) {
         if (!value) {
-            in_own_frame([&value] { value = T::of_default(); });
+            detail::in_own_frame([&value] { value = T::of_default(); });
         }
         read_value(kind, from, *value);
     } else if constexpr (UniqueShape<T>) {

@@ -136,7 +136,7 @@ template <class T> struct TypedReplySlot final : ReplySlot {
     static void destroy(ReplySlot* slot) noexcept
     {
         if constexpr (is_recursive<T>) {
-            delete_chained(static_cast<TypedReplySlot*>(slot));
+            detail::delete_chained(static_cast<TypedReplySlot*>(slot));
         } else {
             delete static_cast<TypedReplySlot*>(slot);
         }
