@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <exception>
+#include <memory>
 #include <string_view>
 
 #include <janus/detail/message/behaviour.hpp>
@@ -14,6 +15,7 @@
 namespace janus::detail {
 
 class GrainActivation;
+class TaskEffectQueue;
 
 /// The name of the error with which a grain ends if it crashes while it handles a post.
 inline constexpr std::string_view post_failed = "PostFailed";
@@ -75,6 +77,8 @@ public:
     virtual void ended(Phase phase, ExitReason const& reason) = 0;
     // Returns the buffer that holds a turn's messages and replies back until its commit.
     virtual EffectBuffer* effects() = 0;
+    /// Returns the queue for the effects of the tasks of the grain, which must be active.
+    virtual std::shared_ptr<TaskEffectQueue> task_effect_queue() = 0;
     // Returns this object for the layers that know grains; see `activation_of`.
     virtual GrainActivation& grain_activation() noexcept = 0;
 

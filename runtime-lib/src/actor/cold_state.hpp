@@ -31,6 +31,7 @@
 namespace janus::detail {
 
 class Activation;
+class TaskEffects;
 
 // Called when a monitored actor ends. An empty handler selects the hook on_down.
 using DownHandler = std::function<Behaviour(Pid, ExitReason const&)>;
@@ -55,11 +56,12 @@ struct ColdState : Pooled {
     // The stack of open nurseries, and the record of the task that runs in this cell, if any.
     Scope* scopes = nullptr;
     std::shared_ptr<Cancellable> task;
-    int shields = 0;                       // number of Shield objects, which hide cancellation
-    std::uint16_t iterations = 0;          // per turn; 0 selects the limit of the ActorKind
-    bool ends_with_program = false;        // set for `main`, which SIGINT and SIGTERM cancel
-    std::unique_ptr<StopGrace> stop_grace; // null until a stop is announced
-    std::vector<Interrupted> interrupted;  // the innermost last
+    std::shared_ptr<TaskEffects> task_effects; // set if that task belongs to a grain
+    int shields = 0;                           // number of Shield objects, which hide cancellation
+    std::uint16_t iterations = 0;              // per turn; 0 selects the limit of the ActorKind
+    bool ends_with_program = false;            // set for `main`, which SIGINT and SIGTERM cancel
+    std::unique_ptr<StopGrace> stop_grace;     // null until a stop is announced
+    std::vector<Interrupted> interrupted;      // the innermost last
     // Reentrant requests from the actor's own call chain that arrived before it began to wait.
     std::vector<Envelope*> pending_callbacks;
     Timer stop_limit; // limits first the draining of the mailbox, then on_stop

@@ -25,6 +25,7 @@
 #include "message/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "message/task_effects.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
@@ -289,6 +290,9 @@ Turn wait_step(Cell& cell)
             has_reached_end_marker(cell)) {
             return Turn::continues;
         }
+        if (cold_state.task_effects != nullptr && cold_state.task_effects->must_pause(cell)) {
+            return park_or_continue(cell, false);
+        }
         Turn outcome = Turn::continues;
         if (cold_state.grain != nullptr && !settle_grain(cell, cold_state, outcome)) {
             return outcome;
@@ -455,10 +459,11 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
             iterations = cell.cold_state->iterations;
         }
         if (cell.cold_state->grain != nullptr) {
-            // A grain takes one message per step, because each message ends with a commit. Its
-            // effects are held back until that commit.
+            // A grain takes one message per step, because each message ends with a commit.
             single = true;
             now.effects = cell.cold_state->grain->effects();
+        } else if (cell.cold_state->task_effects != nullptr) {
+            now.effects = &cell.cold_state->task_effects->buffer();
         }
     }
     cell.messages_left.store(single ? 1 : limits.messages, std::memory_order_relaxed);

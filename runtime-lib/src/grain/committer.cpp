@@ -13,10 +13,69 @@
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
+#include "message/task_effects.hpp"
 #include "spans/span_recorder.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
+
+Committer::~Committer()
+{
+    if (tasks_) {
+        tasks_->close(AskError{AskError::ActorCrashed{}});
+    }
+}
+
+std::shared_ptr<TaskEffectQueue> const& Committer::task_effect_queue()
+{
+    if (!tasks_) {
+        tasks_ = std::make_shared<TaskEffectQueue>(grain_.cell(), effects_);
+    }
+    return tasks_;
+}
+
+bool Committer::take_task_effects()
+{
+    return tasks_ && tasks_->move_to(effects_);
+}
+
+bool Committer::take_task_effects_at_wait()
+{
+    if (tasks_->empty() || (is_commit_forbidden(Moment::mid_turn) && tasks_->try_defer())) {
+        return false;
+    }
+    note_values_seen();
+    return take_task_effects();
+}
+
+void Committer::drop_effects_of_turn(AskError const& reason)
+{
+    effects_.drop(reason);
+    if (tasks_) {
+        tasks_->drop_dependent(reason);
+    }
+}
+
+void Committer::close(AskError const& reason)
+{
+    effects_.drop(reason);
+    if (tasks_) {
+        tasks_->close(reason);
+    }
+}
+
+void Committer::set_atomic(bool is_atomic)
+{
+    is_atomic_ = is_atomic;
+    if (is_atomic && tasks_) {
+        tasks_->begin_atomic_turn();
+    }
+}
+
+bool Committer::is_commit_forbidden(Moment moment)
+{
+    return is_atomic_ && (state_.is_erased() || state_.has_changed(moment));
+}
 
 void Committer::request_save()
 {
@@ -27,6 +86,9 @@ void Committer::save_now()
 {
     note_values_seen();
     request_save();
+    if (is_save_requested_) {
+        take_task_effects();
+    }
     if (is_save_requested_ && commit(Moment::mid_turn, true)) {
         has_committed_mid_turn_ = true;
     }
@@ -39,6 +101,16 @@ void Committer::begin_message(bool is_send)
 
 void Committer::end_message(Moment moment)
 {
+    // A task that keeps changing the state must not keep the next message out with one commit after
+    // another. An atomic turn, however, has to begin with a committed state.
+    if (is_waiting_with_tasks_ && effects_.empty() && !state_.posts) [[unlikely]] {
+        return;
+    }
+    // During a commit, the effects of tasks stay in their bounded queue, unless the grain's own
+    // effects would overtake them.
+    if (tasks_ && (!has_unstored_turns() || !effects_.empty())) [[unlikely]] {
+        take_task_effects();
+    }
     if (handling_ != Handling::nothing || !effects_.empty()) {
         note_values_seen();
     }
@@ -48,6 +120,7 @@ void Committer::end_message(Moment moment)
     if (grain_.type().persist != Persist::never || state_.session != nullptr) {
         commit(moment, take_due_save());
     }
+    is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
     effects_.ended_turn.reset();
     state_.is_untouched = false;
     is_save_requested_ = false;
@@ -67,8 +140,10 @@ void Committer::settle_wait()
     }
     Persist const persist = grain_.type().persist;
     for (collect(); !queue_; collect()) {
+        bool const has_task_effects = tasks_ && take_task_effects_at_wait();
         bool const must_save =
-            is_save_requested_ || (persist == Persist::turn && effects_.holds_message());
+            is_save_requested_ ||
+            (persist == Persist::turn && (has_task_effects || effects_.holds_message()));
         if (persist == Persist::turn && !must_save) {
             return; // replies stay held until the message ends
         }
@@ -88,6 +163,7 @@ void Committer::settle_wait()
 
 void Committer::end_activation()
 {
+    take_task_effects();
     if (effects_.empty()) {
         return;
     }
@@ -118,6 +194,9 @@ void Committer::collect()
         return;
     case CommitQueue::State::stored:
         state_.row.etag = std::exchange(queue_, nullptr)->etag();
+        if (std::exchange(is_waiting_with_tasks_, false)) {
+            wake(grain_.cell()); // to commit what the tasks have done meanwhile
+        }
         return;
     case CommitQueue::State::failed:
         // A cause with a text is already in the log, so the crash needs no report of its own.
@@ -146,7 +225,8 @@ bool Committer::take_due_save()
         interval_.reset();
         return true;
     }
-    if (persist == Persist::interval && !interval_ && handling_ != Handling::nothing) {
+    if (persist == Persist::interval && !interval_ &&
+        (handling_ != Handling::nothing || (tasks_ && !effects_.empty()))) {
         interval_ = std::make_unique<Interval>();
         arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
     }
@@ -156,7 +236,7 @@ bool Committer::take_due_save()
 // Returns whether a commit was started. The changes to a session are always included.
 bool Committer::commit(Moment moment, bool includes_changes)
 {
-    if (is_atomic_ && (state_.is_erased() || state_.has_changed(moment))) {
+    if (is_commit_forbidden(moment)) {
         panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
                       "`save()` or wait after a `send` once it has changed the state or posted, "
                       "because a retry would repeat that change; do the waiting first");

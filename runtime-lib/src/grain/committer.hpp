@@ -14,31 +14,43 @@
 namespace janus::detail {
 
 class GrainReminders;
+class TaskEffectQueue;
 
 class Committer {
 public:
     Committer(GrainContext const& grain, GrainState& state, GrainReminders& reminders)
         : grain_(grain), state_(state), reminders_(reminders)
     {}
+    ~Committer();
 
     /// Returns what the current turn has sent.
     EffectBuffer& effects() { return effects_; }
+    /// Returns the queue for the effects of the grain's tasks, which is made on first use.
+    std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
+    /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
+    bool take_task_effects();
+    /// Drops the effects of an atomic turn that has been undone.
+    void drop_effects_of_turn(AskError const& reason);
+    /// Drops all effects that are not yet part of a commit, and any that tasks make later.
+    void close(AskError const& reason);
 
     /// Makes the next wait store the state, whatever `@persist` says.
     void request_save();
     /// Starts to store the state in the middle of a turn.
     void save_now();
     /// While the turn is atomic, any attempt to store its changes panics.
-    void set_atomic(bool is_atomic) { is_atomic_ = is_atomic; }
+    void set_atomic(bool is_atomic);
     /// Returns true if every requested save is complete.
     bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
 
     /// Reports that the grain is about to take a message.
     void begin_message(bool is_send);
+    /// Reports that the grain is about to take a message in the middle of another.
+    void begin_interleaved() { is_waiting_with_tasks_ = false; }
     /// Ends a message. Its changes are committed, and its effects are queued after that commit.
     void end_message(Moment moment);
     /// Handles a wait in the middle of a message. The state is stored only if a save was requested,
-    /// or if a held message must leave before the handler can continue.
+    /// or if a held message must leave before the handler can continue, or for a task's effects.
     void settle_wait();
 
     /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
@@ -58,6 +70,8 @@ private:
     struct Interval : Pooled, Timer {};
 
     void note_values_seen();
+    bool is_commit_forbidden(Moment moment);
+    bool take_task_effects_at_wait();
     bool take_due_save();
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;
@@ -66,11 +80,13 @@ private:
     GrainContext const& grain_;
     GrainState& state_;
     GrainReminders& reminders_;
+    std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
     std::shared_ptr<CommitQueue> queue_;
     std::unique_ptr<Interval> interval_;
     enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
     bool is_save_requested_ = false;
+    bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
     bool is_atomic_ = false;
     bool has_committed_mid_turn_ = false;
 };

@@ -222,6 +222,7 @@ void GrainActivation::begin_message() noexcept
 
 bool GrainActivation::begin_interleaved() noexcept
 {
+    incarnation_->committer().begin_interleaved();
     return std::exchange(incarnation_->state().is_untouched, false);
 }
 
@@ -304,6 +305,11 @@ void GrainActivation::set_post_alarm()
 EffectBuffer* GrainActivation::effects()
 {
     return incarnation_ ? &incarnation_->committer().effects() : nullptr;
+}
+
+std::shared_ptr<TaskEffectQueue> GrainActivation::task_effect_queue()
+{
+    return incarnation_->committer().task_effect_queue();
 }
 
 void GrainActivation::ended(Phase phase, ExitReason const& reason)

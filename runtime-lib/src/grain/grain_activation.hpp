@@ -52,6 +52,7 @@ public:
     bool is_handling_post() const override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
+    std::shared_ptr<TaskEffectQueue> task_effect_queue() override;
     GrainActivation& grain_activation() noexcept override { return *this; }
 
     // -- Commands

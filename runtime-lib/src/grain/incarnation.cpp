@@ -182,6 +182,7 @@ try {
         bind_own_messages();
         auto const* const loaded = std::get_if<LoadedRow>(load_.get());
         if (loaded == nullptr || !loaded->is_restored || has_expired(grain_, state_)) {
+            committer_.take_task_effects();
             committer_.effects().release();
             return Step::proceed;
         }
@@ -470,7 +471,7 @@ bool Incarnation::begin_shutdown()
 
 void Incarnation::end(Phase phase, ExitReason const& reason)
 {
-    committer_.effects().drop(error_for_callers());
+    committer_.close(error_for_callers());
     if (posts_) {
         current().effects = nullptr; // these replies wait for no commit
         posts_->end(reason, error_for_callers());

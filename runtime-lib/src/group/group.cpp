@@ -141,7 +141,7 @@ Address publish_to_group(GroupName const& group, Envelope* message)
 // A grain's turn does not wait, because it holds its publications back until it has committed.
 Task<> wait_for_group_queue(Address full_queue)
 {
-    if (full_queue.cell != nullptr && current().effects == nullptr) {
+    if (full_queue.cell != nullptr && !is_buffer_of_grain(current().effects)) {
         Cell& cell = current_cell();
         ConditionWait waiting(cell, cancellable_wait,
                               [&] { return capacity_or_wait(cell, full_queue); });

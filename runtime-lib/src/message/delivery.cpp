@@ -336,7 +336,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
     // A grain finishes its handler first, because its messages leave only after its commit.
-    if (this_thread().effects != nullptr) {
+    if (is_buffer_of_grain(this_thread().effects)) {
         if (awaited.cell != nullptr) {
             pause_before_next_message(awaited);
         }

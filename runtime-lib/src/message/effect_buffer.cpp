@@ -9,21 +9,38 @@
 #include "message/delivery.hpp"
 #include "message/inbox_level.hpp"
 #include "message/recent_receivers.hpp"
+#include "message/task_effects.hpp"
 #include "message/turn_sample.hpp"
 
 namespace janus::detail {
 
-void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted)
+void EffectBuffer::add(Effect effect)
 {
-    ReplySlot const* const slot = request_slot(envelope->slot);
+    if (clock != nullptr) [[unlikely]] {
+        effect.number = clock->fetch_add(1, std::memory_order_relaxed);
+    }
+    effects_.push_back(effect);
+    if (task != nullptr) [[unlikely]] {
+        task->pass_on();
+    }
+}
+
+void EffectBuffer::note_receiver(Address to, Envelope const& envelope) const
+{
+    ReplySlot const* const slot = request_slot(envelope.slot);
     if (receivers != nullptr && (slot == nullptr || !slot->operations->is_request)) {
         receivers->add(to);
     }
+}
+
+void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted)
+{
+    note_receiver(to, *envelope);
     if (sampled_turn != nullptr) [[unlikely]] {
         sampled_turn->add_receiver(to);
     }
-    effects_.push_back(Effect{to, envelope, nullptr, is_admitted});
     bytes_ += envelope->weight * weight_unit;
+    add(Effect{to, envelope, nullptr, is_admitted});
     if (is_overfull() && current().cell != nullptr) [[unlikely]] {
         // The next yield crashes the grain, which cannot be done from here.
         current().cell->iterations_left.store(0, std::memory_order_relaxed);
@@ -32,6 +49,9 @@ void EffectBuffer::hold_message(Address to, Envelope* envelope, bool is_admitted
 
 Level EffectBuffer::held_for(Address receiver)
 {
+    if (task != nullptr) {
+        return task->held_for(receiver);
+    }
     if (effects_.empty()) {
         return 0;
     }
@@ -57,17 +77,21 @@ std::vector<EffectBuffer::Effect> EffectBuffer::take_all() noexcept
     return std::exchange(effects_, {});
 }
 
-void EffectBuffer::hold_reply(ReplySlot& slot)
+void EffectBuffer::hold_slot(ReplySlot& slot, bool is_sending)
 {
     slot.state.store(ReplySlot::held_back, std::memory_order_release);
     slot.owners.fetch_add(1, std::memory_order_relaxed);
-    effects_.push_back(Effect{{}, nullptr, &slot});
+    add(Effect{{}, nullptr, &slot, false, is_sending});
+}
+
+void EffectBuffer::hold_reply(ReplySlot& slot)
+{
+    hold_slot(slot, false);
 }
 
 void EffectBuffer::hold_sending(ReplySlot& sending)
 {
-    hold_reply(sending);
-    effects_.back().is_sending = true;
+    hold_slot(sending, true);
 }
 
 bool EffectBuffer::holds_message() const
@@ -86,6 +110,21 @@ void EffectBuffer::append(EffectBuffer& other)
     }
     effects_.insert(effects_.end(), other.effects_.begin(), other.effects_.end());
     other.effects_.clear();
+}
+
+void EffectBuffer::merge(EffectBuffer& other)
+{
+    for (Effect const& effect : other.effects_) {
+        if (effect.envelope != nullptr) {
+            note_receiver(effect.to, *effect.envelope);
+        }
+    }
+    // The effects from before the first task have no number, and stay in front.
+    auto const unnumbered = std::ranges::count(effects_, std::uint64_t{0}, &Effect::number);
+    append(other);
+    totals_.reset();
+    std::sort(effects_.begin() + unnumbered, effects_.end(),
+              [](Effect const& a, Effect const& b) { return a.number < b.number; });
 }
 
 void EffectBuffer::release() noexcept

@@ -2,6 +2,8 @@
 // EffectBuffer holds the messages and replies of a durable turn back until its commit. While
 // `current().effects` points to a buffer, everything that the turn sends goes into it.
 
+#include <atomic>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <utility>
@@ -16,6 +18,7 @@
 namespace janus::detail {
 
 class RecentReceivers;
+class TaskEffects;
 
 class EffectBuffer {
 public:
@@ -24,6 +27,7 @@ public:
     EffectBuffer& operator=(EffectBuffer const&) = delete;
     ~EffectBuffer() { drop(AskError{AskError::ActorCrashed{}}); }
 
+    std::size_t size() const { return effects_.size(); }
     bool empty() const { return effects_.empty(); }
     bool holds_message() const;
     /// Returns whether the buffer holds more than one turn may send.
@@ -49,6 +53,8 @@ public:
     void hold_sending(ReplySlot& sending);
     // Moves the other buffer's effects to the end of this buffer.
     void append(EffectBuffer& other);
+    /// Takes over the effects of a buffer with the same `clock`, and orders all effects by it.
+    void merge(EffectBuffer& other);
     // Delivers all effects in order. Any thread may call it.
     void release() noexcept;
     // Discards all effects. Messages are dropped, and replies are replaced with `reason`.
@@ -56,6 +62,10 @@ public:
 
     // Records the receivers of one-way messages. It is null unless the sender may migrate.
     RecentReceivers* receivers = nullptr;
+    /// Numbers the effects of a grain and its tasks. It is null until the grain starts a task.
+    std::atomic<std::uint64_t>* clock = nullptr;
+    /// Set in the buffer of a grain's task, which holds nothing itself.
+    TaskEffects* task = nullptr;
     /// The span of a sampled turn, from the end of its handler until the grain starts its commit.
     std::unique_ptr<SpanContext> ended_turn;
 
@@ -68,7 +78,8 @@ private:
         Envelope* envelope;
         ReplySlot* reply;
         bool is_admitted = false;
-        bool is_sending = false; // see `hold_sending`
+        bool is_sending = false;  // see `hold_sending`
+        std::uint64_t number = 0; // see `clock`
     };
     // Sums for `held_for`, which most turns never need.
     struct Totals {
@@ -76,11 +87,20 @@ private:
         std::map<std::pair<Cell const*, std::uint32_t>, Level> by_receiver;
     };
 
+    void add(Effect effect);
+    void hold_slot(ReplySlot& slot, bool is_sending);
+    void note_receiver(Address to, Envelope const& envelope) const;
     std::vector<Effect> take_all() noexcept;
 
     std::vector<Effect> effects_;
     std::size_t bytes_ = 0; // the estimated size of the held messages
     std::unique_ptr<Totals> totals_;
 };
+
+/// Returns whether `effects` belongs to a grain itself, which would commit if it paused at a send.
+inline bool is_buffer_of_grain(EffectBuffer const* effects)
+{
+    return effects != nullptr && effects->task == nullptr;
+}
 
 } // namespace janus::detail

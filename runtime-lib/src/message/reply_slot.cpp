@@ -18,6 +18,7 @@
 #include "message/remote_actors.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "message/task_effects.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
@@ -33,7 +34,9 @@ void publish_reply(ReplySlot& slot) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;
     // An actor's reply to itself is invisible to others, so it need not wait for the commit.
-    if (effects != nullptr && slot.waiter != this_thread().cell) [[unlikely]] {
+    // The same holds for the reply of a task to its grain.
+    if (effects != nullptr && slot.waiter != this_thread().cell &&
+        (effects->task == nullptr || slot.waiter != &effects->task->grain())) [[unlikely]] {
         effects->hold_reply(slot);
         return;
     }

@@ -3,6 +3,7 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "message/backpressure.hpp"
+#include "message/effect_buffer.hpp"
 
 namespace janus {
 
@@ -12,7 +13,7 @@ void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location
     Pause pause{detail::YieldWaiter(&Sending::is_ready), full_, &sender};
     std::construct_at(&pause.last_yield, detail::Yield{where});
     // A grain only yields, because a wait would commit the first part of its turn.
-    if (detail::current().effects == nullptr) {
+    if (!detail::is_buffer_of_grain(detail::current().effects)) {
         pause.yields = false;
         pause.cancellable = true;
         pause.sends = sender.owner.load(std::memory_order_relaxed) != detail::Owner::function;

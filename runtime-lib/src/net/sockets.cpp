@@ -112,9 +112,24 @@ Task<NetSocket> connect_to(Destination to, NetFraming framing, std::int64_t max_
     co_return socket;
 }
 
+// Returns a token that expires, and wakes the caller, once the effects that a grain's task has made
+// so far are released or dropped. For any other caller it has already expired.
+std::weak_ptr<Cell> mark_effects_of_task()
+{
+    EffectBuffer* const effects = current().effects;
+    if (effects == nullptr || effects->task == nullptr) {
+        return {};
+    }
+    std::shared_ptr<Cell> const token(&current_cell(), [](Cell* task) { wake(*task); });
+    effects->hold_sending(*new AfterCommit([token] {}));
+    return token;
+}
+
 Task<bool> flushed(std::shared_ptr<Outbox> outbox)
 {
-    WaitUntil sending(no_deadline, [&] { return outbox == nullptr || outbox->is_sent(); });
+    std::weak_ptr<Cell> const held = mark_effects_of_task();
+    WaitUntil sending(no_deadline,
+                      [&] { return outbox == nullptr || (held.expired() && outbox->is_sent()); });
     co_await sending;
     co_return outbox != nullptr && outbox->is_open();
 }

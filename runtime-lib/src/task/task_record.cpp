@@ -6,6 +6,7 @@
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
@@ -15,6 +16,7 @@
 #include "message/call_chain.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "message/task_effects.hpp"
 #include "task/task_failures.hpp"
 #include "task/task_group.hpp"
 #include "values/place_text.hpp"
@@ -117,12 +119,27 @@ std::shared_ptr<TaskGroup> loose_group(Cell& cell)
     return std::static_pointer_cast<TaskGroup>(cold_state.loose_tasks);
 }
 
+// Returns null unless the spawner is a grain or one of its tasks.
+std::shared_ptr<TaskEffects> effects_for_task(ColdState const& spawner, bool shares)
+{
+    if (spawner.task_effects != nullptr) {
+        return std::make_shared<TaskEffects>(*spawner.task_effects, shares);
+    }
+    if (spawner.grain != nullptr && spawner.grain->effects() != nullptr) {
+        return std::make_shared<TaskEffects>(spawner.grain->task_effect_queue(), shares);
+    }
+    return nullptr;
+}
+
 // Copies the actor, call chain, strand and stop deadline of the spawner to the task's cell.
 void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
 {
     ColdState& cold_state = cold_state_of(cell);
     cold_state.acts_for = own_address();
     RequestShare(link).give_to(cell);
+    if (spawner.cold_state != nullptr) {
+        cold_state.task_effects = effects_for_task(*spawner.cold_state, shares);
+    }
     if (shares) {
         cold_state.strand = StrandRef(&own_strand(spawner));
     }

@@ -2,6 +2,7 @@
 #include <catch2.hpp>
 
 #include <janus/actor.hpp>
+#include <janus/nursery.hpp>
 
 #include "program/test_run.hpp"
 #include "sample_cluster.hpp"
@@ -15,7 +16,8 @@ enum Step : std::int64_t {
     false_session_hint,
     keep_pointer,
     bypass_journal,
-    change_lossy
+    change_lossy,
+    show_through_task
 };
 
 struct Lossy {
@@ -29,6 +31,8 @@ struct Lossy {
         }
     }
 };
+
+janus::Task<> ask_other_grain();
 
 class Careless {
 public:
@@ -44,6 +48,13 @@ public:
         for (;;) {
             std::int64_t const step = co_await inbox.next();
             handle(step);
+            if (step == show_through_task) {
+                handle(false_hint);
+                janus::spawn_task([] { return ask_other_grain(); });
+                auto sleeping = janus::sleep(janus::seconds(1));
+                co_await sleeping;
+                --count_; // only the task's message has left while the state differed
+            }
         }
     }
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -97,6 +108,12 @@ template <> struct janus::actor_traits<state_check_test::Careless> {
 
 namespace state_check_test {
 
+janus::Task<> ask_other_grain()
+{
+    auto asking = janus::grain<Careless>(janus::String("other")).ask(std::int64_t{read_only});
+    (void)co_await asking;
+}
+
 namespace {
 
 janus::Task<> run_steps_and_reload(janus::String name, std::vector<std::int64_t> steps)
@@ -146,8 +163,9 @@ TEST_CASE("a test fails if a grain acknowledges what it has not stored", "[state
 
 TEST_CASE("a simulation reports a false hint", "[state_check]")
 {
+    Step const step = GENERATE(false_hint, show_through_task);
     world_test::Cluster sim(1);
-    sim.world.node(0).run([] { return run_steps_and_reload(janus::String("a"), {false_hint}); });
+    sim.world.node(0).run([&] { return run_steps_and_reload(janus::String("a"), {step}); });
     CHECK(sim.finish() ==
           "Careless(\"a\") has acknowledged a value of `count` that it has not stored");
 }

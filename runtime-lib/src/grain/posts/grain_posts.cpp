@@ -189,7 +189,7 @@ void GrainPosts::finish_post(Option<AskError> refusal)
         if (!state_.is_untouched) {
             state_.reload();
         }
-        committer_.effects().drop(*refusal);
+        committer_.drop_effects_of_turn(*refusal);
     }
     receiver_.finish_turn(std::move(refusal));
 }

@@ -1,0 +1,154 @@
+#include "message/task_effects.hpp"
+
+#include <utility>
+
+#include <janus/detail/message/cell.hpp>
+#include <janus/detail/scheduler/current.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+// These bound the queue while the store is slow, and while an atomic turn waits.
+constexpr std::size_t max_queued_task_effects = 1'024;
+constexpr std::size_t max_deferred_task_effects = 1'000'000;
+
+} // namespace
+
+TaskEffectQueue::TaskEffectQueue(Cell& grain, EffectBuffer& own) : grain_(grain)
+{
+    own.clock = &clock_;
+}
+
+bool TaskEffectQueue::empty()
+{
+    LockGuard const guard(lock_);
+    return size() == 0;
+}
+
+bool TaskEffectQueue::move_to(EffectBuffer& own)
+{
+    EffectBuffer taken;
+    {
+        LockGuard const guard(lock_);
+        has_message_of_turn_ = is_deferred_ = false;
+        taken.append(dependent_);
+        taken.append(independent_);
+        wake_paused();
+    }
+    if (taken.empty()) {
+        return false;
+    }
+    own.merge(taken);
+    return true;
+}
+
+void TaskEffectQueue::begin_atomic_turn()
+{
+    LockGuard const guard(lock_);
+    ++atomic_turn_;
+    has_message_of_turn_ = false;
+    independent_.append(dependent_);
+}
+
+bool TaskEffectQueue::try_defer()
+{
+    LockGuard const guard(lock_);
+    is_deferred_ = !has_message_of_turn_ && size() < max_deferred_task_effects;
+    wake_paused(); // the turn may be waiting for one of them
+    return is_deferred_;
+}
+
+void TaskEffectQueue::drop_dependent(AskError const& reason)
+{
+    EffectBuffer dropped;
+    {
+        LockGuard const guard(lock_);
+        dropped.append(dependent_);
+        wake_paused();
+    }
+    dropped.drop(reason);
+}
+
+void TaskEffectQueue::close(AskError const& reason)
+{
+    {
+        LockGuard const guard(lock_);
+        if (closed_with_) {
+            return;
+        }
+        closed_with_ = reason;
+        dependent_.append(independent_);
+    }
+    drop_dependent(reason);
+}
+
+void TaskEffectQueue::wake_paused()
+{
+    for (Cell* const task : std::exchange(paused_, {})) {
+        wake(*task);
+    }
+}
+
+TaskEffects::TaskEffects(std::shared_ptr<TaskEffectQueue> queue, bool shares)
+    : queue_(std::move(queue)), atomic_turn_(queue_->atomic_turn_), sees_state_(shares)
+{
+    buffer_.clock = &queue_->clock_;
+    buffer_.task = this;
+}
+
+TaskEffects::TaskEffects(TaskEffects const& spawner, bool shares)
+    : queue_(spawner.queue_), atomic_turn_(spawner.atomic_turn_),
+      sees_state_(shares && spawner.sees_state_)
+{
+    buffer_.clock = &queue_->clock_;
+    buffer_.task = this;
+}
+
+// A task's cell is disposed of in its last turn.
+TaskEffects::~TaskEffects()
+{
+    if (current().effects == &buffer_) {
+        current().effects = nullptr;
+    }
+}
+
+void TaskEffects::pass_on()
+{
+    TaskEffectQueue& queue = *queue_;
+    bool must_wake = false;
+    {
+        LockGuard const guard(queue.lock_);
+        if (!queue.closed_with_) {
+            bool const is_of_turn = atomic_turn_ == queue.atomic_turn_;
+            bool const is_first_of_turn = is_of_turn && buffer_.holds_message() &&
+                                          !std::exchange(queue.has_message_of_turn_, true);
+            (is_of_turn || sees_state_ ? queue.dependent_ : queue.independent_).append(buffer_);
+            must_wake =
+                is_first_of_turn || queue.size() == 1 || queue.size() == max_deferred_task_effects;
+        }
+    }
+    if (must_wake) {
+        wake(queue.grain_);
+    } else if (!buffer_.empty()) {
+        buffer_.drop(*queue.closed_with_);
+    }
+}
+
+Level TaskEffects::held_for(Address receiver)
+{
+    LockGuard const guard(queue_->lock_);
+    return queue_->dependent_.held_for(receiver) + queue_->independent_.held_for(receiver);
+}
+
+bool TaskEffects::must_pause(Cell& task)
+{
+    LockGuard const guard(queue_->lock_);
+    if (queue_->is_deferred_ || queue_->size() < max_queued_task_effects) {
+        return false;
+    }
+    queue_->paused_.push_back(&task);
+    return true;
+}
+
+} // namespace janus::detail

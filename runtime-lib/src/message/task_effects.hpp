@@ -1,0 +1,83 @@
+#pragma once
+// The tasks of a grain may know values that the grain has not committed. They therefore pass their
+// messages and replies to the grain, which releases them with its own after its next commit.
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "message/effect_buffer.hpp"
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+/// Carries effects from the tasks of one incarnation to their grain. Only the grain's turns call
+/// the public members.
+class TaskEffectQueue {
+public:
+    /// `own` is the grain's buffer. It must not be used after this queue is destroyed.
+    TaskEffectQueue(Cell& grain, EffectBuffer& own);
+
+    bool empty();
+    /// Moves the effects to the grain's buffer, in the order in which the grain and its tasks made
+    /// them. Returns whether there were any.
+    bool move_to(EffectBuffer& own);
+    /// Makes the tasks that start from now on count as tasks of the turn.
+    void begin_atomic_turn();
+    /// Leaves the effects here, because the atomic turn cannot commit yet. Returns false if the
+    /// turn may be unable to end until they have left.
+    bool try_defer();
+    /// Drops the effects that may depend on the atomic turn, because it has been undone.
+    void drop_dependent(AskError const& reason);
+    /// Drops all present and future effects. The first reason counts.
+    void close(AskError const& reason);
+
+private:
+    friend class TaskEffects;
+
+    std::size_t size() const { return dependent_.size() + independent_.size(); }
+    void wake_paused();
+
+    Cell& grain_;
+    std::atomic<std::uint64_t> clock_{1};
+
+    Lock lock_;
+    std::uint64_t atomic_turn_ = 0;
+    EffectBuffer dependent_; // from tasks of the atomic turn, and tasks that share variables
+    EffectBuffer independent_;
+    std::vector<Cell*> paused_;
+    std::optional<AskError> closed_with_;
+    bool has_message_of_turn_ = false;
+    bool is_deferred_ = false;
+};
+
+/// One task's end of the queue. Only the turns of that task use it.
+class TaskEffects {
+public:
+    /// For a task that the grain starts. `shares` says whether it shares variables with its
+    /// spawner.
+    TaskEffects(std::shared_ptr<TaskEffectQueue> queue, bool shares);
+    /// For a task that another task starts.
+    TaskEffects(TaskEffects const& spawner, bool shares);
+    ~TaskEffects();
+
+    /// Returns the buffer for `current().effects`, which passes each effect on at once.
+    EffectBuffer& buffer() { return buffer_; }
+    Cell const& grain() const { return queue_->grain_; }
+    /// Moves the content of the buffer to the queue, and wakes the grain.
+    void pass_on();
+    /// Implements `EffectBuffer::held_for`.
+    Level held_for(Address receiver);
+    /// Returns true if the queue is full. The task's cell is then woken when it may continue.
+    bool must_pause(Cell& task);
+
+private:
+    std::shared_ptr<TaskEffectQueue> const queue_;
+    std::uint64_t const atomic_turn_;
+    bool const sees_state_;
+    EffectBuffer buffer_;
+};
+
+} // namespace janus::detail
