@@ -29,7 +29,8 @@ constexpr std::array headers{
     Header{"detail/wire/error_codec.hpp", " error_codec "},
     Header{"detail/wire/wire_message.hpp", " wire_message "},
     Header{"grain.hpp", " Cache OldState Persist Unknown activate deactivate grain GrainSchema "
-                        "grain_forget grain_remind grain_remind_cron grain_table state_unchanged "},
+                        "grain_forget grain_remind grain_remind_cron grain_table grain_use "
+                        "state_unchanged "},
     Header{"grain_view.hpp", " ColumnRole ColumnType GrainView ViewColumn "},
     Header{"http.hpp", " Handling "},
     Header{"keyed_ask.hpp", " ask_with_key "},
