@@ -148,7 +148,7 @@ Turn resume_after_yield(Cell& cell)
         }
     }
     this_thread().sends_left = 0;
-    if (cell.waiter != nullptr && (cell.waiter->yields || cell.waiter->sends)) {
+    if (cell.waiter != nullptr && (cell.waiter->yields || cell.waiter->is_at_send)) {
         Yield& next = static_cast<YieldWaiter*>(cell.waiter)->last_yield;
         next = {next.where, yield.first_yield_ms, yield.reported_age_ms};
     }

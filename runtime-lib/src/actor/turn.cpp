@@ -249,7 +249,7 @@ Turn yield_turn(Cell& cell)
     if (waiter.receives && cell.cold_state != nullptr && cell.cold_state->grain != nullptr) {
         cell.cold_state->grain->begin_message();
     }
-    if (waiter.sends && this_thread().worker != nullptr) [[unlikely]] {
+    if (waiter.is_at_send && this_thread().worker != nullptr) [[unlikely]] {
         return resume_after_yield(cell);
     }
     // Resume at once, because handling a signal first could drop the message that was found.

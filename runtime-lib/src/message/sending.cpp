@@ -16,7 +16,7 @@ void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location
     if (!detail::is_buffer_of_grain(detail::current().effects)) {
         pause.yields = false;
         pause.cancellable = true;
-        pause.sends = sender.owner.load(std::memory_order_relaxed) != detail::Owner::function;
+        pause.is_at_send = sender.owner.load(std::memory_order_relaxed) != detail::Owner::function;
     }
     detail::suspend(sender, caller, late_, pause);
 }

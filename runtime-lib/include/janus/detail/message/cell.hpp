@@ -52,7 +52,7 @@ struct Waiter {
     bool keeps = false;       // leaves each message in its envelope until the next is requested
     bool joins = false;       // waits for work that others do on its behalf, like an ask
     WaitsFor waits_for = WaitsFor::work;
-    bool sends = false; // an actor's handler pauses at a `send` in a loop
+    bool is_at_send = false; // an actor's handler pauses at a `send` in a loop
 };
 
 // Waits only for a message. Its `ready` is null.
