@@ -34,7 +34,7 @@ void publish_reply(ReplySlot& slot) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;
     // An actor's reply to itself is invisible to others, so it need not wait for the commit.
-    // The same holds for the reply of a task to its grain.
+    // The reply of a task to its own grain is invisible too.
     if (effects != nullptr && slot.waiter != this_thread().cell &&
         (effects->task == nullptr || slot.waiter != &effects->task->grain())) [[unlikely]] {
         effects->hold_reply(slot);

@@ -1,6 +1,6 @@
 #pragma once
 // LogRelay writes to a pipe, socket or terminal from a thread of its own, so that a reader that has
-// stalled blocks only that thread. O_NONBLOCK is no alternative, because other processes share the
+// stalled blocks only that thread. O_NONBLOCK cannot be used, because other processes share the
 // flag. Any thread may use a relay.
 //
 // While the reader keeps up, `write` returns after its text is written, so that an abort loses
