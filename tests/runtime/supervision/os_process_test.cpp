@@ -136,7 +136,9 @@ TEST_CASE("a process gets its input and its output is published", "[os_process]"
 {
     Host host;
     janus::SupervisorRef const shells = host.start("cat; exit 0", janus::Restart::temporary);
-    REQUIRE(host.listen(shells, "to and fro\n", true) == "to and fro\n");
+    // The process may end before the listener is asked.
+    std::string const heard = host.listen(shells, "to and fro\n", true);
+    REQUIRE((heard == "to and fro\n" || heard == "to and fro\nended 0"));
 }
 
 TEST_CASE("an exit status is the reason of the end", "[os_process]")
