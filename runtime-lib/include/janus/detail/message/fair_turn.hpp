@@ -40,7 +40,7 @@ struct Yield {
     std::int64_t reported_age_ms = 0; ///< The age of the handler at its last report.
 };
 
-/// The type of every `Waiter` that `yields` or `sends`.
+/// The type of every `Waiter` that `yields` or `is_at_send`.
 struct YieldWaiter : Waiter {
     explicit YieldWaiter(decltype(ready) is_ready) noexcept : Waiter{is_ready} { yields = true; }
 
