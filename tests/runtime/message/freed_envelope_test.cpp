@@ -11,7 +11,7 @@
 
 namespace {
 
-// Its constructor leaves the bytes untouched, so that a huge message needs no physical memory.
+// This payload leaves its bytes untouched, so that a huge message needs no physical memory.
 template <std::size_t size> struct UntouchedPayload {
     explicit UntouchedPayload(int) {}
     std::array<char, size> bytes;
