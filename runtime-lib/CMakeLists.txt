@@ -21,20 +21,15 @@ set(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp mem
   message/reply_slot.cpp message/backpressure.cpp message/call_chain.cpp message/delivery.cpp
   message/receiving.cpp message/sending.cpp message/task.cpp message/timer.cpp scheduler/current.cpp
   scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
-list(TRANSFORM message_path PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/src/")
+list(TRANSFORM message_path PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/src/core/")
 set_source_files_properties(${message_path} PROPERTIES UNITY_GROUP message_path)
 # Small object files let the linker omit code that a program does not use. A debug build uses large
 # ones instead, because they compile faster.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
-  janus_compile_as_one(actors src/values src/codec src/seams src/observe src/spans src/memory
-    src/scheduler src/message src/actor src/task)
-  janus_compile_as_one(grains src/encoding src/json src/calendar src/store src/grain
-    src/supervision src/files)
-  janus_compile_as_one(sockets src/net src/http src/transport src/otlp)
-  janus_compile_as_one(cluster src/wire src/peer src/membership src/placement src/rebalancing
-    src/session src/client src/node src/remote src/sim)
-  janus_compile_as_one(groups src/group)
-  janus_compile_as_one(queries src/query)
+  foreach(component core stdlib net grains cluster sim program)
+    janus_compile_as_one(${component} src/${component})
+  endforeach()
+  janus_compile_as_one(engines src/sqlite src/postgresql)
 endif()
 # The dashboard is not on the path of any message. One unit compiles fastest.
 janus_compile_as_one(admin src/admin)
@@ -53,7 +48,7 @@ add_custom_command(
 target_sources(janus_runtime PRIVATE "${embedded_dashboard}")
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.
-set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/message/debugger.cpp")
+set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/core/message/debugger.cpp")
 set(gdb_scripts "${CMAKE_CURRENT_SOURCE_DIR}/gdb")
 file(GLOB embedded_scripts "${gdb_scripts}/*.py")
 set_source_files_properties("${debugger}" PROPERTIES
@@ -72,7 +67,11 @@ target_compile_definitions(janus_runtime PUBLIC
   $<BUILD_INTERFACE:JANUS_PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>>)
 target_sources(janus_runtime PUBLIC
   FILE_SET HEADERS BASE_DIRS "${CMAKE_CURRENT_SOURCE_DIR}/include" FILES ${headers})
-target_include_directories(janus_runtime PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
+# Tools, tests and benchmarks that include the private headers link janus_private_headers.
+add_library(janus_private_headers INTERFACE)
+target_include_directories(janus_private_headers INTERFACE
+  src src/core src/stdlib src/net src/grains src/cluster src/admin)
+target_link_libraries(janus_runtime PRIVATE $<BUILD_INTERFACE:janus_private_headers>)
 
 # Header-only libraries that only the sources use are not exported with the installed package.
 set(libraries OpenSSL::SSL OpenSSL::Crypto SQLite3::SQLite3 ZLIB::ZLIB)
@@ -98,6 +97,6 @@ janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
 add_executable(janus-state ${tool_sources})
 janus_own_target(janus-state)
 janus_compile_together(janus-state ${tool_sources})
-target_include_directories(janus-state PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}/src")
+target_link_libraries(janus-state PRIVATE janus_private_headers)
 target_link_libraries(janus-state PRIVATE janus_runtime OpenSSL::Crypto ZLIB::ZLIB)
 janus_include_fmt(janus-state)

@@ -84,7 +84,7 @@ if(TARGET runtime_tests)
   janus_compile_as_one(grains runtime/grain runtime/store runtime/node runtime/program)
   janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/wire runtime/net)
   janus_compile_as_one(queries runtime/query)
-  target_include_directories(runtime_tests PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
+  target_link_libraries(runtime_tests PRIVATE janus_private_headers)
 endif()
 
 # The other folders have their own CMakeLists.txt.

@@ -12,7 +12,7 @@
 #include <janus/options.hpp>
 
 #include "client/node_connection.hpp"
-#include "node/cluster_network.hpp"
+#include "roles/cluster_network.hpp"
 
 namespace janus::tool {
 

@@ -31,15 +31,15 @@ endif()
 if(TARGET janus_runtime)
   janus_add_fuzz_target(wire janus_runtime)
   target_sources(fuzz_wire PRIVATE ../runtime/wire/sample_messages.cpp)
-  target_include_directories(fuzz_wire PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
+  target_link_libraries(fuzz_wire PRIVATE janus_private_headers)
 endif()
 # These targets are not replayed, because Janus programs are not a useful corpus for them.
 # tests/runtime and tests/net contain shorter versions.
 if(TARGET janus_runtime AND JANUS_SANITIZE MATCHES "fuzzer")
   janus_add_fuzz_target(sockets janus_runtime)
-  target_include_directories(fuzz_sockets PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
+  target_link_libraries(fuzz_sockets PRIVATE janus_private_headers)
   janus_add_fuzz_target(frames janus_runtime)
   target_sources(fuzz_frames PRIVATE ../runtime/cluster/workload.cpp
     ../runtime/wire/sample_messages.cpp)
-  target_include_directories(fuzz_frames PRIVATE "${PROJECT_SOURCE_DIR}/runtime-lib/src")
+  target_link_libraries(fuzz_frames PRIVATE janus_private_headers)
 endif()

@@ -177,7 +177,9 @@ json: values encoding
 calendar: values
 wire: values seams codec observe memory scheduler message actor task json
 peer: values codec seams scheduler message actor task wire
-store: values platform seams codec memory
+store: values platform seams codec memory sqlite postgresql
+sqlite: values platform seams memory store
+postgresql: values platform seams store
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
 grain: spans
@@ -196,13 +198,15 @@ http: values json encoding seams actor task transport net
 http: spans message
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
-sim: codec wire session
+sim: codec wire session roles program
 node: values seams observe scheduler message actor task grain supervision peer transport
-node: platform membership placement rebalancing group session client http otlp wire query
+node: platform membership placement rebalancing group session client http otlp wire query roles admin
+roles: values platform seams message actor wire supervision node grain transport peer membership
+roles: placement rebalancing group session client
 admin: values platform codec seams observe message actor encoding json store schema grain
-admin: supervision transport http peer membership rebalancing group client node
-remote: values message actor wire supervision peer node
-program: values seams observe scheduler message actor task store grain transport sim node'
+admin: supervision transport http peer membership rebalancing group client node roles otlp
+remote: values message actor wire supervision peer node roles
+program: values seams observe scheduler message actor task store grain transport sim node sqlite'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
 public_headers='
@@ -293,7 +297,10 @@ check_runtime_layers() {
         FNR == 1 {
             layer = FILENAME
             if (sub(/^runtime-lib\/include\/janus\//, "", layer)) layer = layer_of(layer)
-            else { sub(/^runtime-lib\/src\//, "", layer); sub(/\/.*/, "", layer) }
+            else {
+                split(layer, parts, "/")
+                layer = (parts[4] in allowed) ? parts[4] : parts[3]
+            }
             if (layer != "everybody" && !(layer in allowed))
                 print FILENAME ":1: the layer table lacks this folder or public header"
         }
@@ -313,7 +320,7 @@ check_runtime_layers() {
 
 # Checks that the table of folders in docs/internals/architecture.md matches the source tree.
 check_architecture() {
-    diff <(sed -n '/^## The library/,/^## How/s/^| \(`[^|]*\) |.*/\1/p' \
+    diff <(sed -n '/^| Component /,/^$/s/^| \(`[^|]*\) |.*/\1/p' \
         docs/internals/architecture.md |
         grep -o '`[a-z]*`' | tr -d '`' | sort) \
         <(find runtime-lib/src -mindepth 1 -maxdepth 1 -type d -printf '%f\n' | sort) |
@@ -342,7 +349,7 @@ check_libraries() {
     own_files runtime-lib/include -- .hpp |
         find_in_code '^ *#include *<(fmt|tao|CLI|sqlite3)' \
             'a public header with a library its readers need not have'
-    own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/http/' |
+    own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/net/http/' |
         find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
     own_files . -- .cpp .hpp | { xargs -r grep -L '<fmt/ranges.h>' || true; } |
         find_in_code 'fmt::join' 'fmt::join without <fmt/ranges.h>, where fmt 11 has moved it'
@@ -353,7 +360,7 @@ check_seams() {
     local word='(^|[^A-Za-z0-9_.>])'
     logic_files() {
         own_files runtime-lib transpiler -- .cpp .hpp |
-            grep -v -e '^runtime-lib/src/seams/' -e '^transpiler/driver/' -e '/platform/'
+            grep -v -e '^runtime-lib/src/core/seams/' -e '^transpiler/driver/' -e '/platform/'
     }
     logic_files | find_in_code '_clock::now' 'a clock read outside of src/seams'
     logic_files | find_in_code \

@@ -6,7 +6,8 @@ set -euo pipefail
 tidy="$1"
 tree="$2"
 rm -rf "$tree"
-mkdir -p "$tree"/{transpiler/{source,syntax,emit,odd},runtime-lib/{include/janus,src/{actor,seams}}}
+mkdir -p "$tree"/transpiler/{source,syntax,emit,odd}
+mkdir -p "$tree"/runtime-lib/{include/janus,src/core/{actor,seams}}
 mkdir -p "$tree"/{tests/unit,templates/cpp,build,docs/internals,runtime-lib/src/unknown}
 mkdir -p "$tree"/transpiler/{platform,semantics/{program,check/calls}}
 
@@ -20,9 +21,9 @@ repeat() { # COUNT TEXT
 }
 
 put transpiler/source/right.cpp "#include \"source/right.hpp\"\n$(repeat 50 äö)\n// std::mutex"
-put runtime-lib/src/seams/clock.cpp 'auto x = std::chrono::steady_clock::now();\nstd::mutex m;'
+put runtime-lib/src/core/seams/clock.cpp 'auto x = std::chrono::steady_clock::now();\nstd::mutex m;'
 put transpiler/platform/right.cpp '#include <sys/prctl.h>\nint x = prctl(1);'
-put runtime-lib/src/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(64) int x;\n};'
+put runtime-lib/src/core/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(64) int x;\n};'
 put build/util.cpp "$(repeat 101 x)"
 
 put transpiler/source/wide.cpp "$(repeat 101 x)"
@@ -43,11 +44,11 @@ put transpiler/semantics/check/calls/downwards.cpp '#include "semantics/program/
 put transpiler/semantics/analyze.cpp '#include "semantics/check/calls/calls.hpp"'
 put transpiler/syntax/bare.cpp '#include "ast.hpp"'
 put transpiler/odd/layer.cpp ''
-put runtime-lib/src/actor/upwards.cpp '#include "supervision/supervisor.hpp"'
-put runtime-lib/src/actor/downwards.cpp '#include "scheduler/worker.hpp"'
-put runtime-lib/src/actor/public_upwards.cpp '#include <janus/grain.hpp>'
-put runtime-lib/src/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
-put runtime-lib/src/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
+put runtime-lib/src/core/actor/upwards.cpp '#include "supervision/supervisor.hpp"'
+put runtime-lib/src/core/actor/downwards.cpp '#include "scheduler/worker.hpp"'
+put runtime-lib/src/core/actor/public_upwards.cpp '#include <janus/grain.hpp>'
+put runtime-lib/src/core/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
+put runtime-lib/src/core/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
 put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
 put docs/internals/architecture.md '## The library\n| `actor`, `seams` | |\n| `gone` | |\n## How'
 put transpiler/syntax/runtime.cpp '#include <janus/actor.hpp>'
@@ -56,20 +57,20 @@ put transpiler/syntax/parser.cpp '#include <tao/pegtl.hpp>'
 put runtime-lib/include/janus/asio.hpp '#include <boost/asio.hpp>'
 put runtime-lib/include/janus/actor.hpp '#include <boost/asio.hpp>'
 put runtime-lib/include/janus/text.hpp '#include <fmt/format.h>'
-put runtime-lib/src/actor/io.hpp '#include <boost/asio.hpp>'
-put runtime-lib/src/actor/join.cpp 'auto x = fmt::join(words, ", ");'
-put runtime-lib/src/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
-put runtime-lib/src/actor/lock.cpp 'std::mutex m;'
-put runtime-lib/src/actor/thread.cpp 'std::thread t;'
-put runtime-lib/src/actor/random.cpp 'int x = rand();'
-put runtime-lib/src/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
-put runtime-lib/src/seams/fence.cpp 'std::atomic_thread_fence(order);'
-put runtime-lib/src/seams/linux_header.cpp '#include <sys/epoll.h>'
-put runtime-lib/src/seams/linux_call.cpp 'int x = ::pipe2(ends, 0);'
-put runtime-lib/src/seams/linux_name.cpp 'auto x = status.st_mtim;'
-put runtime-lib/src/seams/assembly.cpp 'asm volatile("pause");'
+put runtime-lib/src/core/actor/io.hpp '#include <boost/asio.hpp>'
+put runtime-lib/src/core/actor/join.cpp 'auto x = fmt::join(words, ", ");'
+put runtime-lib/src/core/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
+put runtime-lib/src/core/actor/lock.cpp 'std::mutex m;'
+put runtime-lib/src/core/actor/thread.cpp 'std::thread t;'
+put runtime-lib/src/core/actor/random.cpp 'int x = rand();'
+put runtime-lib/src/core/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
+put runtime-lib/src/core/seams/fence.cpp 'std::atomic_thread_fence(order);'
+put runtime-lib/src/core/seams/linux_header.cpp '#include <sys/epoll.h>'
+put runtime-lib/src/core/seams/linux_call.cpp 'int x = ::pipe2(ends, 0);'
+put runtime-lib/src/core/seams/linux_name.cpp 'auto x = status.st_mtim;'
+put runtime-lib/src/core/seams/assembly.cpp 'asm volatile("pause");'
 put transpiler/source/linux_path.cpp 'auto x = "/proc/self/exe";'
-put runtime-lib/src/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
+put runtime-lib/src/core/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
 put tests/unit/sleep_test.cpp 'std::this_thread::sleep_for(x);'
 put tests/unit/pipes.sh 'a | grep -F -q b\na || grep -q b c\na |\n  head -1\na | grep b'
 put transpiler/source/todo.cpp '// TODO later'
@@ -83,22 +84,22 @@ docs/internals/architecture.md:1
 runtime-lib/include/janus/actor.hpp:1
 runtime-lib/include/janus/reply.hpp:1
 runtime-lib/include/janus/text.hpp:1
-runtime-lib/src/actor/aligned.cpp:3
-runtime-lib/src/actor/clock.cpp:1
-runtime-lib/src/actor/detail_upwards.cpp:1
-runtime-lib/src/actor/io.hpp:1
-runtime-lib/src/actor/join.cpp:1
-runtime-lib/src/actor/lock.cpp:1
-runtime-lib/src/actor/public_upwards.cpp:1
-runtime-lib/src/actor/random.cpp:1
-runtime-lib/src/actor/sleep.cpp:1
-runtime-lib/src/actor/thread.cpp:1
-runtime-lib/src/actor/upwards.cpp:1
-runtime-lib/src/seams/assembly.cpp:1
-runtime-lib/src/seams/fence.cpp:1
-runtime-lib/src/seams/linux_call.cpp:1
-runtime-lib/src/seams/linux_header.cpp:1
-runtime-lib/src/seams/linux_name.cpp:1
+runtime-lib/src/core/actor/aligned.cpp:3
+runtime-lib/src/core/actor/clock.cpp:1
+runtime-lib/src/core/actor/detail_upwards.cpp:1
+runtime-lib/src/core/actor/io.hpp:1
+runtime-lib/src/core/actor/join.cpp:1
+runtime-lib/src/core/actor/lock.cpp:1
+runtime-lib/src/core/actor/public_upwards.cpp:1
+runtime-lib/src/core/actor/random.cpp:1
+runtime-lib/src/core/actor/sleep.cpp:1
+runtime-lib/src/core/actor/thread.cpp:1
+runtime-lib/src/core/actor/upwards.cpp:1
+runtime-lib/src/core/seams/assembly.cpp:1
+runtime-lib/src/core/seams/fence.cpp:1
+runtime-lib/src/core/seams/linux_call.cpp:1
+runtime-lib/src/core/seams/linux_header.cpp:1
+runtime-lib/src/core/seams/linux_name.cpp:1
 templates/cpp/unused.cpp.in:1
 tests/unit/pipes.sh:1
 tests/unit/pipes.sh:4

@@ -1,4 +1,4 @@
-#include "node/admin.hpp"
+#include "admin/admin.hpp"
 
 #include "admin/admin_server.hpp"
 #include "admin/inspector.hpp"

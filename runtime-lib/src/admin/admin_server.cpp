@@ -9,12 +9,12 @@
 #include <janus/http.hpp>
 
 #include "admin/dashboard.hpp"
+#include "admin/metrics_scrape.hpp"
 #include "message/debugger.hpp"
-#include "node/cluster_client.hpp"
-#include "node/cluster_member.hpp"
-#include "node/metrics_scrape.hpp"
 #include "node/node.hpp"
 #include "node/private_node.hpp"
+#include "roles/cluster_client.hpp"
+#include "roles/cluster_member.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {

@@ -1,8 +1,8 @@
 #include "admin/inspector.hpp"
 
 #include "admin/grain_inspection.hpp"
-#include "node/cluster_member.hpp"
 #include "peer/peer.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace janus::detail {
 

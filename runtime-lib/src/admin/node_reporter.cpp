@@ -10,9 +10,9 @@
 #include "admin/tree_json.hpp"
 #include "group/group_survey.hpp"
 #include "group/groups.hpp"
-#include "node/cluster_member.hpp"
 #include "observe/metric_values.hpp"
 #include "platform/platform.hpp"
+#include "roles/cluster_member.hpp"
 #include "seams/cpu_time.hpp"
 
 namespace janus::detail {

@@ -1,6 +1,6 @@
 #include "admin/observed_node.hpp"
 
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace janus::detail {
 

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "node/cluster_member.hpp"
 #include "placement/route.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/model_session.hpp"
 #include "sim/world.hpp"
 

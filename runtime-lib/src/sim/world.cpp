@@ -1,7 +1,7 @@
 #include "sim/world.hpp"
 
-#include "node/cluster_member.hpp"
 #include "node/node.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/model_session.hpp"
 
 namespace janus::detail {

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/world.hpp"
 
 namespace world_test {

@@ -6,11 +6,11 @@
 #include <catch2.hpp>
 
 #include "client/client_frames.hpp"
-#include "node/cluster_client.hpp"
 #include "node/node.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"
+#include "roles/cluster_client.hpp"
 #include "sample_grains.hpp"
 
 namespace client_test {

@@ -10,8 +10,8 @@
 #include "group/groups.hpp"
 #include "group_members.hpp"
 #include "group_workload.hpp"
-#include "node/cluster_member.hpp"
 #include "peer/peer.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace group_test {
 

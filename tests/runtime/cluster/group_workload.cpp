@@ -10,7 +10,7 @@
 
 #include "group_members.hpp"
 #include "message/program_types.hpp"
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/fault_plan.hpp"
 #include "sim/fault_table.hpp"
 #include "sim/seeded_random.hpp"

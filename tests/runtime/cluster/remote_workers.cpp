@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "message/program_types.hpp"
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace chatty_rooms {

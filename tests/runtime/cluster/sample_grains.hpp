@@ -1,7 +1,7 @@
 #pragma once
 // A simulated cluster for tests, with helpers that call and migrate its grains.
 
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "workload.hpp"
 
 namespace world_test {

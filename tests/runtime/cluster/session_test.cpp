@@ -5,7 +5,7 @@
 
 #include <janus/grain.hpp>
 
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
 #include "session_workload.hpp"
 

@@ -7,7 +7,7 @@
 #include <janus/grain.hpp>
 
 #include "message/program_types.hpp"
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
 #include "sim/fault_plan.hpp"
 #include "sim/fault_table.hpp"

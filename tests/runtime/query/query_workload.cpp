@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "../sim/sample_cluster.hpp"
-#include "node/cluster_member.hpp"
 #include "player.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/fault_plan.hpp"
 #include "sim/fault_table.hpp"
 #include "sim/seeded_random.hpp"

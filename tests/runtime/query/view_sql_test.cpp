@@ -6,9 +6,9 @@
 #include <fmt/ranges.h>
 
 #include "../store/postgresql_clients.hpp"
+#include "postgresql/schema.hpp"
 #include "sample_view.hpp"
-#include "store/postgresql/schema.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
+#include "sqlite/sqlite_connection.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
 

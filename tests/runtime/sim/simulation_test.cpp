@@ -11,8 +11,8 @@
 #include <janus/system.hpp>
 
 #include "../actor/probe.hpp"
-#include "program/simulate.hpp"
 #include "sim/sim_executor.hpp"
+#include "sim/simulate.hpp"
 
 using namespace probe;
 

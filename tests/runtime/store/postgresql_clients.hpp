@@ -4,9 +4,9 @@
 #include <condition_variable>
 #include <mutex>
 
+#include "postgresql/session.hpp"
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"
-#include "store/postgresql/session.hpp"
 
 namespace postgresql_clients {
 

@@ -2,10 +2,10 @@
 
 #include <fstream>
 
+#include "postgresql/schema.hpp"
+#include "postgresql/session.hpp"
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"
-#include "store/postgresql/schema.hpp"
-#include "store/postgresql/session.hpp"
 #include "store_calls.hpp"
 
 namespace postgresql_test {

@@ -1,6 +1,6 @@
 #include "sim/checks/cluster_check.hpp"
 
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/checks/reachability_check.hpp"
 #include "sim/invariants.hpp"
 #include "sim/world.hpp"

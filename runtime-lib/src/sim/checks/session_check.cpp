@@ -3,7 +3,7 @@
 #include "grain/schemas.hpp"
 #include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
-#include "node/cluster_member.hpp"
+#include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
 #include "sim/world.hpp"
 

@@ -1,0 +1,107 @@
+#include "remote/node_chooser.hpp"
+
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "roles/cluster_member.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+bool is_allowed_by(NodeChoice const& choice, Member const& member, NodeId self)
+{
+    return member.status == Member::active &&
+           (choice.kind != NodeChoice::Kind::other || member.id != self) &&
+           (choice.kind != NodeChoice::Kind::named || member.name == choice.name);
+}
+
+ChosenNode choose_without_cluster(NodeChoice const& choice)
+{
+    constexpr char const* hint = "Start the program with --cluster, or use `node: .any`";
+    if (choice.kind == NodeChoice::Kind::other) {
+        return NoNode{"no_capable_node", fmt::format("there is no other node. {}", hint)};
+    }
+    if (choice.kind == NodeChoice::Kind::named && choice.name != "local") {
+        return NoNode{"unknown_node", fmt::format("there is no node '{}'; the only node is "
+                                                  "'local'. {}",
+                                                  choice.name.view(), hint)};
+    }
+    return ThisNode{};
+}
+
+NoNode explain_no_node(MembershipView const& membership, NodeChoice const& choice,
+                       ActorType const& type)
+{
+    std::vector<std::string_view> names;
+    for (Member const& member : membership.members) {
+        if (member.status == Member::active) {
+            names.push_back(member.name.view());
+        }
+    }
+    bool const is_named = choice.kind == NodeChoice::Kind::named;
+    if (is_named && std::ranges::count(names, choice.name.view()) == 0) {
+        return {"unknown_node",
+                fmt::format("there is no node '{}'; the nodes are {}. Correct the name, or start a "
+                            "node with --node {}",
+                            choice.name.view(), fmt::join(names, ", "), choice.name.view())};
+    }
+    std::string const offers =
+        type.capabilities.empty()
+            ? ""
+            : fmt::format(", with --offers {}", fmt::join(type.capabilities, ","));
+    std::string const subject =
+        is_named ? fmt::format("node '{}' cannot", choice.name.view())
+                 : (choice.kind == NodeChoice::Kind::other ? "no other node can" : "no node can");
+    return {"no_capable_node",
+            fmt::format("{} run it. It needs a node that is not draining and whose program has "
+                        "{}{}",
+                        subject, type.signature, offers)};
+}
+
+} // namespace
+
+ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType const& type,
+                       NodeId former)
+{
+    ClusterMember* const own = runtime.cluster_member;
+    if (is_client(runtime)) {
+        return NoNode{"not_on_client", "a client cannot start actors on nodes. Leave out `node:`, "
+                                       "or ask a grain to start the actor"};
+    }
+    if (own == nullptr) {
+        return choose_without_cluster(choice);
+    }
+    NodeId const self = own->member_id();
+    auto const membership = own->placement().membership();
+    auto const chosen = [self](NodeId node) {
+        return node == self ? ChosenNode(ThisNode{}) : ChosenNode(node);
+    };
+    String const signature(type.signature);
+    std::vector<NodeId> healthy;
+    std::vector<NodeId> doubtful;
+    for (Member const& member : membership->members) {
+        if (!is_allowed_by(choice, member, self) || !member.actors.contains(signature)) {
+            continue;
+        }
+        if (member.id == former) {
+            return chosen(former);
+        }
+        // A draining node starts actors only for itself, because it stops them before it leaves.
+        if (!member.is_draining || member.id == self) {
+            bool const is_healthy =
+                !member.is_draining && !own->placement().overdue.contains(member.id);
+            (is_healthy ? healthy : doubtful).push_back(member.id);
+        }
+    }
+    std::vector<NodeId> const& best = healthy.empty() ? doubtful : healthy;
+    if (best.empty()) {
+        return explain_no_node(*membership, choice, type);
+    }
+    // The member id keeps the nodes of a cluster from all beginning with the same host.
+    return chosen(best[(self + own->count_actor_start()) % best.size()]);
+}
+
+} // namespace janus::detail

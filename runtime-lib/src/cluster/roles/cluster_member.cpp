@@ -1,0 +1,202 @@
+#include "roles/cluster_member.hpp"
+
+#include <fmt/format.h>
+
+#include "group/groups.hpp"
+#include "platform/platform.hpp"
+
+namespace janus::detail {
+
+ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
+    : options_(options), runtime_(host.runtime()), clock_(clock),
+      network_(options, net,
+               [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); }),
+      lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
+      placement_(host, peers_, lease_), drain_(placement_), operator_commands_(placement_),
+      // In a simulation, routine lines would only bury the program's own output.
+      log_(runtime_, network_.is_simulated() ? LogLevel::debug : LogLevel::info)
+{}
+
+ClusterMember::~ClusterMember() = default;
+
+void ClusterMember::start()
+{
+    runtime_.groups->connect(peers_);
+    RecoveringStore& store = placement_.host.shared_store();
+    Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
+    membership_ = std::make_unique<Membership>(
+        Membership::Settings{std::move(identity), options_.cluster.store_grace_period,
+                             [this] { return report(); }},
+        store, peers_, clock_, lease_);
+    membership_->add_listener(log_);
+    membership_->add_listener(*this);
+    membership_->add_listener(sessions_);
+    membership_->add_listener(watchers_);
+    membership_->add_listener(*runtime_.groups);
+    network_.net().after(0, [this] {
+        membership_->start();
+        balancer_.start();
+        leveller_.start();
+    });
+}
+
+void ClusterMember::wait_until_joined()
+{
+    while (!runtime_.block_until([this] { return lease_.is_held(); },
+                                 runtime_.elapsed_milliseconds() + 2)) {
+        if (is_ending_ && !placement_.membership()->is_active(lease_.holder())) {
+            throw ClusterError("the node was stopped before it had joined the cluster");
+        }
+        if (std::string const refusal = log_.refusal(); !refusal.empty()) {
+            throw ClusterError(
+                fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal));
+        }
+    }
+    platform::notify_service_manager("READY=1");
+}
+
+void ClusterMember::request_end()
+{
+    if (!is_ending_.exchange(true)) {
+        network_.net().after(options_.cluster.drain_delay.millis(),
+                             [this] { runtime_.request_end(); });
+    }
+}
+
+void ClusterMember::begin_draining()
+{
+    platform::notify_service_manager("STOPPING=1");
+    is_ending_ = true;
+    placement_.is_draining = true;
+    peers_.begin_draining();
+    gateway_.begin_draining();
+    network_.net().after(0, [this] {
+        membership_->begin_draining();
+        drain_.start();
+    });
+}
+
+void ClusterMember::begin_leaving()
+{
+    network_.net().after(0, [this] { membership_->begin_leaving(); });
+}
+
+void ClusterMember::disconnect()
+{
+    network_.net().stop();
+    lease_.revoke();
+}
+
+std::string ClusterMember::describe(NodeId node)
+{
+    auto const membership = placement_.membership();
+    Member const* const member = membership->find(node);
+    return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
+}
+
+// Without a holder of the lease, only hibernating grains are left, and these are lost already.
+bool ClusterMember::has_grains()
+{
+    return lease_.holder() != 0 &&
+           std::ranges::any_of(placement_.hosted.counts(),
+                               [](auto const& count) { return count.second != 0; });
+}
+
+std::string ClusterMember::readiness_problem()
+{
+    if (is_ending_) {
+        return "draining";
+    }
+    if (!lease_.is_held()) {
+        return is_member()
+                   ? "cannot reach a majority of the members, or the store grace period is over"
+                   : "not a member";
+    }
+    // If no node reaches the store, a load balancer has no better node to choose.
+    return membership_->is_cut_off_from_store() ? "cannot reach the store, but other nodes can"
+                                                : "";
+}
+
+void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
+{
+    runtime_.begin_pending();
+    network_.net().after(0, [this, actor] {
+        watchers_.add(actor, *placement_.membership());
+        runtime_.end_pending();
+    });
+}
+
+void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
+{
+    network_.net().after(0, [this, actor] { watchers_.remove(actor); });
+}
+
+// The peers are updated before the placement, because routes send to a member as soon as they see
+// it.
+void ClusterMember::on_view_changed(ViewChange const& change)
+{
+    update_peers(change);
+    placement_.set_membership(change.after);
+    gateway_.publish_status();
+    operator_commands_.on_settings(change.after.settings);
+    if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
+        request_end();
+    }
+}
+
+void ClusterMember::update_peers(ViewChange const& change)
+{
+    auto const& [before, after, self] = change;
+    bool const is_new_member = peers_.self() != self;
+    if (is_new_member) {
+        peers_.begin_as(self);
+        placement_.host.forget_former_member();
+    }
+    for (Member const& member : before.members) {
+        // A joining node that the store has forgotten may apply again with the same id.
+        bool const is_forgotten = is_new_member && after.find(member.id) == nullptr;
+        if (member.is_live() && !after.is_live(member.id) && member.id != self && !is_forgotten) {
+            peers_.lost(member.id);
+        }
+    }
+    for (Member const& member : after.members) {
+        if (member.is_live() && member.id != self) {
+            // Two nodes are certain to know each other only when both are active.
+            bool const may_dial = after.is_active(self) && member.status == Member::active;
+            peers_.joined(member.id, may_dial ? member.address.to_std() : "");
+        }
+    }
+}
+
+void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
+                                  std::set<NodeId> const& overdue)
+{
+    placement_.chooser.set_loads(loads);
+    placement_.overdue.assign(overdue);
+}
+
+StatusFrame ClusterMember::status_for_clients()
+{
+    StatusFrame status{.is_serving = lease_.is_held()};
+    auto const membership = placement_.membership();
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active) {
+            status.nodes.push({member.id, member.name, member.address, member.is_draining});
+        } else if (member.status == Member::dead) {
+            status.dead.push(member.id);
+        }
+    }
+    return status;
+}
+
+NodeReport ClusterMember::report()
+{
+    NodeReport report;
+    report.disconnected = peers_.disconnected();
+    for (auto const& [type, count] : placement_.hosted.counts()) {
+        report.grains.push({String(type), count});
+    }
+    return report;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,94 @@
+#pragma once
+// ClusterMember combines the parts that a node has only under `--cluster`: network, peers,
+// membership and placement. It outlives the node's runtime. Its public members may be called on any
+// thread except the network thread.
+
+#include <janus/cluster.hpp>
+#include <janus/options.hpp>
+
+#include "client/gateway.hpp"
+#include "membership/membership.hpp"
+#include "placement/drain.hpp"
+#include "placement/operator_commands.hpp"
+#include "rebalancing/leveller.hpp"
+#include "roles/cluster_network.hpp"
+#include "roles/cluster_watchers.hpp"
+#include "roles/membership_log.hpp"
+#include "session/sessions.hpp"
+
+namespace janus::detail {
+
+class ClusterMember final : public NodeDirectory, MembershipListener {
+public:
+    // Uses real TCP if `net` is null. Leases are measured on `clock`. Throws ClusterError.
+    ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host);
+    ~ClusterMember();
+
+    // Starts listening and asks to join the cluster. Throws ClusterError and StoreError.
+    void start();
+    // Blocks until the node holds a lease. Throws ClusterError if the node conflicts with the
+    // cluster's settings or members, or is asked to end before it has joined.
+    void wait_until_joined();
+
+    // Marks the node as not ready, and asks the program to end after --drain-delay.
+    void request_end();
+    // Starts migrating this node's grains to other nodes.
+    void begin_draining();
+    bool has_drained() const
+    {
+        return gateway_.has_drained() && drain_.is_complete() && !peers_.has_hosted_children() &&
+               sessions_.may_leave();
+    }
+    void begin_leaving();
+    // Stops the network and revokes the lease. Call it before the runtime's threads end.
+    void disconnect();
+
+    NodeId member_id() const noexcept { return peers_.self(); }
+    bool is_member() { return placement_.membership()->is_live(member_id()); }
+    bool has_grains();
+    bool has_grains_without_lease() { return !lease_.is_held() && has_grains(); }
+    // Returns why the node is not ready, or an empty string if it is ready.
+    std::string readiness_problem();
+    String name() { return log_.own_name(); }
+    void add_watcher(ActorRef<ClusterEvent> const& actor);
+    void remove_watcher(ActorRef<ClusterEvent> const& actor);
+    // Returns how often it has been called before, so that nodes can be chosen in turn.
+    std::uint64_t count_actor_start() noexcept { return actor_starts_++; }
+    Peers& peers() noexcept { return peers_; }
+    Placement& placement() noexcept { return placement_; }
+    Sessions& sessions() noexcept { return sessions_; }
+
+    NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
+    std::string describe(NodeId node) override;
+
+private:
+    void on_view_changed(ViewChange const& change) override;
+    void on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
+                       std::set<NodeId> const& overdue) override;
+    void on_grains_lost() override { placement_.host.wake_all(); }
+    void update_peers(ViewChange const& change);
+    NodeReport report();
+    StatusFrame status_for_clients();
+
+    Options const& options_;
+    Runtime& runtime_;
+    Clock& clock_;
+    ClusterNetwork network_;
+    Lease lease_;
+    Peers peers_;
+    Placement placement_;
+    Sessions sessions_{placement_};
+    Gateway gateway_{peers_, placement_.host, [this] { return status_for_clients(); }};
+    Drain drain_;
+    LoadBalancer balancer_{placement_};
+    Leveller leveller_{placement_, balancer_};
+    OperatorCommands operator_commands_;
+    MembershipLog log_;
+    ClusterWatchers watchers_;
+    std::unique_ptr<Membership> membership_;
+
+    std::atomic<bool> is_ending_{false};
+    std::atomic<std::uint64_t> actor_starts_{0};
+};
+
+} // namespace janus::detail

@@ -1,0 +1,198 @@
+#include <janus/system.hpp>
+
+#include <janus/detail/actor/actor_body.hpp>
+#include <janus/detail/actor/cancellation.hpp>
+#include <janus/values/panic.hpp>
+
+#include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
+#include "grain/reminder_scan.hpp"
+#include "grain/type_names.hpp"
+#include "message/observer.hpp"
+#include "message/runtime.hpp"
+#include "node/node.hpp"
+#include "query/backfill.hpp"
+#include "roles/cluster_client.hpp"
+#include "roles/cluster_member.hpp"
+
+namespace janus {
+
+namespace detail {
+
+namespace {
+
+constexpr ActorKind function_kind{"main", MailboxLimits()};
+
+class FunctionBody final : public Body {
+public:
+    explicit FunctionBody(Behaviour behaviour) : behaviour_(std::move(behaviour)) {}
+
+    std::string_view name() const noexcept override { return function_kind.name; }
+    Behaviour run() override { return std::move(behaviour_); }
+
+private:
+    Behaviour behaviour_;
+};
+
+} // namespace
+
+Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background)
+{
+    Cell& cell = open_cell(runtime);
+    cell.body = new FunctionBody(std::move(behaviour));
+    cell.kind.store(&function_kind, std::memory_order_relaxed);
+    cell.idleness.store(in_background,
+                        std::memory_order_relaxed); // `main` handles no message
+    cell.owner.store(Owner::function, std::memory_order_relaxed);
+    cold_state_of(cell).ends_with_program = !is_background;
+    if (!is_background) {
+        share_variables(cell);
+    }
+    Address const address = address_of(cell);
+    runtime.ready(cell);
+    return address;
+}
+
+Runtime& runtime_of(ActorSystem& system)
+{
+    return system.runtime();
+}
+
+void nudge_runtime(Runtime& runtime) noexcept
+{
+    runtime.nudge();
+}
+
+void wait_until(Runtime& runtime, std::atomic<bool> const& done)
+{
+    bool const reached = runtime.block_until([&] { return done.load(std::memory_order_acquire); },
+                                             TimerWheel::never);
+    if (!reached) {
+        panic("", "nothing is left to run, but main still waits");
+    }
+}
+
+bool wait_for_main(Runtime& runtime, Address main, std::atomic<bool> const& done)
+{
+    auto const is_done = [&] { return done.load(std::memory_order_acquire); };
+    bool const reached = runtime.block_until(
+        [&] { return is_done() || runtime.must_cancel_main(); }, TimerWheel::never);
+    if (reached && !is_done()) {
+        // Main is cancelled at its next suspension point, if it ever reaches one.
+        wake(*main.cell);
+        bool const ended_or_stuck = runtime.block_until(
+            [&] { return is_done() || runtime.is_stuck(*main.cell); }, TimerWheel::never);
+        if (ended_or_stuck && !is_done()) {
+            return false;
+        }
+    }
+    wait_until(runtime, done);
+    return true;
+}
+
+void throw_cancelled()
+{
+    throw Cancelled(std::source_location());
+}
+
+} // namespace detail
+
+static std::unique_ptr<detail::Node> make_system_node(Options options, Seams seams)
+{
+    using detail::Node;
+    // A simulation ignores the `OTEL_*` variables, because only its seed may decide what it does.
+    if (seams.executor != nullptr) {
+        return std::make_unique<Node>(std::move(options), seams, Node::Tracing::off);
+    }
+    if (std::string const clash = detail::type_name_clash(); !clash.empty()) {
+        throw StoreError(clash);
+    }
+    return std::make_unique<Node>(std::move(options), seams, Node::Tracing::by_environment);
+}
+
+ActorSystem::ActorSystem(Options options, Seams seams)
+    : node_(make_system_node(std::move(options), seams))
+{
+    ClusterOptions const& cluster = node_->options().cluster;
+    // A simulation starts all its nodes before it waits for any.
+    if (!cluster.name.empty() && cluster.connect.is_empty() && seams.executor == nullptr) {
+        node_->join(runtime().clock()).wait_until_joined();
+        node_->export_spans();
+        return;
+    }
+    if (node_->options().ends_on_signals) {
+        end_on_signals();
+    }
+    if (!cluster.connect.is_empty() && seams.executor == nullptr) {
+        detail::ClusterClient& client = node_->connect();
+        node_->open_admin_port();
+        node_->export_spans();
+        client.wait_until_connected();
+        return;
+    }
+    node_->open_admin_port();
+    node_->export_spans();
+    if (!cluster.listen.empty() && seams.executor == nullptr) {
+        node_->listen();
+    }
+    // A simulated node without a cluster starts with an empty store, so it needs the scan only
+    // for expiry.
+    if (seams.executor == nullptr || detail::has_expiring_types(node_->grains())) {
+        detail::start_reminder_scan(node_->grains());
+    }
+    if (seams.executor == nullptr) {
+        detail::start_backfills(node_->grains());
+    }
+}
+
+ActorSystem::~ActorSystem() = default;
+
+void ActorSystem::stop()
+{
+    node_->stop();
+}
+
+bool ActorSystem::has_lost_threads() const
+{
+    return node_->runtime().has_lost_threads();
+}
+
+void ActorSystem::end_on_signals()
+{
+    node_->end_on_signals();
+}
+
+String ActorSystem::tree() const
+{
+    return String(node_->tree());
+}
+
+void ActorSystem::print_tree() const
+{
+    node_->print_tree();
+}
+
+Option<ActorCounts> ActorSystem::counts(Pid actor) const
+{
+    detail::Observer const* const observer = node_->runtime().observer();
+    std::optional<ActorCounts> const found =
+        observer == nullptr ? std::nullopt : observer->counts_of(actor);
+    return found ? Option<ActorCounts>(*found) : none;
+}
+
+int ActorSystem::exit_code() const
+{
+    return node_->runtime().has_root_failed() || node_->has_lost_work() ? 1 : 0;
+}
+
+Options const& ActorSystem::options() const
+{
+    return node_->options();
+}
+
+detail::Runtime& ActorSystem::runtime()
+{
+    return node_->runtime();
+}
+
+} // namespace janus

@@ -1,0 +1,66 @@
+#include <cstdlib>
+#include <filesystem>
+
+#include <fmt/format.h>
+#include <pwd.h>
+#include <unistd.h>
+
+#include <janus/store.hpp>
+
+#include "sqlite/sqlite_store.hpp"
+#include "store/store_address.hpp"
+
+namespace janus {
+
+namespace {
+
+std::filesystem::path state_folder()
+{
+    if (char const* const folder = std::getenv("XDG_STATE_HOME"); folder && folder[0] == '/') {
+        return folder;
+    }
+    char const* home = std::getenv("HOME");
+    if (!home || home[0] != '/') {
+        passwd const* const entry = ::getpwuid(::getuid());
+        home = entry ? entry->pw_dir : nullptr;
+    }
+    if (!home) {
+        throw StoreError("cannot choose a default store: neither XDG_STATE_HOME nor HOME is set\n"
+                         "Name a file with --store PATH, or use --store memory.");
+    }
+    return std::filesystem::path(home) / ".local" / "state";
+}
+
+std::string default_path(std::string const& program)
+{
+    std::filesystem::path const folder = state_folder() / "janus" / program;
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (error) {
+        throw StoreError(fmt::format("cannot create the folder '{}' for the store: {}\n"
+                                     "Name a file with --store PATH, or use --store memory.",
+                                     folder.string(), error.message()));
+    }
+    return (folder / "store.db").string();
+}
+
+} // namespace
+
+std::unique_ptr<Store> open_sqlite_store(std::string const& path)
+{
+    return std::make_unique<detail::SqliteStore>(path);
+}
+
+std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
+{
+    detail::StoreKind const kind = detail::store_kind(where);
+    if (kind == detail::StoreKind::memory) {
+        return open_memory_store();
+    }
+    if (kind == detail::StoreKind::postgresql) {
+        return open_postgresql_store(where);
+    }
+    return open_sqlite_store(where.empty() ? default_path(program) : where);
+}
+
+} // namespace janus

@@ -1,0 +1,247 @@
+#include "postgresql/batch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "postgresql/schema.hpp"
+#include "postgresql/session.hpp"
+#include "store/view/columns.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+using Array = Pipeline::Array;
+
+StoreRow row_in(Pipeline::Rows const& found, int row)
+{
+    return {.has_state = !found.is_null(7, row),
+            .bytes = std::string(found.bytes(7, row)),
+            .etag = found.number(1, row),
+            .epoch = found.number(2, row),
+            .write_id = found.number(3, row),
+            .stored_at = static_cast<std::int64_t>(found.number(5, row)),
+            .revision = static_cast<std::uint32_t>(found.number(4, row)),
+            .checksum = found.number(6, row),
+            .next_reminder = static_cast<std::int64_t>(found.number(8, row)),
+            .owner = found.number(0, row),
+            .columns = {std::string(found.bytes(10, row)), std::string(found.bytes(11, row))}};
+}
+
+Pipeline::Value json_or_null(std::string const& json)
+{
+    return json.empty() ? Pipeline::Value(nullptr) : json;
+}
+
+ListResult keys_in(Pipeline::Rows const& rows)
+{
+    ListResult found{StoreStatus::done};
+    for (int i = 0; i < rows.count(); ++i) {
+        found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
+    }
+    return found;
+}
+
+CommitResult result_of(StoreWrite const& write, bool is_written)
+{
+    return {is_written ? StoreStatus::done : StoreStatus::conflict,
+            write.expect_etag + (is_written ? 1 : 0)};
+}
+
+} // namespace
+
+void Batch::expect_locks()
+{
+    queue_minimal_lock_timeout(server_);
+    result_handlers_.emplace_back();
+}
+
+void Batch::run(BatchingStore::Requests requests)
+{
+    for (Request& request : requests) {
+        if (keys_.queue_whole_key(server_, request)) {
+            result_handlers_.emplace_back();
+        }
+        if (request.listed || gathered_.contains(keys_.of(request))) {
+            queue_gathered();
+        }
+        if (request.listed) {
+            queue_alone(request);
+        } else {
+            gathered_[keys_.of(request)] = &request;
+        }
+    }
+    queue_gathered();
+    std::vector<Rows> const results = server_.commit();
+    for (std::size_t i = 0; i < result_handlers_.size(); ++i) {
+        if (result_handlers_[i]) {
+            result_handlers_[i](results[i]);
+        }
+    }
+    for (Request& request : requests) {
+        refuse_if_elsewhere(request);
+    }
+}
+
+void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> values,
+                  std::function<void(Rows const&)> take)
+{
+    server_.queue_prepared(statement, values);
+    result_handlers_.push_back(std::move(take));
+}
+
+void Batch::queue_gathered()
+{
+    Group claims, loads, reads, commits;
+    for (auto const& [key, request] : std::exchange(gathered_, {})) {
+        StoreWrite const& write = request->write;
+        if (request->loaded) {
+            request->load_result = {StoreStatus::done, {}};
+            reads.push_back(request);
+        }
+        if (request->call == Call::claim || request->call == Call::load) {
+            (request->call == Call::claim ? claims : loads).push_back(request);
+        } else if (request->committed && !write.appends && !write.restores &&
+                   write.bytes.size() < large_value) {
+            commits.push_back(request);
+        } else if (!request->loaded) {
+            queue_alone(*request);
+        }
+    }
+    queue_claims(claims);
+    queue_loads(loads);
+    queue_reads(reads);
+    queue_commits(commits);
+}
+
+void Batch::queue_claims(Group const& claims)
+{
+    if (claims.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, claims);
+    Array new_owners, owners, epochs, spares;
+    for (Request* const one : claims) {
+        new_owners.add(one->to);
+        owners.add(one->from);
+        epochs.add(one->write.epoch);
+        spares.add(std::uint64_t{one->only_if_owner_dead});
+        one->load_result.status = StoreStatus::conflict;
+    }
+    queue("claim", {rows.types, rows.keys, new_owners, owners, epochs, spares},
+          [this, claims](Rows const& got) {
+              auto const key_of = [this](Request const* one) { return keys_.of(*one); };
+              for (int row = 0; row < got.count(); ++row) {
+                  StoredKey const key{got.bytes(0, row), got.bytes(1, row)};
+                  (*std::ranges::lower_bound(claims, key, {}, key_of))->load_result.status =
+                      StoreStatus::done;
+              }
+          });
+}
+
+void Batch::queue_loads(Group const& loads)
+{
+    if (!loads.empty()) {
+        KeyArrays const rows(keys_, loads);
+        queue("adopt", {rows.types, rows.keys, owner_});
+    }
+}
+
+void Batch::queue_reads(Group const& reads)
+{
+    if (reads.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, reads);
+    Array readers;
+    for (Request const* const one : reads) {
+        readers.add(one->call == Call::read ? 0 : owner_);
+    }
+    queue("read", {rows.types, rows.keys, readers}, [reads](Rows const& found) {
+        for (int row = 0; row < found.count(); ++row) {
+            reads[found.number(9, row) - 1]->load_result.row = row_in(found, row);
+        }
+    });
+}
+
+void Batch::queue_commits(Group const& commits)
+{
+    if (constexpr std::size_t min_grouped = 8; commits.size() < min_grouped) {
+        std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
+        return;
+    }
+    KeyArrays const rows(keys_, commits);
+    Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
+    Array indexed(Array::text), plain(Array::text);
+    for (Request* const one : commits) {
+        StoreWrite const& write = one->write;
+        etags.add(write.expect_etag);
+        epochs.add(write.epoch);
+        ids.add(write.write_id);
+        revisions.add(write.revision);
+        times.add(static_cast<std::uint64_t>(write.stored_at));
+        checksums.add(write.checksum);
+        bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
+        reminders.add(static_cast<std::uint64_t>(write.next_reminder));
+        indexed.add(json_or_null(columns_after(write).indexed));
+        plain.add(json_or_null(columns_after(write).plain));
+        one->commit_result = result_of(write, false);
+    }
+    queue("replace_all",
+          {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
+           reminders, indexed, plain},
+          [commits](Rows const& written) {
+              for (int row = 0; row < written.count(); ++row) {
+                  Request& one = *commits[written.number(0, row) - 1];
+                  one.commit_result = result_of(one.write, true);
+              }
+          });
+}
+
+void Batch::queue_alone(Request& request)
+{
+    StoreWrite const& write = request.write;
+    auto const [type, key] = keys_.of(request);
+    auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
+    if (request.call == Call::commit) {
+        queue(write.restores  ? "restore"
+              : write.appends ? "append"
+                              : "replace",
+              {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
+               static_cast<std::uint64_t>(write.stored_at), write.checksum,
+               write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,
+               json_or_null(columns_after(write).indexed),
+               json_or_null(columns_after(write).plain)},
+              [&request](Rows const& written) {
+                  request.commit_result = result_of(request.write, written.count() == 1);
+              });
+    } else if (request.call == Call::release) {
+        queue("release", {type, key, owner_});
+    } else if (request.call == Call::list) {
+        queue("list", {type, key, request.limit}, [&request](Rows const& found) {
+            request.list_result = keys_in(found);
+            for (int i = 0; i < found.count(); ++i) {
+                request.list_result.revisions.push_back(
+                    static_cast<std::uint32_t>(found.number(2, i)));
+            }
+        });
+    } else if (request.call == Call::due) {
+        queue("due", {request.from, reminder, request.limit}, [&request](Rows const& found) {
+            request.list_result = keys_in(found);
+            request.list_result.last_due = static_cast<std::int64_t>(
+                found.count() == 0 ? 0 : found.number(2, found.count() - 1));
+        });
+    }
+}
+
+void Batch::refuse_if_elsewhere(Request& request) const
+{
+    std::uint64_t const owner = request.load_result.row.owner;
+    if (request.call == Call::load
+            ? owner != owner_
+            : request.only_if_owner_dead && owner != 0 && owner == request.from) {
+        request.load_result = {StoreStatus::elsewhere, {}, process_of(owner)};
+    }
+}
+
+} // namespace janus::detail

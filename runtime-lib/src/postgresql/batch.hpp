@@ -1,0 +1,52 @@
+#pragma once
+// Batch turns requests into the statements of one transaction. Requests of one kind share a
+// statement where their order does not matter, which costs the server far less than one statement
+// each.
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "postgresql/pipeline.hpp"
+#include "postgresql/stored_keys.hpp"
+#include "store/batching_store.hpp"
+
+namespace janus::detail {
+
+class Batch {
+public:
+    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys)
+        : server_(server), owner_(owner), keys_(keys)
+    {}
+
+    // Makes the transaction fail almost at once if it meets a lock. Call it before `run`.
+    void expect_locks();
+    // Fills in the result of each request. Call it only once. Throws PostgresError.
+    void run(BatchingStore::Requests requests);
+
+private:
+    using Call = BatchingStore::Call;
+    using Request = BatchingStore::Request;
+    // Requests for distinct rows, sorted by key, because nodes that lock rows in the same order
+    // seldom deadlock.
+    using Group = std::vector<Request*>;
+    using Rows = Pipeline::Rows;
+
+    void queue(char const* statement, std::initializer_list<Pipeline::Value> values,
+               std::function<void(Rows const&)> take = {});
+    void queue_gathered();
+    void queue_claims(Group const& claims);
+    void queue_loads(Group const& loads);
+    void queue_reads(Group const& reads);
+    void queue_commits(Group const& commits);
+    void queue_alone(Request& request);
+    void refuse_if_elsewhere(Request& request) const;
+
+    Pipeline& server_;
+    std::uint64_t const owner_;
+    StoredKeys const& keys_;
+    std::map<StoredKey, Request*> gathered_;
+    std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
+};
+
+} // namespace janus::detail

@@ -1,0 +1,113 @@
+#include "postgresql/locked_rows.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "postgresql/session.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The first retry comes early, because most locks belong to a commit that is merely slow.
+constexpr Duration first_lock_retry = milliseconds(100);
+constexpr Duration lock_retry_interval = seconds(1);
+
+// Returns those of the `writers` whose rows are locked. The UPDATE and the DELETE change nothing,
+// but time out if a whole table is locked, in which case all writers must wait.
+std::vector<BatchingStore::Request*> find_blocked(
+    Pipeline& server, StoredKeys const& keys, std::vector<BatchingStore::Request*> const& writers)
+try {
+    KeyArrays const rows(keys, writers);
+    queue_minimal_lock_timeout(server);
+    server.queue("UPDATE janus_grains SET owner = owner WHERE false");
+    server.queue("DELETE FROM janus_changes WHERE false");
+    server.queue(R"(
+        SELECT place FROM unnest($1::text[], $2::bytea[]) WITH ORDINALITY r(type, key, place)
+        WHERE (SELECT true FROM janus_grains g WHERE g.type = r.type AND g.key = r.key)
+            AND (SELECT true FROM janus_grains g WHERE g.type = r.type AND g.key = r.key
+                 FOR UPDATE SKIP LOCKED) IS NULL)",
+                 {rows.types, rows.keys});
+    Pipeline::Rows const found = server.run().back();
+    std::vector<BatchingStore::Request*> blocked;
+    for (int row = 0; row < found.count(); ++row) {
+        blocked.push_back(writers[found.number(0, row) - 1]);
+    }
+    return blocked;
+} catch (PostgresError const& error) {
+    if (error.kind() != PostgresError::Kind::locked) {
+        throw;
+    }
+    return writers;
+}
+
+} // namespace
+
+LockedRows::Requests LockedRows::hold_if(Requests requests, auto is_held)
+{
+    std::size_t kept = 0;
+    for (Request& request : requests) {
+        Request taken = std::exchange(request, Request{request.call, {}});
+        if (is_held(taken)) {
+            waiting_.push_back(std::move(taken));
+        } else {
+            requests[kept++] = std::move(taken);
+        }
+    }
+    return requests.first(kept);
+}
+
+LockedRows::Requests LockedRows::hold_locked(Pipeline& server, StoredKeys const& keys,
+                                             Requests requests)
+{
+    std::vector<Request*> writers;
+    for (Request& request : requests) {
+        if (!request.only_reads()) {
+            writers.push_back(&request);
+        }
+    }
+    Requests others;
+    // Only a lock on a whole table can block a batch that does not write.
+    if (writers.empty() || requests.size() == 1) {
+        for (Request const& request : requests) {
+            keys_.insert(request.write.key);
+        }
+        others = hold_if(requests, [](Request const&) { return true; });
+    } else {
+        for (Request const* const blocked : find_blocked(server, keys, writers)) {
+            keys_.insert(blocked->write.key);
+        }
+        others = hold_followers(requests);
+    }
+    if (others.size() < requests.size()) {
+        Duration const soon = time_since_boot() + first_lock_retry;
+        next_retry_ = std::min(next_retry_.value_or(soon), soon);
+    }
+    return others;
+}
+
+LockedRows::Requests LockedRows::hold_followers(Requests requests)
+{
+    if (keys_.empty()) {
+        return requests;
+    }
+    return hold_if(requests, [this](Request const& request) {
+        return !request.listed && keys_.contains(request.write.key);
+    });
+}
+
+std::vector<LockedRows::Request> LockedRows::take_all()
+{
+    keys_.clear();
+    next_retry_.reset();
+    return std::exchange(waiting_, {});
+}
+
+void LockedRows::back_off()
+{
+    JANUS_ASSERT(!waiting_.empty());
+    next_retry_ = time_since_boot() + lock_retry_interval;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,179 @@
+#include "postgresql/postgresql_members.hpp"
+
+#include <janus/store.hpp>
+
+#include "postgresql/schema.hpp"
+#include "store/threaded_member_table.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A member must have time to find another host and send a heartbeat there within its grace period.
+constexpr Duration heartbeat_timeout = seconds(3);
+
+// A role without special rights sees the rows of these views, but not `sync_state`. The senders of
+// logical replication are left out, because their receivers cannot be promoted.
+constexpr char const* replication_query = R"(
+    SELECT current_setting('synchronous_standby_names') <> '',
+        EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical')
+        OR EXISTS (SELECT pid FROM pg_stat_replication
+                   EXCEPT SELECT active_pid FROM pg_replication_slots))";
+
+void queue_table_writes(Pipeline& server, TableRequest const& request)
+{
+    server.queue(R"(
+        INSERT INTO janus_heartbeats AS h (node, counter, at, report)
+        SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
+        ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)",
+                 {request.heartbeat_node, request.report});
+    // The row lock orders this update with a late heartbeat. Either the heartbeat comes first and
+    // prevents the update, or its node reads that it has been declared dead.
+    server.queue(R"(
+        UPDATE janus_members SET version = version + 1, document = $1
+        WHERE version = $2 AND length($1::bytea) > 0 AND $4::bigint = coalesce(
+            (SELECT counter FROM janus_heartbeats WHERE node = $3 FOR UPDATE), $4)
+        RETURNING 1)",
+                 {request.document, request.version, request.silent, request.silent_counter});
+    Pipeline::Array forgotten;
+    for (std::uint64_t const node : request.forgotten) {
+        forgotten.add(node);
+    }
+    server.queue(R"(
+        DELETE FROM janus_heartbeats WHERE node IN (
+            SELECT node FROM janus_heartbeats WHERE node = ANY ($1) FOR UPDATE SKIP LOCKED))",
+                 {forgotten});
+}
+
+std::vector<Heartbeat> heartbeats_in(Pipeline::Rows const& rows)
+{
+    std::vector<Heartbeat> heartbeats;
+    for (int i = 0; i < rows.count(); ++i) {
+        heartbeats.push_back({.node = rows.number(0, i),
+                              .counter = rows.number(1, i),
+                              .age = static_cast<std::int64_t>(rows.number(2, i)),
+                              .report = std::string(rows.bytes(3, i))});
+    }
+    return heartbeats;
+}
+
+class PostgresqlMembers {
+public:
+    explicit PostgresqlMembers(std::shared_ptr<SessionGroup> const& group)
+        : group_(group), session_(group, heartbeat_timeout)
+    {
+        try {
+            session_.open();
+            number_ = new_owner(session_.server());
+            create_member_tables();
+        } catch (PostgresError const& error) {
+            throw StoreError(close_session(error));
+        }
+    }
+
+    TableResult run(TableRequest const& request)
+    try {
+        // The session is opened even if no heartbeat may be sent, because finding a new primary
+        // also frees the session for rows from waiting for the former one.
+        if (!session_.is_usable()) {
+            session_.open();
+            session_.queue_takeover(number_);
+            session_.server().run();
+        }
+        if (std::string failure = group_->rows_failure();
+            request.heartbeat_node != 0 && !failure.empty()) {
+            return {std::move(failure)};
+        }
+        return exchange_around_locks(request.on_timeline(session_.timeline()));
+    } catch (PostgresError const& error) {
+        return {close_session(error)};
+    }
+
+private:
+    void create_member_tables()
+    {
+        Pipeline& server = session_.server();
+        server.queue("SELECT to_regclass('janus_members')");
+        if (server.run().back().is_null(0)) {
+            queue_creation_lock(server);
+            server.queue(R"(
+                CREATE TABLE IF NOT EXISTS janus_heartbeats (
+                    node bigint PRIMARY KEY, counter bigint, at timestamptz, report bytea))");
+            server.queue(R"(
+                CREATE TABLE IF NOT EXISTS janus_members
+                AS SELECT 0::bigint AS version, ''::bytea AS document)");
+        }
+        session_.queue_takeover(number_);
+        server.queue("UPDATE janus_members SET version = 0 WHERE false"); // checks permission
+        server.run();
+    }
+
+    // After a lock timeout only the heartbeat is repeated, so that a locked document cannot cost
+    // this node its lease. The caller sees that its document was not stored, and tries again.
+    TableResult exchange_around_locks(TableRequest request)
+    {
+        Duration const deadline = time_since_boot() + heartbeat_timeout;
+        for (;;) {
+            try {
+                return exchange(request);
+            } catch (PostgresError const& error) {
+                if (error.kind() != PostgresError::Kind::locked || time_since_boot() >= deadline) {
+                    throw;
+                }
+            }
+            session_.end_stalled_sessions();
+            request = {request.heartbeat_node, request.report};
+        }
+    }
+
+    // The standbys are checked before and after the commit, in the same round trip, because a
+    // commit stops waiting without a warning when `synchronous_standby_names` is cleared.
+    TableResult exchange(TableRequest const& request)
+    {
+        enum Statement : std::size_t { update = 1, members = 3, heartbeats, before, after };
+        Pipeline& server = session_.server();
+        queue_table_writes(server, request);
+        server.queue("SELECT version, document FROM janus_members");
+        server.queue(R"(
+            SELECT node, counter, (extract(epoch FROM now() - at) * 1000)::bigint, report
+            FROM janus_heartbeats)");
+        server.queue("SELECT current_setting('synchronous_standby_names') <> ''");
+        server.send();
+        server.queue(replication_query);
+        std::vector<Pipeline::Rows> const rows = server.commit();
+        TableResult result{.was_replaced = rows[update].count() == 1,
+                           .version = rows[members].number(0),
+                           .document = std::string(rows[members].bytes(1)),
+                           .heartbeats = heartbeats_in(rows[heartbeats]),
+                           .timeline = session_.timeline()};
+        bool const waits = session_.waits_for_standby() && group_->rows_wait_for_standby;
+        if (waits && rows[before].number(0) != 0 && rows[after].number(0) != 0) {
+            result.replication = Replication::synchronous;
+        } else if (rows[after].number(1) != 0) {
+            result.replication = Replication::asynchronous;
+            result.warning =
+                "the PostgreSQL server has standbys, but no synchronous one: a failover would lose "
+                "the last writes of a node that dies with it. Set synchronous_standby_names, and "
+                "synchronous_commit = on";
+        }
+        return result;
+    }
+
+    std::string close_session(PostgresError const& error)
+    {
+        return log_line_for(group_->finder.url(), session_.close_after(error));
+    }
+
+    std::shared_ptr<SessionGroup> const group_;
+    Session session_;
+    std::uint64_t number_ = 0; // the advisory lock that identifies this table's sessions
+};
+
+} // namespace
+
+std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group)
+{
+    return std::make_unique<ThreadedMemberTable<PostgresqlMembers>>(group);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,195 @@
+#include "postgresql/postgresql_views.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "postgresql/stored_keys.hpp"
+#include "store/view/view_sql.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+class PostgresqlViews final : public ViewEngine {
+public:
+    PostgresqlViews(std::shared_ptr<SessionGroup> group,
+                    std::atomic<std::uint64_t> const& wanted_timeline)
+        : group_(std::move(group)), wanted_timeline_(wanted_timeline)
+    {}
+
+    ViewResult run(ViewRequest const& request, TimeLeft const& time_left) override
+    try {
+        time_left_ = time_left;
+        if (!session_.is_usable()) {
+            connect();
+        }
+        if (std::uint64_t const wanted = wanted_timeline_;
+            wanted != 0 && wanted != session_.timeline()) {
+            throw PostgresError("a standby has taken over", PostgresError::Kind::disconnected);
+        }
+        return std::visit([&](auto const& operation) { return execute(request.view, operation); },
+                          request.operation);
+    } catch (PostgresError const& error) {
+        ViewResult result;
+        if (std::holds_alternative<UpdateSchema>(request.operation) && session_.is_open() &&
+            !error.may_have_committed()) {
+            constexpr std::string_view duplicate_table = "42P07";
+            result.refusal = error.sqlstate() == duplicate_table ? ViewResult::Refusal::name_taken
+                                                                 : ViewResult::Refusal::forbidden;
+        }
+        result.failure = {log_line_for(group_->finder.url(), session_.close_after(error))};
+        return result;
+    }
+
+private:
+    Pipeline& server() { return session_.server(); }
+
+    void connect()
+    {
+        // The server normally ends a statement that is overdue, and the client waits for that.
+        auto const is_obsolete = [this] {
+            return !session_.is_usable() || time_left_() < milliseconds(-250);
+        };
+        session_.open();
+        server().set_limits({.max_silence = days(365), .is_obsolete = is_obsolete});
+        // The backfill repeats whatever a crash has undone, so it does not keep rows locked until a
+        // standby has responded. Building an index waits for all older transactions.
+        for (char const* const setting :
+             {"SET synchronous_commit = off", "SET lock_timeout = 0", "SET statement_timeout = 0",
+              "SET enable_sort = off", "SET enable_bitmapscan = off"}) {
+            server().queue(setting);
+        }
+        server().run();
+    }
+
+    void queue_timeout()
+    {
+        server().queue("SELECT set_config('statement_timeout', $1, true)",
+                       {std::to_string(std::max<std::int64_t>(time_left_().millis(), 0) + 1)});
+    }
+
+    void queue(ViewStatement const& query)
+    {
+        server().queue(query.sql.c_str(), {query.values, query.key});
+    }
+
+    static void add_rows(ViewResult& result, Pipeline::Rows const& rows, std::size_t limit)
+    {
+        for (int i = 0; i < rows.count() && result.rows.size() < limit; ++i) {
+            result.rows.push_back({std::string(rows.bytes(0, i)),
+                                   {std::string(rows.bytes(1, i)), std::string(rows.bytes(2, i))}});
+        }
+    }
+
+    // All statements see one snapshot, and need one round trip.
+    ViewResult execute(GrainView const& view, SelectPage const& page)
+    {
+        constexpr std::size_t readiness = 2; // the position of that statement's result
+        ViewSql const sql(view, SqlEngine::postgresql);
+        std::vector<ViewStatement> const ranges = sql.select(page);
+        server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+        queue_timeout();
+        queue(sql.find_unready(page.column));
+        std::ranges::for_each(ranges, [this](ViewStatement const& range) { queue(range); });
+        server().queue("COMMIT");
+        std::vector<Pipeline::Rows> const results = server().run();
+        if (results[readiness].count() != 0) {
+            return {.refusal = ViewResult::Refusal::not_ready};
+        }
+        ViewResult result{StoreStatus::done};
+        for (std::size_t i = 0; i < ranges.size(); ++i) {
+            add_rows(result, results[readiness + 1 + i], page.limit);
+        }
+        return result;
+    }
+
+    ViewResult execute(GrainView const& view, FindIncomplete const& search)
+    {
+        queue_timeout();
+        queue(ViewSql(view, SqlEngine::postgresql).find_incomplete(search));
+        ViewResult result{StoreStatus::done};
+        add_rows(result, server().run().back(), search.limit);
+        return result;
+    }
+
+    // The statement never waits for a row, so it cannot deadlock with a batch of commits. An old
+    // version of Janus may have stored a long key as it is, so both forms are tried.
+    ViewResult execute(GrainView const& view, FillColumns const& fill)
+    {
+        Pipeline::Array keys(Pipeline::Array::bytea), etags, write_ids,
+            indexed(Pipeline::Array::text), plain(Pipeline::Array::text);
+        for (FillColumns::Row const& row : fill.rows) {
+            keys.add(row.key);
+            etags.add(row.etag);
+            write_ids.add(row.write_id);
+            indexed.add(row.columns.indexed);
+            plain.add(row.columns.plain);
+        }
+        std::string const update = fmt::format(R"(
+            WITH locked AS MATERIALIZED (
+                SELECT g.key, f.indexed, f.plain
+                FROM unnest($2::bytea[], $3::int8[], $4::int8[], $5::text[], $6::text[])
+                    AS f(key, etag, write_id, indexed, plain),
+                LATERAL (SELECT key FROM janus_grains
+                         WHERE type = $1 AND key = ANY (ARRAY[f.key, {}]) AND etag = f.etag
+                             AND coalesce(write_id, 0) = f.write_id FOR UPDATE SKIP LOCKED) g)
+            UPDATE janus_grains g
+            SET indexed_fields = l.indexed::jsonb, plain_fields = nullif(l.plain, '')::jsonb
+            FROM locked l WHERE g.type = ANY (ARRAY[$1]) AND g.key = ANY (ARRAY[l.key]))",
+                                               stored_key_sql("f.key"));
+        queue_timeout();
+        server().queue(update.c_str(), {view.type, keys, etags, write_ids, indexed, plain});
+        server().run();
+        return {StoreStatus::done};
+    }
+
+    // The advisory lock keeps this process from taking an index that another one is still building
+    // for the remains of a crash. An error releases the lock, because it closes the session.
+    ViewResult execute(GrainView const& view, UpdateSchema update)
+    {
+        if (find_changes(view, update).empty()) {
+            return {StoreStatus::done};
+        }
+        server().queue("SELECT pg_try_advisory_lock(hashtext('janus'), "
+                       "'janus_grains'::regclass::oid::int)");
+        if (server().run()[0].number(0) == 0) {
+            return {.refusal = ViewResult::Refusal::not_ready};
+        }
+        for (std::string const& change : find_changes(view, update)) {
+            server().queue(change.c_str());
+            server().run();
+        }
+        server().queue("SELECT pg_advisory_unlock(hashtext('janus'), "
+                       "'janus_grains'::regclass::oid::int)");
+        server().run();
+        return {StoreStatus::done};
+    }
+
+    std::vector<std::string> find_changes(GrainView const& view, UpdateSchema update)
+    {
+        server().queue(schema_objects_sql(view, SqlEngine::postgresql).c_str());
+        Pipeline::Rows const rows = server().run()[0];
+        std::vector<SchemaObject> existing;
+        for (int i = 0; i < rows.count(); ++i) {
+            existing.push_back(
+                {std::string(rows.bytes(0, i)), rows.number(1, i) != 0, rows.number(2, i) != 0});
+        }
+        return schema_changes(view, SqlEngine::postgresql, existing, update.only_adds);
+    }
+
+    std::shared_ptr<SessionGroup> const group_;
+    std::atomic<std::uint64_t> const& wanted_timeline_;
+    TimeLeft time_left_;
+    Session session_{group_, view_request_timeout};
+};
+
+} // namespace
+
+std::unique_ptr<ViewEngine> make_postgresql_views(std::shared_ptr<SessionGroup> group,
+                                                  std::atomic<std::uint64_t> const& wanted_timeline)
+{
+    return std::make_unique<PostgresqlViews>(std::move(group), wanted_timeline);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,143 @@
+#include "postgresql/session.hpp"
+
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "postgresql/connection_url.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::array session_settings{
+    // A healthy client holds a lock only for the duration of one commit.
+    "SET lock_timeout = '50ms'",
+    // A role's own defaults must neither hide a warning nor change what a statement sees.
+    "SET client_min_messages = warning", "SET default_transaction_isolation = 'read committed'",
+    // These force index lookups, because plans are cached and the tables may be empty now.
+    "SET enable_seqscan = off", "SET enable_hashjoin = off", "SET enable_mergejoin = off",
+    "SET enable_material = off", "SET plan_cache_mode = force_generic_plan", "SET jit = off",
+    // These free the grains of a dead machine within half a minute instead of two hours.
+    "SET tcp_keepalives_idle = 10", "SET tcp_keepalives_interval = 5",
+    "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"};
+
+} // namespace
+
+void SessionGroup::set_rows_failure(std::string failure)
+{
+    LockGuard const guard(lock_);
+    rows_failure_ = std::move(failure);
+}
+
+std::string SessionGroup::rows_failure()
+{
+    LockGuard const guard(lock_);
+    return rows_failure_;
+}
+
+void Session::open()
+{
+    primary_.reset();
+    primary_ = group_->finder.find({max_silence_, [this] { return is_superseded(); }});
+    // A value that the session has set itself is not changed when the server reloads its settings.
+    server().queue(
+        "SELECT set_config('synchronous_commit', current_setting('synchronous_commit'), false)");
+    for (char const* const setting : session_settings) {
+        server().queue(setting);
+    }
+    // The server must not convert text, whatever the environment or the role asks for.
+    if (server().announced("client_encoding") != server().announced("server_encoding")) {
+        server().queue(
+            "SELECT set_config('client_encoding', current_setting('server_encoding'), false)");
+    }
+    LockHolders::queue_janus_mark(server());
+    std::string const synchronous_commit(server().run()[0].bytes(0));
+    if (synchronous_commit == "off") {
+        throw PostgresError("with synchronous_commit = off it loses acknowledged writes",
+                            PostgresError::Kind::refused,
+                            "Set it to on, for the server or for this user.");
+    }
+    waits_for_standby_ = synchronous_commit != "local";
+}
+
+// The former session may linger, because a server does not notice that the client of a waiting
+// statement has gone. It needs some time to end, so this transaction waits longer for locks.
+void Session::queue_takeover(std::uint64_t number)
+{
+    server().queue("SELECT set_config('lock_timeout', '2s', true)");
+    server().queue(R"(
+        SELECT pg_terminate_backend(pid) FROM pg_locks
+        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
+            AND (classid::bigint << 32 | objid::bigint) = $1)",
+                   {number});
+    server().queue("SELECT pg_advisory_lock($1)", {number});
+}
+
+PostgresError Session::close_after(PostgresError const& error)
+{
+    using Kind = PostgresError::Kind;
+    if (primary_ && (error.kind() == Kind::read_only || error.kind() == Kind::timed_out)) {
+        group_->finder.avoid(primary_->endpoint);
+    }
+    std::vector<std::string> holders;
+    try {
+        if (primary_ && error.kind() == Kind::locked) {
+            end_stalled_sessions();
+            for (LockHolder const& holder : LockHolders().observe(server())) {
+                holders.push_back(holder.description);
+            }
+        }
+    } catch (PostgresError const&) { // the original error is the one to report
+    }
+    primary_.reset();
+    return holders.empty() ? error
+                           : PostgresError(fmt::format("its tables are locked by {}",
+                                                       fmt::join(holders, " or ")),
+                                           Kind::locked);
+}
+
+Pipeline& Session::server()
+{
+    JANUS_ASSERT(primary_.has_value());
+    return *primary_->connection;
+}
+
+bool Session::end_stalled_sessions()
+{
+    bool has_ended_any = false;
+    for (LockHolder const& holder : lock_holders_.observe(server())) {
+        if (holder.is_lasting && holder.is_stalled_node) {
+            terminate_session(server(), holder);
+            has_ended_any = true;
+            log(fmt::format("terminated {}, because its node has stalled while it holds locks",
+                            holder.description));
+        } else if (holder.is_newly_lasting) {
+            log(advice_on(holder));
+        }
+    }
+    return has_ended_any;
+}
+
+bool Session::is_superseded() const
+{
+    return primary_ && primary_->timeline != group_->finder.timeline();
+}
+
+void Session::log(std::string const& line) const
+{
+    if (Log* const log = group_->log) {
+        log->write(
+            LogLevel::warning,
+            fmt::format("store '{}': {}", url_without_passwords(group_->finder.url()), line));
+    }
+}
+
+void queue_minimal_lock_timeout(Pipeline& server)
+{
+    server.queue("SELECT set_config('lock_timeout', '1ms', true)");
+}
+
+} // namespace janus::detail

@@ -1,0 +1,88 @@
+#include "postgresql/stored_keys.hpp"
+
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace janus::detail {
+
+namespace {
+
+bool has_long_key(BatchingStore::Request const& request)
+{
+    return request.write.key.key.size() > max_plain_key && !request.listed;
+}
+
+} // namespace
+
+// Older versions stored a long key as it was, if the server could compress it enough. Such a row
+// keeps its key. A row that was written is never deleted, so all processes get the same result.
+void StoredKeys::look_up(Pipeline& server, BatchingStore::Requests requests)
+{
+    std::vector<StoreKey const*> asked;
+    for (Request const& request : requests) {
+        if (has_long_key(request)) {
+            StoreKey const& key = *asked.emplace_back(&request.write.key);
+            server.queue(R"(
+                SELECT substr($2::bytea, 1, $3::bigint::int) || sha256($2) WHERE NOT EXISTS (
+                    SELECT FROM janus_grains WHERE type = $1 AND key = $2 AND etag > 0))",
+                         {key.type, key.key, std::uint64_t{max_plain_key}});
+        }
+    }
+    if (asked.empty()) {
+        return;
+    }
+    std::vector<Pipeline::Rows> const found = server.run();
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+        if (found[i].count() == 1) {
+            shortened_.emplace(*asked[i], found[i].bytes(0));
+        }
+    }
+}
+
+StoredKey StoredKeys::of(Request const& request) const
+{
+    StoreKey const& key = request.write.key;
+    auto const found = has_long_key(request) ? shortened_.find(key) : shortened_.end();
+    return {key.type, found != shortened_.end() ? found->second : key.key};
+}
+
+bool StoredKeys::queue_whole_key(Pipeline& server, Request const& request) const
+{
+    StoreWrite const& write = request.write;
+    bool const may_be_first = request.committed && (write.expect_etag == 0 || write.restores);
+    if (!may_be_first || !shortened_.contains(write.key)) {
+        return false;
+    }
+    server.queue(R"(
+        INSERT INTO janus_changes (type, key, etag, bytes) VALUES ('', $1, 0, $2)
+        ON CONFLICT DO NOTHING)",
+                 {of(request).second, write.key.key});
+    return true;
+}
+
+KeyArrays::KeyArrays(StoredKeys const& stored, std::span<BatchingStore::Request* const> requests)
+{
+    for (BatchingStore::Request const* const one : requests) {
+        auto const [type, key] = stored.of(*one);
+        types.add(type);
+        keys.add(key);
+    }
+}
+
+std::string stored_key_sql(std::string_view whole)
+{
+    return fmt::format(
+        "CASE WHEN length({0}) <= {1} THEN {0} ELSE substr({0}, 1, {1}) || sha256({0}) END", whole,
+        max_plain_key);
+}
+
+std::string whole_key_sql()
+{
+    return fmt::format(R"(
+        CASE WHEN length(g.key) <= {} THEN g.key ELSE coalesce(
+            (SELECT c.bytes FROM janus_changes c WHERE c.type = '' AND c.key = g.key), g.key) END)",
+                       max_plain_key);
+}
+
+} // namespace janus::detail

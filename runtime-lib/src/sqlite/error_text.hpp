@@ -1,0 +1,20 @@
+#pragma once
+// Explains an SQLite error to the person who runs the program, with its cause and a hint.
+
+#include <string>
+
+#include "sqlite/sqlite_connection.hpp"
+
+namespace janus::detail {
+
+struct Explanation {
+    std::string why;
+    std::string hint;
+};
+
+Explanation explain(SqliteError const& error);
+
+// Returns the path and the explanation as one line for the log.
+std::string log_line_for(std::string const& path, SqliteError const& error);
+
+} // namespace janus::detail

@@ -1,0 +1,276 @@
+#include "sqlite/grain_rows.hpp"
+
+#include <utility>
+
+#include "store/key_hash.hpp"
+#include "store/view/columns.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t cached_row_ids = 32'768;
+
+SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
+{
+    statement.reset();
+    return statement.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+}
+
+void bind_json(SqliteStatement& statement, int index, std::string_view json)
+{
+    if (json.empty()) {
+        statement.bind_null(index);
+    } else {
+        statement.bind(index, json);
+    }
+}
+
+// SQLite rewrites the entries of every index whose column is assigned, even if its value stays.
+std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields)
+{
+    return std::string("UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
+                       " stored_at = ?7, bytes = ?8, checksum = ?9, plain_fields = ?14") +
+           (sets_indexed_fields ? ", indexed_fields = ?13 WHERE"
+                                : " WHERE indexed_fields IS ?13 AND") +
+           " type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"
+           " AND next_reminder = ?10 AND bytes > x'' AND ?12 = " +
+           row_id;
+}
+
+ListResult keys_of(SqliteStatement& statement)
+{
+    ListResult found{StoreStatus::done};
+    while (statement.step()) {
+        found.keys.push_back({statement.bytes(0), statement.bytes(1)});
+        found.last_due = statement.number(2);
+        found.revisions.push_back(static_cast<std::uint32_t>(statement.number(3)));
+    }
+    statement.reset();
+    return found;
+}
+
+} // namespace
+
+GrainRows::GrainRows(StoreFile& file)
+    : file_(file), row_id_(file.has_row_ids() ? "rowid" : "1"), row_ids_(cached_row_ids),
+      find_(file.connection(),
+            ("SELECT " + row_id_ + " FROM grains WHERE type = ?1 AND key = ?2").c_str()),
+      select_(
+          file.connection(),
+          "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
+          " next_reminder, indexed_fields, plain_fields FROM grains WHERE type = ? AND key = ?"),
+      take_over_(file.connection(),
+                 "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2"),
+      insert_(file.connection(),
+              "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
+              " bytes, checksum, next_reminder, indexed_fields, plain_fields)"
+              " VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?13, ?14)"
+              " ON CONFLICT DO NOTHING"),
+      update_(file.connection(),
+              "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
+              " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10,"
+              " indexed_fields = ?13, plain_fields = ?14"
+              " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
+      update_plain_(file.connection(), fast_update_sql(row_id_, false).c_str()),
+      update_indexed_(file.connection(), fast_update_sql(row_id_, true).c_str()),
+      copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
+                                        " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
+      empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
+      claimant_(file.connection(), "SELECT owner, epoch FROM claims WHERE type = ?1 AND key = ?2"),
+      claim_(file.connection(),
+             "REPLACE INTO claims (type, key, owner, epoch) VALUES (?1, ?2, ?3, ?4)"),
+      release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
+      pieces_(file.connection(),
+              "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
+      add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
+      list_(file.connection(),
+            "SELECT type, key, 0, revision FROM grains WHERE (type, key) >= (?1, ?2)"
+            " AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
+      due_(file.connection(),
+           "SELECT type, key, next_reminder, 0 FROM grains WHERE next_reminder > 0"
+           " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3")
+{}
+
+LoadResult GrainRows::load(StoreKey const& key)
+{
+    StoreRow row = locate(key);
+    if (row.owner == own_number()) {
+        return {StoreStatus::done, std::move(row)};
+    }
+    return take_over({.key = key, .to = own_number(), .only_if_owner_dead = true}, std::move(row));
+}
+
+LoadResult GrainRows::claim(StoreClaim const& claim)
+{
+    StoreRow row = read_without_pieces(claim.key);
+    bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
+    return is_as_read ? take_over(claim, std::move(row)) : LoadResult{StoreStatus::conflict, {}};
+}
+
+LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
+{
+    auto const former = static_cast<std::int64_t>(std::exchange(row.owner, claim.to));
+    if (claim.only_if_owner_dead && former != 0 && file_.is_alive(former)) {
+        return {StoreStatus::elsewhere, {}, file_.process_id(former)};
+    }
+    ++row.epoch;
+    run(bind_key(row.etag != 0 ? take_over_ : claim_, claim.key)
+            .bind(3, row.owner)
+            .bind(4, row.epoch));
+    return {StoreStatus::done,
+            claim.to == own_number() ? with_pieces(claim.key, std::move(row)) : std::move(row)};
+}
+
+ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
+{
+    return keys_of(bind_key(list_, from).bind(3, limit));
+}
+
+ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t limit)
+{
+    return keys_of(due_.bind(1, from).bind(2, until).bind(3, limit));
+}
+
+bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)
+{
+    bind_key(statement, write.key).bind(3, write.epoch).bind(4, own_number());
+    statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
+    statement.bind(7, write.stored_at).bind(9, write.checksum).bind(10, write.next_reminder);
+    write.erase ? statement.bind_null(8)
+                : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
+    bind_json(statement, 13, columns_after(write).indexed);
+    bind_json(statement, 14, columns_after(write).plain);
+    if (write.expect_etag != 0) {
+        statement.bind(11, write.expect_etag);
+    }
+    if (&statement == &update_) {
+        statement.bind(12, std::int64_t{write.appends});
+    }
+    return run(statement);
+}
+
+std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
+{
+    return row_ids_[StoreKeyHash()(key) % cached_row_ids];
+}
+
+bool GrainRows::try_fast_write(StoreWrite const& write)
+{
+    std::int64_t& row_id = cached_row_id(write.key);
+    auto const update = [&] {
+        return write_row(update_plain_.bind(12, row_id), write, false) ||
+               (!columns_after(write).indexed.empty() &&
+                write_row(update_indexed_.bind(12, row_id), write, false));
+    };
+    if (row_id != 0 && update()) {
+        return true;
+    }
+    std::int64_t const found = bind_key(find_, write.key).step() ? find_.number(0) : 0;
+    find_.reset();
+    return std::exchange(row_id, found) != found && update();
+}
+
+CommitResult GrainRows::write(StoreWrite const& write)
+{
+    bool const first = write.expect_etag == 0;
+    bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
+    if (!first && !is_piece && try_fast_write(write)) {
+        return {StoreStatus::done, write.expect_etag + 1};
+    }
+    // The first write replaces the claim with a row.
+    bool const written = first ? release(write.key) && write_row(insert_, write, is_piece)
+                               : write_row(update_, write, is_piece);
+    if (written && !first && !write.appends) {
+        run(bind_key(drop_pieces_, write.key));
+    }
+    if (written && write.appends && run(bind_key(copy_to_piece_, write.key))) {
+        run(bind_key(empty_row_, write.key));
+    }
+    if (written && is_piece) {
+        run(bind_key(add_piece_, write.key)
+                .bind(3, write.expect_etag + 1)
+                .bind_blob(4, write.bytes));
+    }
+    return {written ? StoreStatus::done : StoreStatus::conflict,
+            write.expect_etag + (written ? 1 : 0)};
+}
+
+bool GrainRows::release(StoreKey const& key)
+{
+    return run(bind_key(release_, key).bind(3, file_.own_number()));
+}
+
+StoreRow GrainRows::read(StoreKey const& key)
+{
+    return with_pieces(key, read_without_pieces(key));
+}
+
+StoreRow GrainRows::locate(StoreKey const& key)
+{
+    StoreRow row = read_without_pieces(key);
+    return row.owner == own_number() ? with_pieces(key, std::move(row)) : row;
+}
+
+StoreRow GrainRows::read_without_pieces(StoreKey const& key)
+{
+    if (!bind_key(select_, key).step()) {
+        return read_claim(key);
+    }
+    StoreRow row;
+    row.etag = static_cast<std::uint64_t>(select_.number(0));
+    row.epoch = static_cast<std::uint64_t>(select_.number(1));
+    row.owner = static_cast<std::uint64_t>(select_.number(2));
+    row.next_reminder = select_.number(8);
+    row.write_id = static_cast<std::uint64_t>(select_.number(3));
+    row.revision = static_cast<std::uint32_t>(select_.number(4));
+    row.stored_at = select_.number(5);
+    row.has_state = !select_.is_null(6);
+    row.bytes = select_.bytes(6);
+    row.checksum = static_cast<std::uint64_t>(select_.number(7));
+    row.columns = {select_.bytes(9), select_.bytes(10)};
+    select_.reset();
+    return row;
+}
+
+StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
+{
+    if (!row.has_state || !row.bytes.empty()) { // a row that has bytes has no pieces
+        return row;
+    }
+    for (bind_key(pieces_, key); pieces_.step();) {
+        file_.connection().read_blob("pieces", "bytes", pieces_.number(0), row.bytes);
+    }
+    pieces_.reset();
+    return row;
+}
+
+StoreRow GrainRows::read_claim(StoreKey const& key)
+{
+    StoreRow row;
+    if (bind_key(claimant_, key).step()) {
+        row.owner = static_cast<std::uint64_t>(claimant_.number(0));
+        row.epoch = static_cast<std::uint64_t>(claimant_.number(1));
+    }
+    claimant_.reset();
+    return row;
+}
+
+bool GrainRows::run(SqliteStatement& statement)
+{
+    statement.run();
+    return file_.connection().changes() == 1;
+}
+
+void GrainRows::reset() noexcept
+{
+    for (SqliteStatement* const statement :
+         {&find_, &select_, &take_over_, &insert_, &update_, &update_plain_, &update_indexed_,
+          &copy_to_piece_, &empty_row_, &claimant_, &claim_, &release_, &pieces_, &add_piece_,
+          &drop_pieces_, &list_, &due_}) {
+        statement->reset();
+    }
+}
+
+} // namespace janus::detail

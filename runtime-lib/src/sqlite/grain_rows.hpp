@@ -1,0 +1,76 @@
+#pragma once
+// GrainRows runs the store's operations on single grains, inside the caller's transaction.
+//
+// A grain that has been stored has a row in `grains`, which names its owner. An active grain that
+// was never stored has an entry in the small table `claims` instead, so that activating it does not
+// modify the large table. The bytes of a state are either in its row or in the table `pieces`.
+// Large states and appended changes go there, because SQLite rewrites a whole row whenever one
+// column changes.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <janus/store.hpp>
+
+#include "sqlite/store_file.hpp"
+
+namespace janus::detail {
+
+class GrainRows {
+public:
+    explicit GrainRows(StoreFile& file);
+
+    StoreRow read(StoreKey const& key);
+    StoreRow locate(StoreKey const& key);
+    LoadResult claim(StoreClaim const& claim);
+    ListResult list(StoreKey const& from, std::uint64_t limit);
+    ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
+    // Reads the row and makes this process the owner, unless another living process owns it.
+    LoadResult load(StoreKey const& key);
+    CommitResult write(StoreWrite const& write);
+    // Returns false if this process had no claim.
+    bool release(StoreKey const& key);
+    // Resets all statements. After an error, the transaction cannot end until this is called.
+    void reset() noexcept;
+
+private:
+    std::uint64_t own_number() const { return static_cast<std::uint64_t>(file_.own_number()); }
+    StoreRow read_without_pieces(StoreKey const& key);
+    StoreRow with_pieces(StoreKey const& key, StoreRow row);
+    LoadResult take_over(StoreClaim const& claim, StoreRow row);
+    // Returns true if the statement has changed a row.
+    bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
+    // Handles the usual write, which touches neither the reminder index nor the pieces. Returns
+    // false if the general path is needed.
+    bool try_fast_write(StoreWrite const& write);
+    std::int64_t& cached_row_id(StoreKey const& key);
+    // Returns the owner and the epoch of a grain that was never stored, or zeros without a claim.
+    StoreRow read_claim(StoreKey const& key);
+    // Returns true if the statement has changed a row.
+    bool run(SqliteStatement& statement);
+
+    StoreFile& file_;
+    std::string const row_id_; // the SQL expression for the row id
+    // Caches row ids by the hash of the key, to save the index lookup. An entry may be wrong.
+    std::vector<std::int64_t> row_ids_;
+    SqliteStatement find_;
+    SqliteStatement select_;
+    SqliteStatement take_over_;
+    SqliteStatement insert_;
+    SqliteStatement update_;
+    SqliteStatement update_plain_;   // for a row without pieces whose next reminder is unchanged
+    SqliteStatement update_indexed_; // like `update_plain_`, but also sets the indexed fields
+    SqliteStatement copy_to_piece_;
+    SqliteStatement empty_row_;
+    SqliteStatement claimant_;
+    SqliteStatement claim_;
+    SqliteStatement release_;
+    SqliteStatement pieces_;
+    SqliteStatement add_piece_;
+    SqliteStatement drop_pieces_;
+    SqliteStatement list_;
+    SqliteStatement due_;
+};
+
+} // namespace janus::detail

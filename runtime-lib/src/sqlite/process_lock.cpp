@@ -1,0 +1,40 @@
+#include "sqlite/process_lock.hpp"
+
+#include <cerrno>
+#include <system_error>
+
+#include <fcntl.h>
+
+#include "platform/platform.hpp"
+
+namespace janus::detail {
+
+ProcessLock::ProcessLock(std::string const& path)
+    : fd_(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666))
+{
+    if (fd_ < 0) {
+        throw std::system_error(errno, std::generic_category(), path);
+    }
+}
+
+ProcessLock::~ProcessLock()
+{
+    platform::close_lock_file(fd_);
+}
+
+bool ProcessLock::hold(std::int64_t number)
+{
+    return platform::lock_byte(fd_, number);
+}
+
+void ProcessLock::release(std::int64_t number)
+{
+    platform::unlock_byte(fd_, number);
+}
+
+bool ProcessLock::is_held(std::int64_t number) const
+{
+    return platform::is_byte_locked(fd_, number);
+}
+
+} // namespace janus::detail

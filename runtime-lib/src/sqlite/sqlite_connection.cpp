@@ -1,0 +1,212 @@
+#include "sqlite/sqlite_connection.hpp"
+
+#include <cerrno>
+#include <memory>
+
+#include <sqlite3.h>
+
+#include "memory/prefault.hpp"
+#include "seams/threads.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// `handle` is null if opening the connection ran out of memory.
+SqliteError error_of(sqlite3* handle, int extended_code)
+{
+    int const code = extended_code & 0xFF;
+    if (handle == nullptr) {
+        return SqliteError(code, sqlite3_errstr(code));
+    }
+    // SQLite does not record the `errno` of a failed COMMIT.
+    int const last = sqlite3_system_errno(handle) != 0 ? sqlite3_system_errno(handle) : errno;
+    bool const of_system = code == SQLITE_IOERR || code == SQLITE_CANTOPEN;
+    return SqliteError(code, sqlite3_errmsg(handle), of_system ? last : 0);
+}
+
+[[noreturn]] void fail(sqlite3* handle, int code)
+{
+    throw error_of(handle, code);
+}
+
+} // namespace
+
+void skip_sqlite_statistics()
+{
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+}
+
+SqliteConnection::SqliteConnection(std::string const& path)
+{
+    int const flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
+    int const code = sqlite3_open_v2(path.c_str(), &handle_, flags, nullptr);
+    if (code != SQLITE_OK) {
+        SqliteError const error = error_of(handle_, code);
+        sqlite3_close(handle_);
+        throw error;
+    }
+}
+
+SqliteConnection::~SqliteConnection()
+{
+    sqlite3_close(handle_);
+}
+
+void SqliteConnection::run(char const* sql)
+{
+    int const code = sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr);
+    if (code != SQLITE_OK) {
+        fail(handle_, code);
+    }
+}
+
+bool SqliteConnection::try_run(char const* sql) noexcept
+{
+    return sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr) == SQLITE_OK;
+}
+
+std::int64_t SqliteConnection::number(char const* sql)
+{
+    SqliteStatement statement(*this, sql);
+    return statement.step() ? statement.number(0) : 0;
+}
+
+std::string SqliteConnection::text(char const* sql)
+{
+    SqliteStatement statement(*this, sql);
+    return statement.step() ? statement.bytes(0) : std::string();
+}
+
+int SqliteConnection::changes() const
+{
+    return sqlite3_changes(handle_);
+}
+
+bool SqliteConnection::in_transaction() const
+{
+    return sqlite3_get_autocommit(handle_) == 0;
+}
+
+std::int64_t SqliteConnection::last_row_id() const
+{
+    return sqlite3_last_insert_rowid(handle_);
+}
+
+// SQLite's own busy handler soon backs off to ten attempts a second, and then hardly ever hits the
+// gap between two transactions of a busy process.
+void SqliteConnection::wait_when_busy()
+{
+    auto const nap = [](void*, int attempts) {
+        EventCount().sleep_for(0, attempts < 500 ? 100 : 1'000);
+        return attempts < 5'000 ? 1 : 0;
+    };
+    sqlite3_busy_handler(handle_, nap, nullptr);
+}
+
+void SqliteConnection::read_blob(char const* table, char const* column, std::int64_t row_id,
+                                 std::string& to)
+{
+    sqlite3_blob* blob = nullptr;
+    int code = sqlite3_blob_open(handle_, "main", table, column, row_id, 0, &blob);
+    std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> const opened(blob, &sqlite3_blob_close);
+    if (code == SQLITE_OK) {
+        int const size = sqlite3_blob_bytes(blob);
+        reserve_prefaulted(to, to.size() + static_cast<std::size_t>(size));
+        to.resize(to.size() + static_cast<std::size_t>(size));
+        code = sqlite3_blob_read(blob, to.data() + to.size() - size, size, 0);
+    }
+    if (code != SQLITE_OK) {
+        fail(handle_, code);
+    }
+}
+
+SqliteStatement::SqliteStatement(SqliteConnection& connection, char const* sql)
+    : connection_(connection)
+{
+    check(sqlite3_prepare_v3(connection.handle(), sql, -1, SQLITE_PREPARE_PERSISTENT, &statement_,
+                             nullptr));
+}
+
+SqliteStatement::~SqliteStatement()
+{
+    sqlite3_finalize(statement_);
+}
+
+SqliteStatement& SqliteStatement::bind(int index, std::string_view text)
+{
+    check(sqlite3_bind_text64(statement_, index, text.data(), text.size(), SQLITE_STATIC,
+                              SQLITE_UTF8));
+    return *this;
+}
+
+// An empty view may hold a null pointer, which SQLite would bind as NULL.
+SqliteStatement& SqliteStatement::bind_blob(int index, std::string_view bytes)
+{
+    char const* const data = bytes.empty() ? "" : bytes.data();
+    check(sqlite3_bind_blob64(statement_, index, data, bytes.size(), SQLITE_STATIC));
+    return *this;
+}
+
+SqliteStatement& SqliteStatement::bind_null(int index)
+{
+    check(sqlite3_bind_null(statement_, index));
+    return *this;
+}
+
+SqliteStatement& SqliteStatement::bind(int index, std::uint64_t number)
+{
+    return bind(index, static_cast<std::int64_t>(number));
+}
+
+SqliteStatement& SqliteStatement::bind(int index, std::int64_t number)
+{
+    check(sqlite3_bind_int64(statement_, index, number));
+    return *this;
+}
+
+bool SqliteStatement::step()
+{
+    int const code = sqlite3_step(statement_);
+    if (code != SQLITE_ROW && code != SQLITE_DONE) {
+        fail(connection_.handle(), code);
+    }
+    return code == SQLITE_ROW;
+}
+
+void SqliteStatement::run()
+{
+    std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)> const running(statement_, &sqlite3_reset);
+    step();
+}
+
+std::int64_t SqliteStatement::number(int column) const
+{
+    return sqlite3_column_int64(statement_, column);
+}
+
+std::string SqliteStatement::bytes(int column) const
+{
+    auto const* const data = static_cast<char const*>(sqlite3_column_blob(statement_, column));
+    int const size = sqlite3_column_bytes(statement_, column);
+    return size > 0 ? std::string(data, static_cast<std::size_t>(size)) : std::string();
+}
+
+bool SqliteStatement::is_null(int column) const
+{
+    return sqlite3_column_type(statement_, column) == SQLITE_NULL;
+}
+
+void SqliteStatement::reset() noexcept
+{
+    sqlite3_reset(statement_);
+}
+
+void SqliteStatement::check(int code) const
+{
+    if (code != SQLITE_OK) {
+        fail(connection_.handle(), code);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,94 @@
+// The table of members in an SQLite file. All members run on one machine, so a free process lock
+// proves that a member is dead, and nothing here needs to survive a power cut.
+
+#include "sqlite/error_text.hpp"
+#include "sqlite/sqlite_store.hpp"
+#include "store/threaded_member_table.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+class SqliteMembers {
+public:
+    explicit SqliteMembers(std::string const& path)
+        : path_(path), connection_(path), processes_(path + ".processes")
+    {
+        connection_.wait_when_busy();
+        connection_.run(
+            "PRAGMA synchronous=NORMAL; BEGIN IMMEDIATE;"
+            "CREATE TABLE IF NOT EXISTS members AS SELECT 0 AS version, x'' AS document;"
+            "CREATE TABLE IF NOT EXISTS heartbeats"
+            " (node INTEGER PRIMARY KEY, counter INTEGER, day REAL, report BLOB);"
+            "COMMIT");
+    }
+
+    TableResult run(TableRequest const& request)
+    try {
+        bool const is_read_only = request.heartbeat_node == 0 && request.document.empty();
+        connection_.run(is_read_only ? "BEGIN" : "BEGIN IMMEDIATE");
+        TableResult result{.was_replaced = !is_read_only && write(request)};
+        read(result);
+        connection_.run("COMMIT");
+        return result;
+    } catch (SqliteError const& error) {
+        connection_.try_run("ROLLBACK");
+        return {log_line_for(path_, error)};
+    }
+
+private:
+    bool write(TableRequest const& request)
+    {
+        if (request.heartbeat_node != 0) {
+            SqliteStatement heartbeat(
+                connection_,
+                "INSERT INTO heartbeats VALUES (?1, 1, julianday(), ?2) ON CONFLICT"
+                " DO UPDATE SET counter = counter + 1, day = julianday(), report = ?2");
+            heartbeat.bind(1, request.heartbeat_node).bind_blob(2, request.report).step();
+        }
+        SqliteStatement replace(connection_,
+                                "UPDATE members SET version = version + 1, document = ?1"
+                                " WHERE version = ?2 AND length(?1) > 0 AND NOT EXISTS"
+                                " (SELECT 1 FROM heartbeats WHERE node = ?3 AND counter <> ?4)");
+        replace.bind_blob(1, request.document).bind(2, request.version);
+        replace.bind(3, request.silent).bind(4, request.silent_counter).step();
+        bool const was_replaced = connection_.changes() == 1;
+        for (std::uint64_t const node : request.forgotten) {
+            SqliteStatement(connection_, "DELETE FROM heartbeats WHERE node = ?")
+                .bind(1, node)
+                .step();
+        }
+        return was_replaced;
+    }
+
+    void read(TableResult& result)
+    {
+        SqliteStatement members(connection_, "SELECT version, document FROM members");
+        while (members.step()) {
+            result.version = static_cast<std::uint64_t>(members.number(0));
+            result.document = members.bytes(1);
+        }
+        SqliteStatement all(connection_, "SELECT node, counter, (julianday() - day) * 86400000,"
+                                         " report FROM heartbeats");
+        while (all.step()) {
+            result.heartbeats.push_back({static_cast<std::uint64_t>(all.number(0)),
+                                         static_cast<std::uint64_t>(all.number(1)), all.number(2),
+                                         !processes_.is_held(all.number(0)), all.bytes(3)});
+        }
+    }
+
+    std::string const path_;
+    SqliteConnection connection_;
+    ProcessLock const processes_;
+};
+
+} // namespace
+
+std::unique_ptr<MemberTable> SqliteStore::open_members()
+try {
+    return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name());
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(name(), error));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,190 @@
+#include "sqlite/sqlite_store.hpp"
+
+#include <algorithm>
+#include <new>
+#include <optional>
+#include <utility>
+
+#include <sqlite3.h>
+
+#include "sqlite/error_text.hpp"
+#include "sqlite/gathered_writes.hpp"
+#include "sqlite/stored_types.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Any other error, such as a full or failing disk, a lock or a lack of memory, may pass.
+bool is_permanent(SqliteError const& error)
+{
+    int const code = error.code();
+    return code == SQLITE_CORRUPT || code == SQLITE_TOOBIG || code == SQLITE_CONSTRAINT ||
+           code == SQLITE_MISMATCH;
+}
+
+} // namespace
+
+SqliteStore::SqliteStore(std::string const& path)
+    : BatchingStore(path, std::size_t{512} << 20), file_(path), rows_(file_)
+{
+    start();
+}
+
+std::vector<StoredType> SqliteStore::types(StoreUser const& user)
+{
+    try {
+        return types_in(name(), file_, user);
+    } catch (SqliteError const&) {
+        return {}; // a grain that needs the damaged part will report the error
+    }
+}
+
+// Runs all requests in one transaction. If one fails, the transaction is rolled back. The earlier
+// requests, the failed one and the later ones are then retried in three separate transactions, so
+// that a request fails only if it fails on its own.
+void SqliteStore::run(Requests requests)
+{
+    if (requests.empty()) {
+        return;
+    }
+    if (wants_snapshot_) {
+        return run_in_snapshot(requests);
+    }
+    Stage stage = Stage::begin;
+    std::size_t reached = 0;
+    std::optional<SqliteError> error;
+    try {
+        begin(requests);
+        stage = Stage::requests;
+        for (; reached < requests.size(); ++reached) {
+            run_one(requests[reached]);
+        }
+        stage = Stage::commit;
+        return commit_transaction();
+    } catch (SqliteError const& caught) {
+        error = caught;
+    } catch (std::bad_alloc const&) {
+        error = SqliteError(SQLITE_NOMEM, "out of memory");
+    }
+    // If SQLite has ended the transaction by itself, it may have committed it.
+    bool const is_outcome_unknown = stage == Stage::commit && !file_.connection().in_transaction();
+    roll_back();
+    if (stage == Stage::begin || requests.size() == 1) {
+        bool const is_row_specific = stage == Stage::requests && is_permanent(*error);
+        return fail(requests, {log_line_for(name(), *error), is_row_specific}, is_outcome_unknown);
+    }
+    if (stage == Stage::commit) {
+        return run_each(requests, is_outcome_unknown);
+    }
+    run(requests.first(reached));
+    run(requests.subspan(reached, 1));
+    run(requests.subspan(reached + 1));
+}
+
+// The snapshot is a transaction that stays open until the store is closed. A damaged row fails only
+// its own request, unless SQLite has ended the transaction because of it.
+void SqliteStore::run_in_snapshot(Requests requests)
+{
+    for (Request& request : requests) {
+        JANUS_ASSERT(request.only_reads());
+        try {
+            if (!std::exchange(has_begun_snapshot_, true)) {
+                begin_reading_.run();
+            }
+            if (!file_.connection().in_transaction()) {
+                throw SqliteError(SQLITE_ABORT, "the snapshot has ended after an error");
+            }
+            run_one(request);
+        } catch (SqliteError const& error) {
+            rows_.reset();
+            fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)}, false);
+        }
+    }
+}
+
+// Retries the requests one by one after a failed COMMIT. If that COMMIT took effect anyway, each
+// write or claim conflicts with its own first attempt. The status of a second attempt that fails is
+// therefore `unknown`, so that the caller reads the row.
+void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
+{
+    for (Request& request : requests) {
+        run(Requests(&request, 1));
+        StoreStatus& status =
+            request.committed ? request.commit_result.status : request.load_result.status;
+        bool const changes_row = request.committed || request.call == Call::claim;
+        if (was_outcome_unknown && changes_row &&
+            (status == StoreStatus::conflict || status == StoreStatus::unavailable)) {
+            status = StoreStatus::unknown;
+        }
+    }
+}
+
+// Only batches with commits are synced. A claim need not survive a power cut, because its process
+// does not either.
+void SqliteStore::begin(Requests requests)
+{
+    bool const syncs = std::any_of(requests.begin(), requests.end(),
+                                   [](Request const& request) { return bool(request.committed); });
+    if (syncs != syncs_) {
+        syncs_.reset(); // a failed PRAGMA may still have taken effect
+        file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
+        syncs_ = syncs;
+    }
+    // A batch that only reads, as a backup does, must not block writers.
+    bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
+    (is_read_only ? begin_reading_ : begin_writing_).run();
+}
+
+void SqliteStore::commit_transaction()
+{
+    std::optional<GatheredWrites> gathered;
+    if (*syncs_) {
+        gathered.emplace(file_.connection().handle(), log_buffer_);
+    }
+    commit_.run();
+}
+
+void SqliteStore::run_one(Request& request)
+{
+    StoreWrite const& write = request.write;
+    switch (request.call) {
+    case Call::read:
+        request.load_result = {StoreStatus::done, rows_.read(write.key)};
+        break;
+    case Call::locate:
+        request.load_result = {StoreStatus::done, rows_.locate(write.key)};
+        break;
+    case Call::claim:
+        request.load_result = rows_.claim(
+            {write.key, request.from, write.epoch, request.to, request.only_if_owner_dead});
+        break;
+    case Call::load:
+        request.load_result = rows_.load(write.key);
+        break;
+    case Call::commit:
+        request.commit_result = rows_.write(write);
+        break;
+    case Call::release:
+        rows_.release(write.key);
+        break;
+    case Call::list:
+        request.list_result = rows_.list(write.key, request.limit);
+        break;
+    case Call::due:
+        request.list_result =
+            rows_.due(static_cast<std::int64_t>(request.from), write.next_reminder, request.limit);
+        break;
+    }
+}
+
+void SqliteStore::roll_back()
+{
+    rows_.reset();
+    if (file_.connection().in_transaction()) {
+        file_.connection().try_run("ROLLBACK");
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,49 @@
+#pragma once
+// SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
+
+#include "sqlite/grain_rows.hpp"
+#include "sqlite/sqlite_views.hpp"
+#include "sqlite/store_file.hpp"
+#include "store/batching_store.hpp"
+
+namespace janus::detail {
+
+class SqliteStore final : public BatchingStore {
+public:
+    explicit SqliteStore(std::string const& path);
+    ~SqliteStore() override { stop(); }
+
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        views_.submit(request, std::move(done));
+    }
+    std::vector<StoredType> types(StoreUser const& user) override;
+    std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
+    void renew_owner() override { file_.renew_number(); }
+    void read_from_snapshot() override { wants_snapshot_ = true; }
+    std::unique_ptr<MemberTable> open_members() override;
+
+private:
+    enum class Stage : std::uint8_t { begin, requests, commit }; // how far a transaction got
+
+    void run(Requests requests) override;
+    void run_in_snapshot(Requests requests);
+    void run_each(Requests requests, bool was_outcome_unknown);
+    void begin(Requests requests);
+    void run_one(Request& request);
+    void commit_transaction();
+    void roll_back();
+
+    StoreFile file_;
+    GrainRows rows_;
+    SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
+    SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
+    SqliteStatement commit_{file_.connection(), "COMMIT"};
+    std::string log_buffer_;
+    std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
+    std::atomic<bool> wants_snapshot_{false};
+    bool has_begun_snapshot_ = false;
+    ViewThreads views_{[this] { return make_sqlite_views(name()); }};
+};
+
+} // namespace janus::detail

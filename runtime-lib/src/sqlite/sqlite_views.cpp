@@ -1,0 +1,136 @@
+#include "sqlite/sqlite_views.hpp"
+
+#include <new>
+
+#include <sqlite3.h>
+
+#include "sqlite/error_text.hpp"
+#include "store/view/view_sql.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+class SqliteViews final : public ViewEngine {
+public:
+    explicit SqliteViews(std::string path) : path_(std::move(path)) {}
+
+    ViewResult run(ViewRequest const& request, TimeLeft const& time_left) override
+    try {
+        time_left_ = time_left;
+        if (!connection_) {
+            connect();
+        }
+        return std::visit([&](auto const& operation) { return execute(request.view, operation); },
+                          request.operation);
+    } catch (SqliteError const& error) {
+        ViewResult result = fail(error);
+        if (std::holds_alternative<UpdateSchema>(request.operation) &&
+            error.code() != SQLITE_BUSY) {
+            // SQLite has no error code for a name that is taken.
+            bool const is_taken = std::string_view(error.what()).ends_with("already exists");
+            result.refusal =
+                is_taken ? ViewResult::Refusal::name_taken : ViewResult::Refusal::forbidden;
+        }
+        return result;
+    } catch (std::bad_alloc const&) {
+        return fail(SqliteError(SQLITE_NOMEM, "out of memory"));
+    }
+
+private:
+    // Nothing here needs a sync, because the backfill repeats whatever a power cut has undone.
+    void connect()
+    {
+        constexpr int steps_between_checks = 10'000; // about 0.2 ms
+        connection_.emplace(path_);
+        connection_->wait_when_busy();
+        connection_->run("PRAGMA synchronous=NORMAL");
+        auto const is_overdue = [](void* self) {
+            return static_cast<SqliteViews*>(self)->time_left_() <= Duration() ? 1 : 0;
+        };
+        sqlite3_progress_handler(connection_->handle(), steps_between_checks, is_overdue, this);
+    }
+
+    ViewResult fail(SqliteError const& error)
+    {
+        connection_.reset(); // also ends the transaction
+        return {.failure = {log_line_for(path_, error)}};
+    }
+
+    void add_rows(ViewResult& result, ViewStatement const& query, std::size_t limit)
+    {
+        SqliteStatement statement(*connection_, query.sql.c_str());
+        statement.bind(1, std::string_view(query.values)).bind_blob(2, query.key);
+        while (result.rows.size() < limit && statement.step()) {
+            result.rows.push_back({statement.bytes(0), {statement.bytes(1), statement.bytes(2)}});
+        }
+    }
+
+    ViewResult execute(GrainView const& view, SelectPage const& page)
+    {
+        ViewSql const sql(view, SqlEngine::sqlite);
+        ViewResult result{StoreStatus::done};
+        connection_->run("BEGIN");
+        add_rows(result, sql.find_unready(page.column), 1);
+        if (!result.rows.empty()) {
+            result = {.refusal = ViewResult::Refusal::not_ready};
+        } else {
+            for (ViewStatement const& range : sql.select(page)) {
+                add_rows(result, range, page.limit);
+            }
+        }
+        connection_->run("COMMIT");
+        return result;
+    }
+
+    ViewResult execute(GrainView const& view, FindIncomplete const& search)
+    {
+        ViewResult result{StoreStatus::done};
+        add_rows(result, ViewSql(view, SqlEngine::sqlite).find_incomplete(search), search.limit);
+        return result;
+    }
+
+    ViewResult execute(GrainView const& view, FillColumns const& fill)
+    {
+        connection_->run("BEGIN IMMEDIATE");
+        SqliteStatement update(*connection_,
+                               "UPDATE grains SET indexed_fields = ?, plain_fields = nullif(?, '')"
+                               " WHERE type = ? AND key = ? AND etag = ? AND write_id = ?");
+        for (FillColumns::Row const& row : fill.rows) {
+            update.bind(1, std::string_view(row.columns.indexed));
+            update.bind(2, std::string_view(row.columns.plain));
+            update.bind(3, view.type).bind_blob(4, row.key);
+            update.bind(5, row.etag).bind(6, row.write_id).run();
+        }
+        connection_->run("COMMIT");
+        return {StoreStatus::done};
+    }
+
+    ViewResult execute(GrainView const& view, UpdateSchema update)
+    {
+        std::vector<SchemaObject> existing;
+        SqliteStatement objects(*connection_, schema_objects_sql(view, SqlEngine::sqlite).c_str());
+        while (objects.step()) {
+            existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
+        }
+        objects.reset();
+        for (std::string const& change :
+             schema_changes(view, SqlEngine::sqlite, existing, update.only_adds)) {
+            connection_->run(change.c_str());
+        }
+        return {StoreStatus::done};
+    }
+
+    std::string const path_;
+    TimeLeft time_left_;
+    std::optional<SqliteConnection> connection_;
+};
+
+} // namespace
+
+std::unique_ptr<ViewEngine> make_sqlite_views(std::string path)
+{
+    return std::make_unique<SqliteViews>(std::move(path));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,48 @@
+#pragma once
+// StoreFile opens an SQLite file, checks that it is a usable Janus store, and upgrades its format.
+// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+
+#include "sqlite/process_lock.hpp"
+#include "sqlite/sqlite_connection.hpp"
+
+namespace janus::detail {
+
+/// The format of a file in which some program exposes fields. Other files have format 2.
+inline constexpr std::int64_t sqlite_format_with_views = 3;
+
+class StoreFile {
+public:
+    explicit StoreFile(std::string const& path);
+
+    SqliteConnection& connection() { return connection_; }
+    // Returns the number that identifies this process in the store.
+    std::int64_t own_number() const { return own_number_; }
+    // Switches to a new number with the same low 32 bits. Any thread may call it.
+    void renew_number();
+    bool is_alive(std::int64_t number) const { return lock_.is_held(number); }
+    // Returns false for an older store whose table `grains` is WITHOUT ROWID. Such a table is not
+    // converted, because copying it would take too long.
+    bool has_row_ids();
+    // Returns the operating system's id of a process that has used the store.
+    std::int64_t process_id(std::int64_t number);
+
+private:
+    void prepare(std::string const& path);
+    void use_write_ahead_log();
+    void create_tables();
+    void add_optional_columns();
+    void add_field_columns();
+    void upgrade_to_pieces(std::string const& path);
+    void take_number();
+    void delete_claims_of_dead_processes();
+
+    SqliteConnection connection_;
+    ProcessLock lock_;
+    std::atomic<std::int64_t> own_number_{0};
+};
+
+} // namespace janus::detail
