@@ -68,7 +68,7 @@ test_arm() { # CTEST-ARGUMENT...
         run_ninja "$folder" runtime_tests demo || return 1
         ctest --test-dir "$folder" --output-on-failure --no-tests=error -j "$jobs" \
             --exclude-regex "$needs_vfork|$(tests_in long_tests.txt)" "$@" || status=1
-        bash "$root/tests/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
+        bash "$root/tests/project/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
     done
     return "$status"
 }

@@ -72,7 +72,7 @@ command_editors() { # EDITOR...
     done
 }
 
-# Downloads the editors and a gdb with a debug adapter, and runs tests/editors with them.
+# Downloads the editors and a gdb with a debug adapter, and runs tests/tools/editors with them.
 test_editors() { # CTEST-ARGUMENT...
     local tools="$editors_work/tools"
     command -v micromamba >/dev/null || fail "test editors: micromamba is needed" 2

@@ -85,7 +85,7 @@ crash_posts() { # PRESET [--store sqlite|postgresql] [--kills N]
     [[ "$engine" == sqlite ]] || packages+=(postgresql)
     set_up_for "$preset"
     build "$preset" janus_installed
-    JANUS_KILLS="$kills" bash "$root/tests/cluster/posts.sh" "$root/build/$preset/bin" "$engine"
+    JANUS_KILLS="$kills" bash "$root/tests/system/cluster/posts.sh" "$root/build/$preset/bin" "$engine"
 }
 
 command_crash() {
@@ -98,7 +98,7 @@ command_crash() {
     packages+=(python3)
     set_up_for "$preset"
     build "$preset" crash_ledgers
-    bash "$root/tests/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
+    bash "$root/tests/system/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
 }
 
 command_faults() {
@@ -107,7 +107,7 @@ command_faults() {
     packages+=(python3 postgresql pgbouncer "${fault_lab_packages[@]}")
     set_up_for "$preset"
     build "$preset" janus_installed faults_service
-    as_root env SEED="${SEED:-1}" python3 -B "$root/tests/faults/faults.py" \
+    as_root env SEED="${SEED:-1}" python3 -B "$root/tests/system/faults/faults.py" \
         --programs "$root/build/$preset/bin" "$@"
 }
 
@@ -126,6 +126,6 @@ command_oracle() {
         fail "oracle: --seeds, --first and --seed need a number" 2
     set_up_for address
     build address oracle janus_installed
-    JOBS="$jobs" bash "$root/tests/oracle/oracle.sh" "$root/build/address" "$first" "$seeds" \
+    JOBS="$jobs" bash "$root/tests/compiler/oracle/oracle.sh" "$root/build/address" "$first" "$seeds" \
         "$(sed -n 's/^compiler //p' "$root"/build/address/lib*/janus/toolchain.txt)" g++
 }

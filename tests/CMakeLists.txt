@@ -18,7 +18,7 @@ endif()
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden names ui run conformance scenarios seed oracle fuzz examples docs
-    driver debugging cmake dev tidy sim soak crash faults net monitoring mixed lsp editors)
+    driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors)
 endif()
 
 # Asking for 2.13 would refuse Catch2 3, because the package accepts only its own major version.
@@ -40,10 +40,12 @@ endif()
 target_include_directories(janus_test_main PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/harness")
 target_link_libraries(janus_test_main PUBLIC Catch2::Catch2)
 
-# janus_add_test_folder(<folder> <header> <library>...): builds one executable from all sources of
-# tests/<folder>, with <header> precompiled. Each test case becomes a separate CTest test.
-function(janus_add_test_folder folder header)
-  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
+# janus_add_test_folder(<path> <header> <library>...): builds one executable from all sources of
+# tests/<path>, with <header> precompiled. Each test case becomes a separate CTest test.
+function(janus_add_test_folder path header)
+  cmake_path(GET path FILENAME folder)
+  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${path}")
+  list(FILTER sources EXCLUDE REGEX "/runtime/(simulations|soak)/[^/]*$")
   janus_choose_platform(sources)
   if(NOT folder IN_LIST folders OR NOT sources)
     return()
@@ -65,7 +67,8 @@ function(janus_add_test_folder folder header)
 endfunction()
 
 if(TARGET janus_compiler)
-  janus_add_test_folder(unit <semantics/analyze.hpp> janus_compiler fmt::fmt taocpp::pegtl)
+  janus_add_test_folder(compiler/unit <semantics/analyze.hpp>
+    janus_compiler fmt::fmt taocpp::pegtl)
 endif()
 if(TARGET unit_tests AND JANUS_TEST_ALL AND NOT JANUS_SANITIZE_TRANSPILER)
   add_test(NAME "${JANUS_TEST_PREFIX}unit/all_edits" COMMAND unit_tests "workspace: random*")
@@ -77,19 +80,22 @@ if(TARGET janus_runtime)
     OpenSSL::SSL absl::time_zone)
 endif()
 if(TARGET runtime_tests)
-  janus_compile_as_one(actors runtime/actor runtime/message runtime/scheduler runtime/task
-    runtime/supervision runtime/observe)
-  janus_compile_as_one(values runtime/values runtime/codec runtime/encoding runtime/json
-    runtime/files runtime/calendar)
-  janus_compile_as_one(grains runtime/grain runtime/store runtime/node runtime/program)
-  janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/wire runtime/net)
-  janus_compile_as_one(queries runtime/query)
+  janus_compile_as_one(actors runtime/core/actor runtime/core/message runtime/core/scheduler
+    runtime/core/task runtime/core/supervision runtime/core/observe)
+  janus_compile_as_one(values runtime/core/values runtime/core/codec runtime/stdlib)
+  janus_compile_as_one(grains runtime/grains runtime/core/node runtime/admin runtime/program)
+  janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/core/wire runtime/net)
+  janus_compile_as_one(queries runtime/grains/query)
+  janus_compile_as_one(asio runtime/net/asio)
+  janus_compile_as_one(rebalancing runtime/cluster/rebalancing)
   target_link_libraries(runtime_tests PRIVATE janus_private_headers)
 endif()
 
 # The other folders have their own CMakeLists.txt.
 foreach(folder IN LISTS folders)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
-    add_subdirectory(${folder})
-  endif()
+  foreach(group compiler language runtime system tools project)
+    if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${group}/${folder}/CMakeLists.txt")
+      add_subdirectory(${group}/${folder})
+    endif()
+  endforeach()
 endforeach()

@@ -14,7 +14,7 @@ def slugify(heading, separator):
 
 
 def fence_opening(info):
-    """Translates the kinds of fence that tests/docs/fences.sh describes."""
+    """Translates the kinds of fence that tests/project/docs/fences.sh describes."""
     language, _, detail = info.partition(" ")
     if language == "output":
         return '```text title="Output"'

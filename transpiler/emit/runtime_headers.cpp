@@ -16,7 +16,8 @@ struct Header {
     std::string_view names;
 };
 
-// tests/cmake/headers.sh checks that these are the right ones, and that core.hpp has the others.
+// tests/project/cmake/headers.sh checks that these are the right ones, and that core.hpp has the
+// others.
 constexpr std::array headers{
     Header{"detail/actor/recursive_call.hpp", " RecursiveCall "},
     Header{"detail/codec/stored_field.hpp", " local_field secret_field stored_field "},

@@ -1,4 +1,5 @@
-// Tests groups in simulated clusters. tests/run/groups.jan tests them from Janus on one node.
+// Tests groups in simulated clusters. tests/language/run/groups.jan tests them from Janus on one
+// node.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
-// Tests situations in which other cluster systems have had bugs. tests/cluster/upgrade.sh covers
-// the sequence of upgrade, write and rollback.
+// Tests situations in which other cluster systems have had bugs. tests/system/cluster/upgrade.sh
+// covers the sequence of upgrade, write and rollback.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
 // Tests lookups, migrations and drains under slow handlers, silent nodes and store outages.
-// tests/driver/cluster.jan tests what a migration means for timers, monitors and links.
+// tests/tools/driver/cluster.jan tests what a migration means for timers, monitors and links.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
-// Tests rebalancing in a simulated cluster. tests/runtime/rebalancing tests its pure parts, and
-// tests/driver/rebalancing.jan tests the state that a migration transfers.
+// Tests rebalancing in a simulated cluster. tests/runtime/cluster/rebalancing tests its pure parts,
+// and tests/tools/driver/rebalancing.jan tests the state that a migration transfers.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
 // Tests replicated sessions in simulated clusters: what they survive, and what happens when they
-// cannot. tests/net/marked_fields.js checks on real nodes where their bytes go.
+// cannot. tests/system/net/marked_fields.js checks on real nodes where their bytes go.
 
 #include <catch2.hpp>
 

@@ -1,5 +1,5 @@
-// Tests traces in simulated clusters, with migrations and faults. tests/net/traces.js looks at the
-// traces of real processes.
+// Tests traces in simulated clusters, with migrations and faults. tests/system/net/traces.js looks
+// at the traces of real processes.
 
 #include <catch2.hpp>
 

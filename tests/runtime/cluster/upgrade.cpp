@@ -6,8 +6,8 @@
 
 #include <janus/grain.hpp>
 
+#include "../core/wire/two_versions.hpp"
 #include "../sim/sample_cluster.hpp"
-#include "../wire/two_versions.hpp"
 #include "message/program_types.hpp"
 #include "sim/seeded_random.hpp"
 

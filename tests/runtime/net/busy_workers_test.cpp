@@ -13,7 +13,7 @@
 #include <janus/actor.hpp>
 #include <janus/system.hpp>
 
-#include "../actor/looping.hpp"
+#include "../core/actor/looping.hpp"
 
 namespace busy_workers_test {
 

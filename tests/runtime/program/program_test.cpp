@@ -5,8 +5,8 @@
 
 #include <janus/program.hpp>
 
-#include "../grain/sample_grains.hpp"
-#include "../store/temporary_folder.hpp"
+#include "../grains/grain/sample_grains.hpp"
+#include "../grains/store/temporary_folder.hpp"
 #include "forked_program.hpp"
 
 using forked_program::Finished;

@@ -1,5 +1,5 @@
-// Tests settings and secret fields in hand-written C++. tests/driver/settings.sh covers the types,
-// the sources and the error messages.
+// Tests settings and secret fields in hand-written C++. tests/tools/driver/settings.sh covers the
+// types, the sources and the error messages.
 
 #include <catch2.hpp>
 
@@ -9,7 +9,7 @@
 #include <janus/system.hpp>
 #include <janus/values/print.hpp>
 
-#include "../wire/two_nodes.hpp"
+#include "../core/wire/two_nodes.hpp"
 #include "forked_program.hpp"
 #include "wire/value_writer.hpp"
 

@@ -6,7 +6,7 @@
 #include "sample_cluster.hpp"
 #include "wire/message_types.hpp"
 
-#include "../wire/two_nodes.hpp"
+#include "../core/wire/two_nodes.hpp"
 
 namespace world_test {
 

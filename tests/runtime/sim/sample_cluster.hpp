@@ -5,8 +5,8 @@
 
 #include <janus/registry.hpp>
 
-#include "../actor/virtual_world.hpp"
-#include "../wire/sample_messages.hpp"
+#include "../core/actor/virtual_world.hpp"
+#include "../core/wire/sample_messages.hpp"
 #include "peer/peers.hpp"
 #include "sim/world.hpp"
 

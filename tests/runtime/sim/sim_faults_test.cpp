@@ -6,9 +6,9 @@
 
 #include <janus/system.hpp>
 
-#include "../actor/probe.hpp"
-#include "../actor/virtual_world.hpp"
-#include "../grain/sample_grains.hpp"
+#include "../core/actor/probe.hpp"
+#include "../core/actor/virtual_world.hpp"
+#include "../grains/grain/sample_grains.hpp"
 #include "sim/sim_executor.hpp"
 
 using namespace probe;

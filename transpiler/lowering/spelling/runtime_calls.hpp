@@ -1,6 +1,6 @@
 //! The functions that templates of the runtime and of its libraries call without a namespace.
 //! Argument-dependent lookup would let such a call choose a function of the program instead.
-//! tests/names compares the list with the public headers. Pure; any thread.
+//! tests/compiler/names compares the list with the public headers. Pure; any thread.
 #pragma once
 
 #include <string_view>

@@ -1,6 +1,6 @@
 //! Checks the declarations and updates of a program's metrics, as far as their arguments are
-//! literals. The runtime has the same rules for all other arguments, and tests/driver/metrics.sh
-//! checks that the two agree.
+//! literals. The runtime has the same rules for all other arguments, and
+//! tests/tools/driver/metrics.sh checks that the two agree.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

@@ -12,7 +12,7 @@ namespace janus::semantics {
 namespace {
 
 // The options of every program, and the other uses of janus.toml and of `JANUS_` variables.
-// tests/driver/settings.sh compares this list with the output of `--help`.
+// tests/tools/driver/settings.sh compares this list with the output of `--help`.
 constexpr std::string_view reserved_settings =
     " admin admin_token advertise cache_dir cache_mb cluster config connect cxx cxxflags "
     "default_store drain drain_delay faults filter help inject insecure listen log_format "

@@ -25,7 +25,7 @@ struct MetricDeclaration {
 
 /// Returns the stored declaration. Repeating a declaration returns the first one. Panics if the
 /// declaration is invalid, or if it differs from an earlier one with the same name. The transpiler
-/// checks literals by the same rules, and tests/driver/metrics.sh checks that the two agree.
+/// checks literals by the same rules, and tests/tools/driver/metrics.sh checks that the two agree.
 MetricDeclaration const& declare_metric(MetricDeclaration declaration, std::source_location where);
 
 /// Returns all declarations so far, in their order.

@@ -16,7 +16,7 @@ namespace janus::detail {
 class CronExpression {
 public:
     /// Fails if the text is invalid or can never match. The transpiler checks literals by the same
-    /// rules, and tests/driver/schedules.sh checks that the two agree.
+    /// rules, and tests/tools/driver/schedules.sh checks that the two agree.
     static Result<CronExpression, DecodeError> parse(std::string_view text);
 
     /// Returns the first matching minute that is later than `time`.

@@ -1,5 +1,5 @@
 //! Checks a cron expression that is written as a literal. The runtime has the same rules, and
-//! tests/driver/schedules.sh checks that the two agree.
+//! tests/tools/driver/schedules.sh checks that the two agree.
 #pragma once
 
 #include <optional>

@@ -1,0 +1,457 @@
+#!/bin/bash
+# tidy.sh ROOT [CHECK...]: checks the project's coding rules. Prints `file:line: complaint` for each
+# violation, and fails if there is any. Needs only bash, find, sed and awk.
+set -euo pipefail
+export LC_ALL=C # awk then counts bytes, and the scripts count characters themselves
+
+cd "$1"
+shift
+
+lines_per_file_max=500
+lines_per_function_max=60
+columns_max=100
+methods_per_class_max=40
+fields_per_class_max=16
+source_files_per_class_max=2
+
+# Prints the project's files below the given folders that have one of the given endings.
+own_files() { # FOLDER... -- ENDING...
+    local folders=() names=()
+    while [[ "$1" != -- ]]; do
+        [[ ! -e "$1" ]] || folders+=("$1")
+        shift
+    done
+    shift
+    local ending
+    for ending in "$@"; do
+        names+=(-o -name "*$ending")
+    done
+    ((${#folders[@]} == 0)) || find "${folders[@]}" \
+        \( -name build -o -name .git -o -name golden -o -name '*_janus' \) -prune -o \
+        -type f \( -false "${names[@]}" \) -print | sed 's|^\./||' | sort
+}
+
+# Searches files (standard input) for an extended regular expression outside of // comments.
+find_in_code() { # EXPRESSION COMPLAINT
+    xargs -r awk -v expression="$1" -v complaint="$2" '
+        { code = $0; sub(/\/\/.*/, "", code) }
+        code ~ expression { print FILENAME ":" FNR ": " complaint }'
+}
+
+check_lengths() {
+    own_files . -- .cpp .hpp .py .sh .cmake .in CMakeLists.txt dev | xargs -r awk \
+        -v lines_max=$lines_per_file_max -v columns_max=$columns_max '
+        { text = $0; gsub(/[\200-\277]/, "", text) }
+        length(text) > columns_max { print FILENAME ":" FNR ": " length(text) " columns" }
+        FNR == lines_max + 1 { print FILENAME ":" FNR ": more than " lines_max " lines" }
+        /[ \t\r]$/ { print FILENAME ":" FNR ": white space at the end of the line" }
+        /\t/ { print FILENAME ":" FNR ": a tab" }'
+}
+
+# Formatted code opens a function body, and little else, with a brace alone on its line. A `case`
+# with the line after it is a row of a table rather than a step, and does not count. Nor does a
+# line that only closes a block.
+check_function_lengths() {
+    own_files transpiler runtime-lib tests examples bench -- .cpp .hpp | xargs -r awk \
+        -v lines_max=$lines_per_function_max '
+        FNR == 1 { start = 0 }
+        !start && /^ *\{$/ {
+            start = FNR
+            lines = row = 0
+            match($0, /^ */)
+            indent = RLENGTH
+            next
+        }
+        start && /^ *\}/ {
+            match($0, /^ */)
+            if (RLENGTH == indent) {
+                if (lines > lines_max)
+                    print FILENAME ":" start ": a function of " lines " lines"
+                start = 0
+            }
+        }
+        start && /^ *(case .*|default):/ { row = 1; next }
+        start && row { row = 0; next }
+        start && !/^ *\}$/ { ++lines }'
+}
+
+# These classes are exempt from the limits on classes. The first line has the library's value types,
+# whose methods are the language's. The others are older than the limits; add no class to them.
+large_classes='
+List String Sequence HttpRequest
+Runtime Scheduler SupervisorBody SimExecutor GrainRows
+Builder Dumper Lexer TypeReader Calls Channels Coercions FunctionCalls Intrinsics Literals
+Operators Patterns Places Statements'
+
+# Formatted code indents the members of a class by four more columns than the class. Overloads count
+# as one method. Only private fields count, because public ones make up a record of data.
+check_class_sizes() {
+    local exempt=" ${large_classes//$'\n'/ } " part
+    own_files transpiler runtime-lib -- .cpp .hpp | xargs -r awk -v exempt="$exempt" \
+        -v methods_max=$methods_per_class_max -v fields_max=$fields_per_class_max '
+        { sub(/ *\/\/.*/, "") }
+        FNR == 1 { start = 0 }
+        { sub(/^template <.*> class/, "class") }
+        !start && /^(class|struct) .*\{$/ && !index(exempt, " " $2 " ") {
+            start = FNR
+            methods = fields = 0
+            split("", seen)
+        }
+        start && /^\}/ {
+            if (methods > methods_max) print FILENAME ":" start ": a class of " methods " methods"
+            if (fields > fields_max) print FILENAME ":" start ": a class of " fields " fields"
+            start = 0
+        }
+        !start || !/^    [^ ]/ || /operator|^    (friend|using|static constexpr) / { next }
+        /[a-z0-9]_( = .*|\{.*|\[.*\])?;$/ && !/^[^=<]*\(/ { ++fields; next }
+        match($0, /[ &*][a-z_][a-z_0-9]*\(/) && !seen[substr($0, RSTART + 1, RLENGTH - 1)]++ {
+            ++methods
+        }'
+    for part in transpiler runtime-lib; do
+        own_files $part -- .cpp |
+            xargs -r awk -v exempt="$exempt" -v files_max=$source_files_per_class_max '
+            /^[^ \/#]/ && match($0, /^[^(=]*[A-Z][A-Za-z]*::[a-z_0-9]*\(/) {
+                class = substr($0, 1, RLENGTH)
+                sub(/::[a-z_0-9]*\($/, "", class)
+                sub(/.*[^A-Za-z:]/, "", class)
+                if (index(exempt, " " class " ")) next
+                if (!seen[class, FILENAME]++ && ++files[class] > files_max)
+                    print FILENAME ":" FNR ": " class " has methods in " files[class] " files"
+            }'
+    done
+}
+
+check_names() {
+    find . \( -path ./build -o -path ./.git \) -prune -o -print | sed 's|^\./||' | awk -F/ '
+        { name = tolower($NF); sub(/\..*/, "", name) }
+        name ~ /^(util|utils|utility|utilities|common|helper|helpers|misc)$/ {
+            print $0 ":1: a name that says nothing"
+        }
+        /\.(cpp|hpp)$/ && $NF ~ /[A-Z-]/ { print $0 ":1: file names are snake_case" }'
+}
+
+# Lists the folders that each folder may include besides itself, as the arrows in
+# docs/internals/architecture.md show. An entry also covers its subfolders, and the longest match
+# wins. A single file may have its own entry, which makes it the place where one layer calls
+# another. A second line for the same folder continues the first.
+transpiler_layers='
+platform:
+source:
+diagnostics: source
+syntax: source diagnostics
+semantics: source diagnostics syntax
+semantics/program: source diagnostics syntax
+semantics/exhaustiveness: source diagnostics syntax semantics/program
+semantics/index: source diagnostics syntax semantics/program
+semantics/environment: source diagnostics syntax semantics/program semantics/index
+semantics/advice: source diagnostics syntax semantics/program semantics/environment
+semantics/declare: source diagnostics syntax semantics/program semantics/environment
+semantics/declare: semantics/advice
+semantics/prelude: source diagnostics syntax semantics/declare
+semantics/check: source diagnostics syntax semantics/program semantics/exhaustiveness
+semantics/check: semantics/environment semantics/advice semantics/declare
+semantics/analyse: source diagnostics syntax semantics/program semantics/environment semantics/check
+semantics/generics: source diagnostics syntax semantics/program semantics/environment
+lowering: source diagnostics syntax semantics
+emit: source lowering
+documentation: source diagnostics syntax
+driver: platform source diagnostics syntax semantics lowering emit documentation
+driver/main: driver lsp
+ide: source diagnostics syntax semantics driver
+lsp: platform source diagnostics syntax semantics driver ide'
+
+runtime_layers='
+values:
+platform: values
+seams: values platform
+observe: values seams
+codec: values observe
+spans: values seams observe
+memory: values platform seams
+scheduler: values platform seams memory
+message: values platform seams observe spans memory scheduler
+actor: values seams observe memory scheduler message
+task: values seams memory scheduler message actor
+encoding: values scheduler message
+json: values encoding
+calendar: values
+wire: values seams codec observe memory scheduler message actor task json
+peer: values codec seams scheduler message actor task wire
+store: values platform seams codec memory sqlite postgresql
+sqlite: values platform seams memory store
+postgresql: values platform seams store
+schema: values codec json store
+grain: values codec json calendar seams observe memory scheduler message actor task store wire
+grain: spans
+query: values seams scheduler message actor task store grain
+transport: platform seams
+membership: values codec seams message task store peer
+placement: values seams observe message actor task grain peer membership
+rebalancing: values message task grain peer membership placement
+group: values seams scheduler message actor wire peer membership
+session: values seams message actor task store grain peer membership placement
+client: values codec seams message actor task wire grain schema peer placement
+supervision: values seams message actor grain
+files: values platform seams scheduler message actor task
+net: values seams scheduler message actor task transport wire
+http: values json encoding seams actor task transport net
+http: spans message
+otlp: values codec seams observe spans encoding json transport net http
+sim: values seams scheduler message actor store grain supervision peer membership placement node
+sim: codec wire session roles program
+node: values seams observe scheduler message actor task grain supervision peer transport
+node: platform membership placement rebalancing group session client http otlp wire query
+node: roles admin
+roles: values platform seams message actor wire supervision node grain transport peer membership
+roles: placement rebalancing group session client
+admin: values platform codec seams observe message actor encoding json store schema grain
+admin: supervision transport http peer membership rebalancing group client node roles otlp
+remote: values message actor wire supervision peer node roles
+program: values seams observe scheduler message actor task store grain transport sim node sqlite'
+
+# Assigns a layer to each public header that is not in a layer's folder below `detail`.
+public_headers='
+values: box bytes deque error hash_map list option process result set string values version
+values: priority_queue setting_values sorted_map
+codec: codec input_archive output_archive
+wire: boost_archives serialized
+json: json json_decode
+encoding: encoding
+calendar: calendar
+seams: seams
+observe: log metrics
+message: actor_ref mailbox reply task tracing
+actor: registry spawn
+task: cancel_token channel context nursery select
+store: grain_view store
+query: query
+grain: grain grain_ref keyed_ask
+group: group
+supervision: os_process supervisor
+files: files
+net: asio net
+http: http
+node: client cluster options system
+remote: remote
+sim: sim
+program: program settings testing
+everybody: actor core precompiled'
+
+check_layers_of() { # FOLDER LAYERS
+    own_files "$1" -- .cpp .hpp | xargs -r awk -v root="$1" -v layers="$2" '
+        BEGIN {
+            count = split(layers, lines, "\n")
+            for (i = 1; i <= count; ++i) {
+                layer = lines[i]
+                sub(/:.*/, "", layer)
+                allowed[layer] = allowed[layer] " " layer substr(lines[i], length(layer) + 2) " "
+            }
+        }
+        function layer_of(path) {
+            sub(/\..*/, "", path)
+            while (!(path in allowed) && sub(/\/[^\/]*$/, "", path)) {}
+            return path
+        }
+        function may_include(layer, folder) {
+            do if (index(allowed[layer], " " folder " ")) return 1
+            while (sub(/\/[^\/]*$/, "", folder))
+            return 0
+        }
+        FNR == 1 {
+            layer = layer_of(substr(FILENAME, length(root) + 2))
+            if (!(layer in allowed)) print FILENAME ":1: the layer table lacks this folder"
+        }
+        /^ *# *include *"/ {
+            split($0, quoted, "\"")
+            folder = layer_of(quoted[2])
+            if (quoted[2] !~ /\//)
+                print FILENAME ":" FNR ": write the folder: \"" layer "/" quoted[2] "\""
+            else if (!may_include(layer, folder))
+                print FILENAME ":" FNR ": " layer " may not include " folder
+        }'
+}
+
+# Checks that each layer of the runtime includes only what its table entry allows. The headers in
+# the group `everybody` may include anything, but no layer may include them.
+check_runtime_layers() {
+    own_files runtime-lib/src runtime-lib/include -- .cpp .hpp |
+        xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" '
+        function layer_of(path, parts) { # below janus/
+            split(path, parts, "/")
+            if (parts[1] == "detail") return parts[2]
+            if (parts[1] == "values") return "values"
+            return home[path]
+        }
+        BEGIN {
+            count = split(layers, lines, "\n")
+            for (i = 1; i <= count; ++i) {
+                split(lines[i], parts, ":")
+                allowed[parts[1]] = allowed[parts[1]] " " parts[1] parts[2] " "
+            }
+            count = split(headers, lines, "\n")
+            for (i = 1; i <= count; ++i) {
+                split(lines[i], parts, ":")
+                number = split(parts[2], names, " ")
+                for (j = 1; j <= number; ++j) home[names[j] ".hpp"] = parts[1]
+            }
+        }
+        FNR == 1 {
+            layer = FILENAME
+            if (sub(/^runtime-lib\/include\/janus\//, "", layer)) layer = layer_of(layer)
+            else {
+                split(layer, parts, "/")
+                layer = (parts[4] in allowed) ? parts[4] : parts[3]
+            }
+            if (layer != "everybody" && !(layer in allowed))
+                print FILENAME ":1: the layer table lacks this folder or public header"
+        }
+        layer == "everybody" { next }
+        /^ *# *include *(<janus\/|")/ {
+            split($0, quoted, /[<">]/)
+            used = quoted[2]
+            if (sub(/^janus\//, "", used)) used = layer_of(used)
+            else if (!sub(/\/.*/, "", used)) {
+                print FILENAME ":" FNR ": write the folder: \"" layer "/" quoted[2] "\""
+                next
+            }
+            if (index(allowed[layer], " " used " ") == 0)
+                print FILENAME ":" FNR ": " layer " may not include " used
+        }'
+}
+
+# Checks that the table of folders in docs/internals/architecture.md matches the source tree.
+check_architecture() {
+    diff <(sed -n '/^| Component /,/^$/s/^| \(`[^|]*\) |.*/\1/p' \
+        docs/internals/architecture.md |
+        grep -o '`[a-z]*`' | tr -d '`' | sort) \
+        <(find runtime-lib/src -mindepth 1 -maxdepth 1 -type d -printf '%f\n' | sort) |
+        sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder runtime-lib/src/|p' \
+            -e 's|^> |docs/internals/architecture.md:1: the table lacks runtime-lib/src/|p' || true
+}
+
+check_layers() {
+    check_layers_of transpiler "$transpiler_layers"
+    check_runtime_layers
+    own_files transpiler -- .cpp .hpp |
+        find_in_code '^ *#include *[<"]janus/' 'the transpiler needs nothing of the runtime'
+}
+
+# Checks that libraries which are slow to compile are included only by the few designated files,
+# and that no file relies on an include that a newer version of its library has dropped.
+check_libraries() {
+    own_files transpiler tests -- .cpp .hpp |
+        grep -v -e '^transpiler/syntax/parser\.cpp$' -e '^transpiler/syntax/grammar/' \
+            -e '^tests/compiler/unit/grammar_test\.cpp$' |
+        find_in_code '^ *#include *<tao/' 'PEGTL outside of parser.cpp and the grammar'
+    own_files runtime-lib/include -- .hpp |
+        grep -vE '/janus/(asio|boost_archives|(in|out)put_archive|detail/codec/archive_shapes)\.' |
+        find_in_code '^ *#include *<boost/(asio|beast|archive|serialization)' \
+            'a public header with Asio or Boost.Serialization'
+    own_files runtime-lib/include -- .hpp |
+        find_in_code '^ *#include *<(fmt|tao|CLI|sqlite3)' \
+            'a public header with a library its readers need not have'
+    own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/net/http/' |
+        find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
+    own_files . -- .cpp .hpp | { xargs -r grep -L '<fmt/ranges.h>' || true; } |
+        find_in_code 'fmt::join' 'fmt::join without <fmt/ranges.h>, where fmt 11 has moved it'
+}
+
+# Checks that everything nondeterministic is behind a seam, so that the simulator can replace it.
+check_seams() {
+    local word='(^|[^A-Za-z0-9_.>])'
+    logic_files() {
+        own_files runtime-lib transpiler -- .cpp .hpp |
+            grep -v -e '^runtime-lib/src/core/seams/' -e '^transpiler/driver/' -e '/platform/'
+    }
+    logic_files | find_in_code '_clock::now' 'a clock read outside of src/seams'
+    logic_files | find_in_code \
+        "$word"'(clock_gettime|gettimeofday|sleep_for|sleep_until|usleep|nanosleep) *\(' \
+        'time outside of src/seams'
+    local lock='((shared_|recursive_|timed_)?mutex|condition_variable(_any)?)'
+    logic_files | find_in_code "std::(jthread|thread|async|$lock)([^A-Za-z0-9_]|\$)" \
+        'threads or locks outside of src/seams'
+    local random='(s?rand|random_device|getrandom|getentropy|mt19937(_64)?)'
+    logic_files | find_in_code "$word${random}[ ({;]" \
+        'randomness outside of src/seams'
+    own_files runtime-lib transpiler tests -- .cpp .hpp |
+        find_in_code 'atomic_(thread|signal)_fence' 'a stand-alone fence'
+    # Janus's own `sleep` is allowed, because it takes no real time on the virtual clock.
+    own_files tests -- .cpp .hpp |
+        find_in_code '(^|[^A-Za-z0-9_.>:])(usleep|nanosleep|sleep) *\(|this_thread::sleep' \
+            'a sleep in a test'
+}
+
+# Code that is specific to Linux, macOS or one CPU must stay in the two folders named `platform`.
+check_platform() {
+    portable_files() {
+        own_files runtime-lib transpiler -- .cpp .hpp |
+            grep -v -e '/platform/' -e '^transpiler/lowering/spelling/c_[a-z]*_names\.cpp$'
+    }
+    local headers='(linux|asm|mach|mach-o)/.*|malloc|elf|link|endian|cpuid|.*intrin|arm_[a-z]*'
+    headers+='|sys/(epoll|event|eventfd|signalfd|timerfd|inotify|prctl|syscall|vfs|statfs|sysinfo)'
+    headers+='|sys/(sendfile|auxv|sysctl)'
+    local calls='syscall|prctl|pipe2|dup3|accept4|ppoll|(event|signal)fd|close_range|execvpe|sbrk'
+    calls+='|(epoll|timerfd|inotify|pidfd|memfd)_[a-z_0-9]*|sched_[gs]et(affinity|cpu)|getrandom'
+    calls+='|madvise|mremap|mallopt|malloc_trim|fallocate|renameat2|statfs|statx|sendfile'
+    calls+='|pthread_[a-z_]*_np|kqueue|__builtin_ia32_[a-z_0-9]*|_mm_[a-z_0-9]*|__rdtscp?'
+    local names='CLOCK_(BOOTTIME|[A-Z]*_COARSE)|F_OFD_[A-Z]*|SOCK_(CLOEXEC|NONBLOCK)|TIOCOUTQ'
+    names+='|TCP_(KEEP[A-Z]*|USER_TIMEOUT|CORK|QUICKACK)|O_(PATH|TMPFILE|DIRECT)|POLLRDHUP'
+    names+='|SI_KERNEL|st_[acm]tim(espec)?|__(linux|APPLE|GLIBC|ELF|x86_64|aarch64)__'
+    local edge='[^A-Za-z0-9_]'
+    portable_files | find_in_code "^ *# *include *<($headers)[.]h>" \
+        'a header that is not portable, outside of platform/'
+    portable_files | find_in_code "(^|$edge)(($calls) *[(]|($names)($edge|\$))" \
+        'a call or name that is not portable, outside of platform/'
+    portable_files | find_in_code '"/(proc|sys)/|"lib[a-z]*[.]so|"-Wl,|"-fuse-ld' \
+        'a path or linker flag that is not portable, outside of platform/'
+    portable_files | find_in_code "(^|$edge)(asm|__asm__)( volatile)? *[(] *\"[^\"]" \
+        'assembly outside of platform/'
+}
+
+# g++ ignores `alignas` on the local variables of a coroutine, and any function may become one.
+check_alignment() {
+    own_files runtime-lib examples -- .cpp .hpp | xargs -r awk '
+        FNR == 1 || index($0, closing) == 1 { closing = "none" }
+        closing == "none" && /^ *\{$/ { closing = $0; sub(/\{/, "}", closing) }
+        closing != "none" && /^[^\/]*alignas *\(/ {
+            print FILENAME ":" FNR ": alignas on a local variable"
+        }'
+}
+
+# A reader that exits early ends the writer with SIGPIPE if that is still running. Under `pipefail`
+# the pipeline then fails, which happens mostly on a busy machine.
+check_pipelines() {
+    local readers='grep( +-[A-Za-z]+)* +(-[A-Za-z]*[qm]|--quiet)|head( |$|[)])|sed +[0-9]*q'
+    own_files . -- .sh dev | grep -v '^tests/project/tidy/' | xargs -r awk -v readers="$readers" '
+        /^ *#/ { next }
+        (continued $0) ~ "[^|][|]&? *(" readers ")" {
+            print FILENAME ":" FNR ": a pipe into a command that exits early; use <(...) instead"
+        }
+        { continued = /[^|][|]$/ ? " |" : "" }'
+}
+
+check_leftovers() {
+    own_files . -- .cpp .hpp .sh .cmake .in .txt dev | grep -v '^tests/project/tidy/' |
+        xargs -r awk '/(^|[^A-Za-z])(TODO|FIXME|XXX)([^A-Za-z]|$)/ &&
+            !/(TODO|FIXME|XXX) ?\(#[0-9]+\)/ {
+            print FILENAME ":" FNR ": unfinished work without an issue number"
+        }'
+    own_files templates/cpp -- .in | while read -r template; do
+        grep -rqF "\"${template##*/}\"" transpiler/emit --include='*.cpp' --include='*.hpp' ||
+            echo "$template:1: no code uses this template"
+    done
+}
+
+checks=(lengths function_lengths class_sizes names layers architecture libraries seams platform
+    alignment pipelines leftovers)
+(($# == 0)) || checks=("$@")
+
+complaints=""
+for check in "${checks[@]}"; do
+    complaints+="$("check_$check")"$'\n'
+done
+complaints="$(sed '/^$/d' <<<"$complaints")"
+if [[ -n "$complaints" ]]; then
+    echo "$complaints"
+    exit 1
+fi

@@ -1,0 +1,132 @@
+#!/bin/bash
+# Runs tidy.sh on a tree with one violation of each kind and one correct file, so that a check which
+# has stopped working is noticed.
+set -euo pipefail
+
+tidy="$1"
+tree="$2"
+rm -rf "$tree"
+mkdir -p "$tree"/transpiler/{source,syntax,emit,odd}
+mkdir -p "$tree"/runtime-lib/{include/janus,src/core/{actor,seams}}
+mkdir -p "$tree"/{tests/compiler/unit,templates/cpp,build,docs/internals,runtime-lib/src/unknown}
+mkdir -p "$tree"/transpiler/{platform,semantics/{program,check/calls}}
+
+put() { # FILE TEXT
+    printf '%b\n' "$2" >"$tree/$1"
+}
+
+repeat() { # COUNT TEXT
+    local i
+    for ((i = 0; i < $1; ++i)); do printf '%s' "$2"; done
+}
+
+put transpiler/source/right.cpp "#include \"source/right.hpp\"\n$(repeat 50 äö)\n// std::mutex"
+put runtime-lib/src/core/seams/clock.cpp 'auto x = std::chrono::steady_clock::now();\nstd::mutex m;'
+put transpiler/platform/right.cpp '#include <sys/prctl.h>\nint x = prctl(1);'
+put runtime-lib/src/core/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(64) int x;\n};'
+put build/util.cpp "$(repeat 101 x)"
+
+put transpiler/source/wide.cpp "$(repeat 101 x)"
+put transpiler/source/tall.cpp "$(repeat 500 '\n')"
+put transpiler/source/blank.cpp 'int x; '
+put transpiler/source/tab.cpp '\tint x;'
+put transpiler/source/long_function.cpp "void f()\n{\n$(repeat 61 'x();\n')}"
+put transpiler/source/many_methods.hpp "class A {\n$(printf '    void f%d();\\n' {1..41})};"
+put transpiler/source/many_fields.hpp "class A {\n$(printf '    int f%d_ = 0;\\n' {1..17})};"
+put transpiler/source/many_overloads.hpp "class A {\n$(printf '    void f(T%d);\\n' {1..41})};"
+for number in 1 2 3; do put transpiler/source/spread_$number.cpp 'void Spread::f()'; done
+put transpiler/source/util.cpp ''
+put transpiler/source/CamelCase.cpp ''
+put transpiler/source/upwards.cpp '#include "syntax/ast.hpp"'
+put transpiler/emit/sideways.cpp '#include "syntax/ast.hpp"'
+put transpiler/semantics/program/upwards.cpp '#include "semantics/check/calls/calls.hpp"'
+put transpiler/semantics/check/calls/downwards.cpp '#include "semantics/program/type.hpp"'
+put transpiler/semantics/analyze.cpp '#include "semantics/check/calls/calls.hpp"'
+put transpiler/syntax/bare.cpp '#include "ast.hpp"'
+put transpiler/odd/layer.cpp ''
+put runtime-lib/src/core/actor/upwards.cpp '#include "supervision/supervisor.hpp"'
+put runtime-lib/src/core/actor/downwards.cpp '#include "scheduler/worker.hpp"'
+put runtime-lib/src/core/actor/public_upwards.cpp '#include <janus/grain.hpp>'
+put runtime-lib/src/core/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
+put runtime-lib/src/core/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
+put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
+put docs/internals/architecture.md '| Component | |\n| `core` | |\n| `gone` | |'
+put transpiler/syntax/runtime.cpp '#include <janus/actor.hpp>'
+put transpiler/syntax/lexer.cpp '#include <tao/pegtl.hpp>'
+put transpiler/syntax/parser.cpp '#include <tao/pegtl.hpp>'
+put runtime-lib/include/janus/asio.hpp '#include <boost/asio.hpp>'
+put runtime-lib/include/janus/actor.hpp '#include <boost/asio.hpp>'
+put runtime-lib/include/janus/text.hpp '#include <fmt/format.h>'
+put runtime-lib/src/core/actor/io.hpp '#include <boost/asio.hpp>'
+put runtime-lib/src/core/actor/join.cpp 'auto x = fmt::join(words, ", ");'
+put runtime-lib/src/core/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
+put runtime-lib/src/core/actor/lock.cpp 'std::mutex m;'
+put runtime-lib/src/core/actor/thread.cpp 'std::thread t;'
+put runtime-lib/src/core/actor/random.cpp 'int x = rand();'
+put runtime-lib/src/core/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
+put runtime-lib/src/core/seams/fence.cpp 'std::atomic_thread_fence(order);'
+put runtime-lib/src/core/seams/linux_header.cpp '#include <sys/epoll.h>'
+put runtime-lib/src/core/seams/linux_call.cpp 'int x = ::pipe2(ends, 0);'
+put runtime-lib/src/core/seams/linux_name.cpp 'auto x = status.st_mtim;'
+put runtime-lib/src/core/seams/assembly.cpp 'asm volatile("pause");'
+put transpiler/source/linux_path.cpp 'auto x = "/proc/self/exe";'
+put runtime-lib/src/core/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
+put tests/compiler/unit/sleep_test.cpp 'std::this_thread::sleep_for(x);'
+put tests/compiler/unit/pipes.sh 'a | grep -F -q b\na || grep -q b c\na |\n  head -1\na | grep b'
+put transpiler/source/todo.cpp '// TODO later'
+put transpiler/source/todo_with_issue.cpp '// TODO(#12) later'
+put templates/cpp/used.cpp.in ''
+put templates/cpp/unused.cpp.in ''
+put transpiler/emit/user.cpp 'auto t = embedded_template("used.cpp.in");'
+
+expected='
+docs/internals/architecture.md:1
+runtime-lib/include/janus/actor.hpp:1
+runtime-lib/include/janus/reply.hpp:1
+runtime-lib/include/janus/text.hpp:1
+runtime-lib/src/core/actor/aligned.cpp:3
+runtime-lib/src/core/actor/clock.cpp:1
+runtime-lib/src/core/actor/detail_upwards.cpp:1
+runtime-lib/src/core/actor/io.hpp:1
+runtime-lib/src/core/actor/join.cpp:1
+runtime-lib/src/core/actor/lock.cpp:1
+runtime-lib/src/core/actor/public_upwards.cpp:1
+runtime-lib/src/core/actor/random.cpp:1
+runtime-lib/src/core/actor/sleep.cpp:1
+runtime-lib/src/core/actor/thread.cpp:1
+runtime-lib/src/core/actor/upwards.cpp:1
+runtime-lib/src/core/seams/assembly.cpp:1
+runtime-lib/src/core/seams/fence.cpp:1
+runtime-lib/src/core/seams/linux_call.cpp:1
+runtime-lib/src/core/seams/linux_header.cpp:1
+runtime-lib/src/core/seams/linux_name.cpp:1
+templates/cpp/unused.cpp.in:1
+tests/compiler/unit/pipes.sh:1
+tests/compiler/unit/pipes.sh:4
+tests/compiler/unit/sleep_test.cpp:1
+transpiler/emit/sideways.cpp:1
+transpiler/odd/layer.cpp:1
+transpiler/semantics/program/upwards.cpp:1
+transpiler/source/blank.cpp:1
+transpiler/source/CamelCase.cpp:1
+transpiler/source/linux_path.cpp:1
+transpiler/source/long_function.cpp:2
+transpiler/source/many_fields.hpp:1
+transpiler/source/many_methods.hpp:1
+transpiler/source/spread_3.cpp:1
+transpiler/source/tab.cpp:1
+transpiler/source/tall.cpp:501
+transpiler/source/todo.cpp:1
+transpiler/source/upwards.cpp:1
+transpiler/source/util.cpp:1
+transpiler/source/wide.cpp:1
+transpiler/syntax/bare.cpp:1
+transpiler/syntax/lexer.cpp:1
+transpiler/syntax/runtime.cpp:1'
+
+if "$tidy" "$tree" >"$tree/output"; then
+    echo "tidy.sh accepts a tree full of faults"
+    exit 1
+fi
+found="$(sed 's/^\([^:]*:[0-9]*\):.*/\1/' "$tree/output" | LC_ALL=C sort -u)"
+diff <(LC_ALL=C sort -u <<<"${expected#?}") <(echo "$found")

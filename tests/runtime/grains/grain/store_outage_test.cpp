@@ -1,0 +1,64 @@
+#include <catch2.hpp>
+
+#include <algorithm>
+
+#include <janus/system.hpp>
+
+#include "../../core/actor/virtual_world.hpp"
+#include "../store/file_size_limit.hpp"
+#include "../store/temporary_folder.hpp"
+#include "sample_grains.hpp"
+
+namespace {
+
+using janus::ActorSystem;
+using sample::Account;
+using sample::AccountMsg;
+
+std::ptrdiff_t count(virtual_world::KeptLog const& log, std::string_view part)
+{
+    return std::count_if(log.lines().begin(), log.lines().end(), [&](std::string const& line) {
+        return line.find(part) != std::string::npos;
+    });
+}
+
+} // namespace
+
+TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[grain][sqlite]")
+{
+    TemporaryFolder const folder;
+    virtual_world::KeptLog log;
+    janus::Seams seams;
+    seams.log = &log;
+    ActorSystem system(sample::options_with(folder.file("store.db")), seams);
+    auto const ann = system.grain<Account>(janus::String("ann"));
+    auto const deposit = [&] {
+        return ann.ask_blocking(AccountMsg::DepositAndTell{1, {}}, janus::seconds(60));
+    };
+    REQUIRE(deposit().is_ok());
+    {
+        FileSizeLimit const limit(4096);
+        ann.tell(AccountMsg::Deposit{10});
+        // The ask waits behind the write until the store is known to be away.
+        auto const is_refused = [&] {
+            auto const balance = ann.ask_blocking(AccountMsg::Balance{}, janus::milliseconds(100));
+            REQUIRE(balance.is_error());
+            return balance.error().name() == janus::String("StorageFailed");
+        };
+        while (!is_refused()) {
+        }
+        ann.tell(AccountMsg::Deposit{100});
+    }
+    system.stop();
+    CHECK(system.exit_code() == 0);
+    ActorSystem next(sample::options_with(folder.file("store.db")));
+    auto const again = next.grain<Account>(janus::String("ann"));
+    CHECK(again.ask_blocking(AccountMsg::Balance{}, janus::seconds(60)).unwrap() == 111);
+    CHECK(count(log, "limit on file sizes") == 1);
+    CHECK(count(log, "Account(\"ann\") is the first to wait") == 1);
+    // Until the outage is known, the stalled mailbox may refuse asks with Overloaded.
+    auto const overloads = count(log, "overload: asks to Account(\"ann\")");
+    CHECK(overloads <= 1);
+    CHECK(count(log, "Account(\"ann\")") == 1 + overloads);
+    CHECK(count(log, "works again") == 1);
+}

@@ -1,0 +1,89 @@
+// Tests queries in simulated clusters.
+
+#include <catch2.hpp>
+
+#include <janus/detail/memory/memory_pool.hpp>
+
+#include "../../sim/sample_cluster.hpp"
+#include "player.hpp"
+#include "query_workload.hpp"
+
+namespace players {
+
+using world_test::Cluster;
+using world_test::run_queries;
+
+TEST_CASE("a query sees every acknowledged write under all faults", "[query][cluster]")
+{
+    for (std::uint64_t seed = 1; seed <= (JANUS_SANITIZED ? 1 : 3); ++seed) {
+        CAPTURE(seed);
+        CHECK(run_queries(seed) == "");
+    }
+}
+
+#if !JANUS_SANITIZED
+TEST_CASE("a query that ignores an incomplete index is found", "[query][cluster]")
+{
+    if (!janus::detail::has_planted_bugs) {
+        WARN("skipped: this build has no planted bugs");
+        return;
+    }
+    std::uint64_t seed = 1;
+    while (run_queries(seed, janus::detail::PlantedBug::ignores_incomplete_index)
+               .find("misses an acknowledged write") == std::string::npos) {
+        REQUIRE(++seed <= 20);
+    }
+    CAPTURE(seed);
+    CHECK(run_queries(seed) == "");
+}
+#endif
+
+TEST_CASE("a query waits until every node has written back after a failover", "[query][cluster]")
+{
+    auto settings = Cluster::settings(3, "none");
+    settings.types = program<1>();
+    settings.replication = janus::detail::Replication::asynchronous;
+    Cluster sim(1, settings);
+    REQUIRE(sim.world.run_until_stable());
+    auto const write_all = [&](std::int64_t score) {
+        for (std::int64_t key = 0; key < 6; ++key) {
+            auto const node = static_cast<std::size_t>(key % 3);
+            REQUIRE(sim.world.node(node).run([=] { return tell_player<1>(key, score); }));
+        }
+    };
+    write_all(1);
+    auto const fail_over = sim.world.store().copy_to_standby();
+    write_all(2);
+    // The other two nodes recover meanwhile, but do not yet declare this one dead.
+    sim.world.freeze(2, janus::seconds(2));
+    fail_over();
+    CHECK(sim.world.node(0).run([] { return find_players<1>(by_score); }) ==
+          "0=2 1=2 2=2 3=2 4=2 5=2");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("an index is not ready until the old version has left", "[query][cluster]")
+{
+    auto settings = Cluster::settings(2, "none");
+    settings.types = program<1>();
+    Cluster sim(1, settings);
+    std::size_t const newer = sim.world.start_another({}, program<2>());
+    REQUIRE(sim.world.run_until_stable());
+    for (std::int64_t key = 1; key <= 4; ++key) {
+        REQUIRE(sim.world.node(0).run([=] { return tell_player<1>(key, key); }));
+    }
+    auto const find = [&](std::size_t column) {
+        return sim.world.node(newer).run([=] { return find_players<2>(column); });
+    };
+    CHECK(find(by_twice) == "NotReady");
+    CHECK(find(by_score) == "1=1 2=2 3=3 4=4"); // with the new column, computed from the states
+    sim.world.drain(0);
+    sim.world.drain(1);
+    REQUIRE(sim.world.run_until_stable());
+    CHECK(find(by_twice) == "1=1 2=2 3=3 4=4");
+    sim.world.store().cut(janus::detail::ModelStore::all_nodes);
+    CHECK(find(by_twice) == "StorageFailed");
+    CHECK(sim.finish() == "");
+}
+
+} // namespace players

@@ -1,0 +1,220 @@
+// Tests typed queries and the backfill in one process, with a real store.
+
+#include <catch2.hpp>
+
+#include <cmath>
+
+#include <janus/keyed_ask.hpp>
+
+#include "../../core/actor/virtual_world.hpp"
+#include "../store/postgresql_server.hpp"
+#include "player.hpp"
+#include "store/view/columns.hpp"
+
+namespace players {
+
+namespace {
+
+struct SqliteFile {
+    TemporaryFolder folder;
+    std::string url() const { return folder.file("store.db"); }
+};
+
+// One run of one version of the program.
+template <int version> struct Run {
+    explicit Run(std::string const& store)
+        : system(options_for(store), {.log = &log, .types = program<version>()})
+    {}
+    static janus::Options options_for(std::string const& store)
+    {
+        janus::Options options;
+        options.workers = 2;
+        options.store = store;
+        return options;
+    }
+
+    void tell(std::int64_t key, std::int64_t message)
+    {
+        REQUIRE(system.run([=] { return tell_player<version>(key, message); }));
+    }
+    // The call makes the grain keep its row after `erase`.
+    void tell_with_key(std::int64_t key, std::int64_t message)
+    {
+        REQUIRE(system
+                    .run([&] {
+                        return janus::ask_with_key(janus::grain<Player<version>>(key), message,
+                                                   janus::to_text(message), janus::seconds(30));
+                    })
+                    .is_ok());
+    }
+    // A loaded machine may need longer for the backfill than one query waits.
+    std::string find(std::size_t column, PlayerQuery<version> const& query = {})
+    {
+        std::string found = "NotReady";
+        for (int attempt = 0; attempt < 10 && found == "NotReady"; ++attempt) {
+            found = system.run([&] { return find_players<version>(column, query); });
+        }
+        return found;
+    }
+
+    virtual_world::KeptLog log;
+    janus::ActorSystem system;
+};
+
+enum class Suit : std::uint8_t { hearts, spades };
+
+} // namespace
+
+} // namespace players
+
+template <> struct janus::type_info<players::Suit> {
+    static constexpr std::string_view name = "Suit";
+    static constexpr std::array<EnumCase<players::Suit>, 2> cases{
+        {{players::Suit::hearts, "hearts"}, {players::Suit::spades, "spades"}}};
+};
+
+namespace players {
+
+TEST_CASE("a query finds, orders and pages the grains by an indexed field", "[query]")
+{
+    Run<2> run("memory");
+    for (auto const& [key, score] : {std::pair{1, 30}, {2, 10}, {3, 20}, {4, 20}, {5, 40}}) {
+        run.tell(key, score);
+    }
+    CHECK(run.find(by_score) == "2=10 3=20 4=20 1=30 5=40");
+    CHECK(run.find(by_twice, {.equals = 40}) == "3=20 4=20");
+    CHECK(run.find(by_score, {.from = 20, .to = 30, .descending = true}) == "1=30 4=20 3=20");
+    CHECK(run.find(by_score, {.limit = 2, .after = PlayerRow<2>{3, 20, 40}}) == "4=20 1=30");
+    CHECK(run.find(by_score, {.limit = 0}) == "");
+    CHECK(run.find(by_score, {.limit = -1}) == "InvalidQuery");
+    CHECK(run.find(by_score, {.limit = janus::max_query_limit + 1}) == "InvalidQuery");
+    CHECK(run.find(by_score, {.equals = 1, .to = 2}) == "InvalidQuery");
+    run.tell(2, 50);
+    run.tell(1, erase_player);
+    CHECK(run.find(by_score, {.from = 30}) == "5=40 2=50");
+}
+
+TEST_CASE("a query refuses values that no index holds", "[query]")
+{
+    using janus::detail::ColumnValue;
+    Run<1> run("memory");
+    auto const error_for = [&](ColumnValue const& from) {
+        auto const found = run.system.run([&] {
+            return janus::detail::query_rows(janus::detail::grain_type_of<Player<1>>, by_score,
+                                             {.from = from});
+        });
+        return found.is_ok() ? std::string() : found.error().name().to_std();
+    };
+    CHECK(error_for(std::string(janus::max_query_text, 'x')) == "");
+    CHECK(error_for(std::string(janus::max_query_text + 1, 'x')) == "InvalidQuery");
+    CHECK(error_for(std::string(100, '\0')) == "InvalidQuery"); // each takes three bytes
+    CHECK(error_for(std::nan("")) == "InvalidQuery");
+    CHECK(error_for(ColumnValue()) == "InvalidQuery");
+}
+
+TEST_CASE("a field refuses a column value of another version", "[query]")
+{
+    using janus::detail::ColumnValue;
+    using janus::detail::from_column;
+    using janus::detail::to_column;
+    janus::Option<Suit> suit;
+    CHECK(to_column(suit) == ColumnValue());
+    REQUIRE(from_column(std::string("spades"), suit));
+    CHECK(to_column(suit) == ColumnValue(std::string("spades")));
+    CHECK_FALSE(from_column(std::string("clubs"), suit));
+    std::uint8_t small = 0;
+    CHECK(from_column(std::int64_t{255}, small));
+    CHECK_FALSE(from_column(std::int64_t{256}, small));
+    float real = 0;
+    CHECK((from_column(ColumnValue(), real) && std::isnan(real)));
+}
+
+TEMPLATE_TEST_CASE("the backfill indexes the rows of other versions without activating them",
+                   "[query]", SqliteFile, PostgresqlServer)
+{
+    TestType const store;
+    {
+        Run<0> run(store.url());
+        for (std::int64_t key = 1; key <= 140; ++key) { // more than one page of the backfill
+            run.tell(key, key);
+        }
+        run.tell(140, 150); // an appended change
+        run.tell(139, erase_player);
+    }
+    activations = 0;
+    CHECK(Run<1>(store.url()).find(by_score, {.from = 137}) == "137=137 138=138 140=150");
+    CHECK(Run<2>(store.url()).find(by_twice, {.from = 276}) == "138=138 140=150");
+    CHECK(Run<3>(store.url()).find(by_score, {.to = 20}) == "1=10 2=20");
+    CHECK(activations == 0);
+
+    // The columns of each version have survived the backfills of the others.
+    janus::StoreKey const key{"game.Player",
+                              *janus::detail::encode_key(std::tuple{std::int64_t{1}})};
+    auto const rows = janus::open_store(store.url(), "test");
+    auto const row = store_calls::result_of<janus::LoadResult>(*rows, &janus::Store::read, key).row;
+    CHECK(row.etag == 1);
+    CHECK(janus::detail::decode_columns(janus::actor_traits<Player<1>>::view, row.columns)[1] ==
+          janus::detail::ColumnValue(std::int64_t{1}));
+}
+
+TEST_CASE("a row that cannot be decoded is logged and blocks no query", "[query]")
+{
+    SqliteFile const store;
+    Run<0>(store.url()).tell(1, 10);
+    {
+        auto const rows = janus::open_store(store.url(), "test");
+        janus::StoreKey const key{"game.Player",
+                                  *janus::detail::encode_key(std::tuple{std::int64_t{2}})};
+        std::uint64_t const epoch = store_calls::load(*rows, key).row.epoch;
+        store_calls::commit(*rows, store_calls::write_of(key, 0, epoch, "\xFF\xFF"));
+    }
+    Run<1> run(store.url());
+    CHECK(run.find(by_score) == "1=10");
+    CHECK(run.log.has(". The backfill of game.Player(2) fails"));
+    CHECK(run.log.has("queries leave out a grain"));
+}
+
+TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start", "[query]",
+                   SqliteFile, PostgresqlServer)
+{
+    TestType const store;
+    Run<1>(store.url()).tell(1, 10);
+    migration_fails = true;
+    CHECK(Run<3>(store.url()).find(by_score) == "");
+    migration_fails = false;
+    Run<3> fixed(store.url());
+    auto const deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    while (fixed.find(by_score).empty() && std::chrono::steady_clock::now() < deadline) {
+    }
+    CHECK(fixed.find(by_score) == "1=100");
+}
+
+TEST_CASE("a row that exists only for posts or keyed calls is in no query", "[query]")
+{
+    SqliteFile const store;
+    auto const write_rows = [](auto& run) {
+        run.tell_with_key(1, 0); // never changed
+        run.tell_with_key(2, 20);
+        run.tell(2, erase_player);
+        run.tell_with_key(2, 0);
+        run.tell_with_key(3, 30);
+        run.tell_with_key(3, erase_player);
+        run.tell(3, 5);
+        run.tell_with_key(4, 40);
+    };
+    if (GENERATE(true, false)) {
+        Run<1> run(store.url());
+        write_rows(run);
+        CHECK(run.find(by_score) == "3=5 4=40");
+    } else {
+        Run<0> run(store.url());
+        write_rows(run);
+    }
+    Run<2> run(store.url());
+    CHECK(run.find(by_twice) == "3=5 4=40");
+    run.tell_with_key(2, -2); // an activation and a write that change no field
+    run.tell(1, 7);
+    CHECK(run.find(by_twice) == "3=5 1=7 4=40");
+}
+
+} // namespace players

@@ -1,0 +1,27 @@
+# Builds the long simulations that `./dev sim` runs. tests/runtime contains short versions.
+
+find_package(CLI11 CONFIG REQUIRED)
+janus_folder_sources(model_sources "${PROJECT_SOURCE_DIR}/tests/runtime/core/supervision/model")
+add_executable(sim_supervision supervision.cpp ${model_sources})
+target_include_directories(sim_supervision PRIVATE
+  "${PROJECT_SOURCE_DIR}/tests/runtime/core/supervision/model")
+add_executable(sim_cluster cluster.cpp ../cluster/workload.cpp
+  ../cluster/remote_workers.cpp
+  ../cluster/rooms.cpp
+  ../cluster/group_workload.cpp
+  ../cluster/session_workload.cpp
+  ../cluster/post_workload.cpp
+  ../grains/query/query_workload.cpp
+  ../cluster/upgrade.cpp ../core/wire/sample_messages.cpp)
+foreach(program sim_supervision sim_cluster)
+  janus_own_target(${program})
+  # These programs include the library's private headers, so they use similar options.
+  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
+  if(NOT JANUS_TEST_ALL)
+    set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+  target_link_libraries(${program} PRIVATE janus_private_headers)
+  target_link_libraries(${program} PRIVATE janus::runtime CLI11::CLI11)
+  janus_include_fmt(${program})
+endforeach()

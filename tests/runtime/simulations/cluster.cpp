@@ -1,0 +1,115 @@
+// sim_cluster runs the workload of tests/runtime/cluster with many seeds; see `./dev sim cluster`.
+
+#include <iostream>
+
+#include <CLI/CLI.hpp>
+
+#include "../cluster/group_workload.hpp"
+#include "../cluster/post_workload.hpp"
+#include "../cluster/remote_workers.hpp"
+#include "../cluster/rooms.hpp"
+#include "../cluster/session_workload.hpp"
+#include "../cluster/upgrade.hpp"
+#include "../cluster/workload.hpp"
+#include "../grains/query/query_workload.hpp"
+#include "program/number_option.hpp"
+
+namespace {
+
+// Each of these seeds also runs two versions of a program side by side.
+constexpr std::uint64_t upgrade_every = 10;
+// Each of these seeds also runs the workload for rebalancing, which takes longer.
+constexpr std::uint64_t rooms_every = 25;
+// Each of these seeds also runs the workload for groups.
+constexpr std::uint64_t groups_every = 4;
+// Each of these seeds first runs supervisors with children on other nodes.
+constexpr std::uint64_t remote_children_every = 5;
+// Each of these seeds also runs grains with replicated sessions.
+constexpr std::uint64_t sessions_every = 4;
+// Each of these seeds also runs grains that post to each other.
+constexpr std::uint64_t posts_every = 4;
+// Each of these seeds also runs queries while an index is added.
+constexpr std::uint64_t queries_every = 4;
+
+std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
+                     std::vector<std::string>* log)
+{
+    if (seed % rooms_every == 0) {
+        if (std::string const found = world_test::run_rooms(seed, planted, log); !found.empty()) {
+            return "with rebalancing, " + found;
+        }
+    }
+    if (seed % groups_every == 0) {
+        if (std::string const problem = world_test::run_groups(seed, planted, log);
+            !problem.empty()) {
+            return "with groups, " + problem;
+        }
+    }
+    if (seed % remote_children_every == 1) {
+        if (std::string const found = remote_test::run_remote_children(seed, planted, log);
+            !found.empty()) {
+            return "with remote children, " + found;
+        }
+    }
+    if (seed % sessions_every == 0) {
+        if (std::string const problem = world_test::run_sessions(seed, planted, log);
+            !problem.empty()) {
+            return "with sessions, " + problem;
+        }
+    }
+    if (seed % posts_every == 2) {
+        if (std::string const found = world_test::run_posts(seed, planted, log); !found.empty()) {
+            return "with posts, " + found;
+        }
+    }
+    if (seed % queries_every == 3) {
+        if (std::string const found = world_test::run_queries(seed, planted, log); !found.empty()) {
+            return "with queries, " + found;
+        }
+    }
+    std::string const problem = world_test::run_workload(seed, planted, log);
+    if (!problem.empty() || seed % upgrade_every != 0) {
+        return problem;
+    }
+    std::vector<std::string> upgrade_log;
+    std::string const upgrade_problem = world_test::run_upgrade(seed, &upgrade_log);
+    if (upgrade_problem.empty()) {
+        return {};
+    }
+    if (log != nullptr) {
+        *log = std::move(upgrade_log);
+    }
+    return "with two versions, " + upgrade_problem;
+}
+
+} // namespace
+
+int main(int argc, char** argv)
+{
+    std::uint64_t first = 1;
+    std::uint64_t seeds = 1;
+    CLI::App app("Callers and grains on 2 to 6 simulated nodes, with all faults.");
+    janus::detail::add_number(app, "--first,--seed", first, "the first seed");
+    janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
+    std::optional<janus::detail::PlantedBug> planted;
+    auto const plant = [&](std::uint64_t index) {
+        planted = static_cast<janus::detail::PlantedBug>(index);
+    };
+    janus::detail::add_number(app, "--plant", {0, 255}, plant)
+        ->description("plant the bug with this position in PlantedBug, counted from 0");
+    CLI11_PARSE(app, argc, argv);
+    int failed = 0;
+    std::vector<std::string> log;
+    for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
+        if (std::string const problem = run_seed(seed, planted, seeds == 1 ? &log : nullptr);
+            !problem.empty()) {
+            std::cout << "seed " << seed << ": " << problem << std::endl;
+            ++failed;
+        }
+    }
+    for (std::string const& line : log) {
+        std::cout << line << '\n';
+    }
+    std::cout << seeds << " seeds from " << first << ", " << failed << " failed\n";
+    return failed == 0 ? 0 : 1;
+}

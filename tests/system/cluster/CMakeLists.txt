@@ -1,0 +1,12 @@
+# Tests clusters of real processes from an operator's point of view. Simulated clusters are tested
+# in tests/runtime, and killed processes in tests/system/crash.
+
+foreach(name upgrade joint_stop failover refusals pooler deployment examples
+    remote_actors posts queries
+    clients)
+  set(test "${JANUS_TEST_PREFIX}cluster/${name}")
+  add_test(NAME "${test}"
+    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE_DIR:janusc>")
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 300 SKIP_RETURN_CODE 77
+    ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+endforeach()
