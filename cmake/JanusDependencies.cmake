@@ -1,4 +1,4 @@
-# The libraries that Janus is built with. `./dev` installs them from cmake/dev_setup.sh.
+# The libraries that Janus is built with. `./dev` installs them from cmake/dev/setup.sh.
 
 # janus_require(<name> <find_package arguments>... PACKAGES <apt> <dnf> <pacman>)
 # Finds a library, or stops with the name of the package that provides it.
