@@ -85,7 +85,8 @@ crash_posts() { # PRESET [--store sqlite|postgresql] [--kills N]
     [[ "$engine" == sqlite ]] || packages+=(postgresql)
     set_up_for "$preset"
     build "$preset" janus_installed
-    JANUS_KILLS="$kills" bash "$root/tests/system/cluster/posts.sh" "$root/build/$preset/bin" "$engine"
+    JANUS_KILLS="$kills" bash "$root/tests/system/cluster/posts.sh" \
+        "$root/build/$preset/bin" "$engine"
 }
 
 command_crash() {
@@ -126,6 +127,7 @@ command_oracle() {
         fail "oracle: --seeds, --first and --seed need a number" 2
     set_up_for address
     build address oracle janus_installed
-    JOBS="$jobs" bash "$root/tests/compiler/oracle/oracle.sh" "$root/build/address" "$first" "$seeds" \
+    JOBS="$jobs" bash "$root/tests/compiler/oracle/oracle.sh" "$root/build/address" \
+        "$first" "$seeds" \
         "$(sed -n 's/^compiler //p' "$root"/build/address/lib*/janus/toolchain.txt)" g++
 }

@@ -11,7 +11,8 @@ for code in $(sed -nE 's/^JANUS_CODE\(([A-Z][0-9]+),.*/\1/p' transpiler/diagnost
         --exclude='*explanations*'; then
         echo "nothing reports $code; take it out of codes.def"
         failed=1
-    elif [ "$code" != C0002 ] && ! grep -qE "\[$code\]" tests/compiler/ui/*.stderr tests/tools/driver/*.sh; then
+    elif [ "$code" != C0002 ] &&
+        ! grep -qE "\[$code\]" tests/compiler/ui/*.stderr tests/tools/driver/*.sh; then
         echo "$code is reported, but no case of tests/compiler/ui gets it"
         failed=1
     fi

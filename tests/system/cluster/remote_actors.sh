@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Actors start on other nodes, and supervised children survive a killed and a drained node.
 source "$(dirname "$0")/setting.sh"
-program() { exec janusc run --store shop.db "$root/tests/system/cluster/remote_actors.jan" -- "$@"; }
+program() {
+    exec janusc run --store shop.db "$root/tests/system/cluster/remote_actors.jan" -- "$@"
+}
 
 join_node b program --serve --offers scanner
 join_node a program

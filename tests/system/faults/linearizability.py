@@ -3,7 +3,7 @@
 Every item is appended only once, so the final contents of a list give the only possible order of
 its appends, and no search is needed (Kingsbury and Alvaro, "Elle", 2020).
 
-As a program, it checks the history that tests/system/crash writes, whose lines are in the order of time:
+As a program, it checks the history that tests/system/crash writes, whose lines are in time order:
 
     call append|length LIST ID .
     done append|length LIST ID LENGTH .    without this line, a call may take effect at any time
