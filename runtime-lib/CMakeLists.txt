@@ -87,6 +87,9 @@ if(JANUS_BACKTRACE_LIBRARY)
   target_include_directories(janus_runtime PRIVATE "${JANUS_BACKTRACE_INCLUDE}")
   target_compile_definitions(janus_runtime PRIVATE JANUS_HAS_LIBBACKTRACE=1)
 endif()
+set(JANUS_COMPONENT_FLAGS program stdlib net grains sqlite postgresql cluster admin sim)
+list(TRANSFORM JANUS_COMPONENT_FLAGS PREPEND "-Wl,-u,janus_component_")
+target_link_options(janus_runtime INTERFACE ${JANUS_COMPONENT_FLAGS})
 janus_write_toolchains(janus_runtime ${libraries})
 # `janusc dap` finds its script next to toolchain.txt.
 file(GENERATE OUTPUT "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus/debug_adapter.py"

@@ -301,6 +301,7 @@ check_runtime_layers() {
             else {
                 split(layer, parts, "/")
                 layer = (parts[4] in allowed) ? parts[4] : parts[3]
+                if (parts[4] == "component.cpp") layer = "everybody"
             }
             if (layer != "everybody" && !(layer in allowed))
                 print FILENAME ":1: the layer table lacks this folder or public header"

@@ -1,0 +1,10 @@
+#include "node/component.hpp"
+
+namespace janus::detail {
+
+JANUS_COMPONENT(postgresql)
+{
+    add_component({.name = "postgresql"});
+}
+
+} // namespace janus::detail
