@@ -18,7 +18,7 @@ namespace {
 constexpr Duration spawn_timeout = seconds(10);
 
 // Cancelling or stopping the caller cuts this wait short.
-constexpr Waiter cancellable_wait{
+constexpr Waiter spawn_report_wait{
     .ready = nullptr, .cancellable = true, .waits_for = WaitsFor::others};
 
 Address report_failed_spawn(Runtime& runtime, ActorType const& type, std::string_view reason)
@@ -63,7 +63,7 @@ Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArgument
         }
         NodeId const host = std::get<NodeId>(chosen);
         RemoteStart start(cell, peer_of(runtime, host), 0, type, arguments);
-        ConditionWait reporting(cell, cancellable_wait,
+        ConditionWait reporting(cell, spawn_report_wait,
                                 [&] { return start.is_decided() || timeout.fired; });
         co_await reporting;
         StartProgress::End const end = start.progress().end;

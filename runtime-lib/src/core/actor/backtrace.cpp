@@ -24,7 +24,7 @@ namespace janus::detail {
 
 namespace {
 
-struct Frame {
+struct StackFrame {
     std::string function;
     std::string place;
 };
@@ -83,7 +83,7 @@ backtrace_state* state()
 void add_symbol(void* frames, std::uintptr_t, char const* symbol, std::uintptr_t, std::uintptr_t)
 {
     if (symbol != nullptr) {
-        static_cast<std::vector<Frame>*>(frames)->push_back({readable(symbol), {}});
+        static_cast<std::vector<StackFrame>*>(frames)->push_back({readable(symbol), {}});
     }
 }
 
@@ -95,7 +95,7 @@ int add_frame(void* frames, std::uintptr_t, char const* file, int line, char con
         bool const is_runtime =
             std::string_view(file).find("include/janus/") != std::string_view::npos;
         std::string const place = line > 0 ? place_text(file, line) : std::string();
-        static_cast<std::vector<Frame>*>(frames)->push_back(
+        static_cast<std::vector<StackFrame>*>(frames)->push_back(
             {function == nullptr || is_runtime ? std::string() : readable(function),
              place.substr(place.rfind('/') + 1)});
     }
@@ -106,11 +106,11 @@ int add_frame(void* frames, std::uintptr_t, char const* file, int line, char con
 // Crashes are rare, so the lock is cheap.
 Lock one_at_a_time;
 
-std::vector<Frame> frames_of(void* address)
+std::vector<StackFrame> frames_of(void* address)
 {
     LockGuard const guard(one_at_a_time);
-    std::vector<Frame> frames;
-    std::vector<Frame> symbols;
+    std::vector<StackFrame> frames;
+    std::vector<StackFrame> symbols;
     // Subtract 1 from the return address to get an address inside the call instruction.
     std::uintptr_t const call = reinterpret_cast<std::uintptr_t>(address) - 1;
     if (state() == nullptr) {
@@ -131,7 +131,7 @@ std::vector<Frame> frames_of(void* address)
 
 #else
 
-std::vector<Frame> frames_of(void* address)
+std::vector<StackFrame> frames_of(void* address)
 {
     Dl_info info{};
     if (::dladdr(address, &info) == 0 || info.dli_sname == nullptr) {
@@ -150,7 +150,7 @@ std::string janus_places_text(std::vector<void*> const& addresses)
     std::vector<std::string> places;
     std::string text;
     for (void* const address : addresses) {
-        for (Frame const& frame : frames_of(address)) {
+        for (StackFrame const& frame : frames_of(address)) {
             if (frame.place.find(".jan:") != std::string::npos && places.size() < max_places &&
                 std::ranges::count(places, frame.place) == 0) {
                 text += (places.empty() ? " at " : ", called from ") + frame.place;
@@ -166,7 +166,7 @@ std::string backtrace_text(std::vector<void*> const& addresses)
     std::string text;
     std::string inner_place; // location in an inlined lambda, attributed to the enclosing function
     for (void* const address : addresses) {
-        for (Frame const& frame : frames_of(address)) {
+        for (StackFrame const& frame : frames_of(address)) {
             if (is_machinery(frame.function)) {
                 continue;
             }

@@ -56,7 +56,7 @@ std::string next_candidate(std::string const& key, std::string_view prefix)
     return head;
 }
 
-struct Query {
+struct KeyQuery {
     Store& store;
     std::vector<std::string> names;
     std::string prefix;
@@ -70,7 +70,7 @@ struct Query {
 
 // Returns true if the grain was erased under a newer name, which leaves the row of its former name
 // in the store.
-Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
+Task<bool> is_superseded(KeyQuery& query, std::size_t name, std::string key)
 {
     for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
         auto reading = call_store<LoadResult>(
@@ -87,7 +87,7 @@ Task<bool> is_superseded(Query& query, std::size_t name, std::string key)
 }
 
 // Merges the keys stored under one name into the result, which keeps the `limit` smallest keys.
-Task<> add_keys(Query& query, std::size_t name)
+Task<> add_keys(KeyQuery& query, std::size_t name)
 {
     constexpr std::size_t page = 128;
     StoreKey from{query.names[name], query.after + '\0'};
@@ -136,8 +136,8 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                                      shown_name(type.view())));
         co_return AskError{AskError::Failed{String("NotOnClient")}};
     }
-    Query query{host.store(),     stored_names(type.view()),       prefix.to_std(),
-                std::move(after), static_cast<std::size_t>(limit), fits};
+    KeyQuery query{host.store(),     stored_names(type.view()),       prefix.to_std(),
+                   std::move(after), static_cast<std::size_t>(limit), fits};
     for (std::size_t name = 0; name < query.names.size() && limit > 0; ++name) {
         auto adding = add_keys(query, name);
         co_await adding;
