@@ -12,7 +12,7 @@
 #   embed      like `link`, but an optimised build prefers the archive next to this library
 #   static     like `link`, but only for `janusc build --static`
 
-# clang keeps instantiated templates in a precompiled header, g++ does not (decision 72).
+# clang keeps instantiated templates in a precompiled header, g++ does not.
 find_program(JANUS_QUICK_COMPILER clang++-19 DOC "Faster compiler for `janusc run`, or OFF")
 
 # Sets `result` to the archives that a static OpenSSL needs, as its pkg-config file names them.

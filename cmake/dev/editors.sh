@@ -1,4 +1,4 @@
-# Implements `./dev editors` and `./dev test editors` (decision 179). Sourced by `dev`.
+# Implements `./dev editors` and `./dev test editors`. Sourced by `dev`.
 #
 #   build/editors/janus.vsix    the extension for VS Code
 #   build/editors/neovim        a plugin for Neovim

@@ -1,5 +1,5 @@
-# `./dev test newest`: builds and tests with the newest compilers and libraries of conda-forge
-# (decision 115). Sourced by `dev`.
+# `./dev test newest`: builds and tests with the newest compilers and libraries of conda-forge.
+# Sourced by `dev`.
 #
 #   build/newest-tools   the downloaded packages; remove this folder to get later releases
 #   build/newest         the build with g++, whose tests are run

@@ -1,7 +1,6 @@
 #pragma once
-// Files, directories, standard input and child processes (section 7.5 of the language). Each
-// operation runs on the blocking pool and returns its errors as values. Await the tasks in an
-// actor, a task or `main`.
+// Files, directories, standard input and child processes. Each operation runs on the blocking pool
+// and returns its errors as values. Await the tasks in an actor, a task or `main`.
 
 #include <cstdint>
 #include <memory>

@@ -270,7 +270,7 @@ private:
         }
     }
 
-    // A union compiles faster than std::optional (decision 73).
+    // A union compiles faster than std::optional.
     union {
         None nothing_;
         T value_;

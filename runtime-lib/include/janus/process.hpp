@@ -1,6 +1,6 @@
 #pragma once
-// The command line, the environment and the clocks (section 7.5 of the language). Any thread may
-// call these functions at any time.
+// The command line, the environment and the clocks. Any thread may call these functions at any
+// time.
 
 #include <cstdint>
 

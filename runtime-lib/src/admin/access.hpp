@@ -1,5 +1,5 @@
 #pragma once
-// Decides what a request to the dashboard's API may see and do (decision 171).
+// Decides what a request to the dashboard's API may see and do.
 
 #include <cstdint>
 #include <string>

@@ -9,9 +9,9 @@ namespace janus::detail {
 
 class Inspector;
 
-/// An ordinary HTTP server on a private node with one worker (decision 99). It therefore responds
-/// while the observed node's workers are stuck or its actors are stopping, and it does not keep
-/// that node from becoming idle. Construct and destroy it on a thread that belongs to neither node.
+/// An ordinary HTTP server on a private node with one worker. It therefore responds while the
+/// observed node's workers are stuck or its actors are stopping, and it does not keep that node
+/// from becoming idle. Construct and destroy it on a thread that belongs to neither node.
 class AdminServer {
 public:
     /// Enables the metrics of the inspector's node, listens on `options.admin` and logs the URLs.

@@ -1,4 +1,4 @@
-//! Optimises loops whose iterations only compute, in constant time (decision 83).
+//! Optimises loops whose iterations only compute, in constant time.
 #pragma once
 
 #include "lowering/bodies/part.hpp"

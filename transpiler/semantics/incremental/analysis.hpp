@@ -1,5 +1,5 @@
 //! The semantic phase for one program, which can be repeated for only the bodies that have been
-//! edited (decision 177). The command line and the editor both use it. It reads no files.
+//! edited. The command line and the editor both use it. It reads no files.
 #pragma once
 
 #include "semantics/analyze.hpp"

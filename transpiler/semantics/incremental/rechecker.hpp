@@ -1,4 +1,4 @@
-//! Checks edited bodies again, and then the bodies that an edit has affected (decision 177).
+//! Checks edited bodies again, and then the bodies that an edit has affected.
 //!
 //! The work proceeds in rounds. The first round takes the edited bodies. Each later round takes the
 //! users of the functions whose `Summary` has changed in the round before, so most edits need one

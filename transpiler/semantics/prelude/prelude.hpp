@@ -6,7 +6,7 @@
 //! - `@waitable`: the method also accepts a function that suspends.
 //! - `@changes`: the method modifies its receiver, which must therefore be a `var`.
 //! - `@property`: the method may be called without parentheses.
-//! - `@yields`: the language specification does not define this method, so a program's own
+//! - `@yields`: the method extends the core of the language, so a program's own
 //!   function of the same name takes precedence.
 //! - `@role("…")`: the compiler has a special rule for the function; see `LibraryRole`.
 //! - `@pure`, or any of `@clock`, `@random`, `@io`, `@output`, `@panics`, `@sends`, `@watches`,

@@ -1,6 +1,5 @@
 #pragma once
-// A replacement for std::variant, which took more than half of the time to compile a module
-// (decision 73).
+// A replacement for std::variant, which took more than half of the time to compile a module.
 
 #include <cstddef>
 #include <cstdint>

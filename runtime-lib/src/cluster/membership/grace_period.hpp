@@ -1,7 +1,7 @@
 #pragma once
 // GracePeriod decides how long this node serves after its last heartbeat. The member records the
 // period in the membership view, and the others wait that long before they remove it for silence.
-// The period that the lease uses must therefore never exceed the recorded one (decision 124).
+// The period that the lease uses must therefore never exceed the recorded one.
 
 #include <optional>
 

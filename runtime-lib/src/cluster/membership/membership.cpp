@@ -380,7 +380,7 @@ void Membership::on_new_timeline(TableState const& previous)
     if (!has_known_view) {
         invalidate_view(LogLevel::error, lost_writes);
     } else if (!knows_all_members && view_.is_active(self_.id()) && stored.is_active(self_.id())) {
-        // The former primary may have recorded this node's eviction (decision 91).
+        // The former primary may have recorded this node's eviction.
         invalidate_view(LogLevel::warning, "a standby has taken over while this node had no lease");
     }
     Duration const wait = Heartbeats::time_to_outlast(max_grace_period(stored, grace_period_));

@@ -1,7 +1,6 @@
 #pragma once
 // Ownership is what a node must remember for as long as it owns a grain's row. It is the only part
-// of a route that a hibernating grain keeps (decision 162). While it exists, the grain is listed in
-// HostedGrains.
+// of a route that a hibernating grain keeps. While it exists, the grain is listed in HostedGrains.
 
 #include "placement/route_context.hpp"
 

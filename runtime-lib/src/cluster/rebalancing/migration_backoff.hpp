@@ -1,7 +1,7 @@
 #pragma once
 // MigrationBackoff keeps a node from giving the same grain away again and again. That happens when
 // a grain causes load that is not measured as its own, because its host then always looks busier
-// than the others (decision 148). It is not thread-safe.
+// than the others. It is not thread-safe.
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,7 @@
 #pragma once
 // Poller lets a node's workers read its sockets themselves, so that input needs no hand-over from
 // the network thread. Only one thread at a time polls, and it holds a `Poller::Claim` meanwhile.
-// The design is that of the network poller in Go's runtime; see decision 163.
+// The design is that of the network poller in Go's runtime.
 
 #include <array>
 #include <atomic>

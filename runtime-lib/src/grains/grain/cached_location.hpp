@@ -1,7 +1,7 @@
 #pragma once
 // A CachedLocation is all that a node keeps of a grain on another node between two uses. It takes
 // the place of the grain's cell and route, and holds the subscription, so that the next message
-// needs no lookup (decision 162).
+// needs no lookup.
 
 #include "grain/resume_timer.hpp"
 

@@ -1,6 +1,6 @@
 // A GrainGuard stands for a grain among the children of a supervisor. It reports only failures of
 // the grain itself, and waits while the store, a lost node or a missing capability keeps the grain
-// from running (decision 131).
+// from running.
 
 #include <memory>
 #include <utility>

@@ -1,8 +1,7 @@
 #pragma once
 // Hibernation saves memory on a node with many idle grains. A hibernating grain is still active,
 // but keeps only its object and what it knows of its row. It has no cell, coroutine, route or
-// GrainActivation. Any message restores those, without running a hook or reading the store
-// (decisions 80 and 162).
+// GrainActivation. Any message restores those, without running a hook or reading the store.
 
 #include <memory>
 

@@ -1,6 +1,6 @@
 #pragma once
 // How the grains of a node are deactivated when the program ends. An `on_deactivate` hook may use
-// other grains, which are then activated once more, so this happens in rounds (decision 101).
+// other grains, which are then activated once more, so this happens in rounds.
 
 #include <span>
 

@@ -1,5 +1,5 @@
 #pragma once
-// What a grain does after the store has failed a write (decision 130).
+// What a grain does after the store has failed a write.
 
 #include <janus/store.hpp>
 

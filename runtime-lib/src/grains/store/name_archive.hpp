@@ -1,7 +1,7 @@
 #pragma once
 // NameArchive keeps the names of inactive grains in a temporary file. References to grains are
 // plain numbers without a reference count, so a name must stay resolvable as long as the process
-// runs (decision 80). Any thread may use the archive. Calls block on file access.
+// runs. Any thread may use the archive. Calls block on file access.
 
 #include <cstdint>
 #include <memory>

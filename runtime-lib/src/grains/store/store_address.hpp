@@ -1,6 +1,6 @@
 #pragma once
-// What the value of `--store` names, and how to show it without a password (decision 96). Any
-// thread may call these functions.
+// What the value of `--store` names, and how to show it without a password. Any thread may call
+// these functions.
 
 #include <optional>
 #include <string>

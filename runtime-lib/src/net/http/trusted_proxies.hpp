@@ -1,5 +1,5 @@
 #pragma once
-// What reverse proxies report about the client of a request (decision 98).
+// What reverse proxies report about the client of a request.
 
 #include <vector>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The cell of a socket parses incoming bytes into events, no faster than the owner handles them,
-// and writes the outbox. It ends when the connection or the owner ends (decision 82).
+// and writes the outbox. It ends when the connection or the owner ends.
 
 #include "net/outbox.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // ReferenceModel is a model of a supervisor without any actors. It is told what happened to the
-// children, and computes what a supervisor must do next. It was written from the specification and
-// not from the runtime's supervisor, which must agree with it on every event.
+// children, and computes what a supervisor must do next. It was written from the rules of
+// supervision and not from the runtime's supervisor, which must agree with it on every event.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Splits a reference as in appendix B of RFC 3986, and checks each component against the grammar of
-// appendix A. Resolution works on the components as they were written (decisions 97 and 110).
+// appendix A. Resolution works on the components as they were written.
 
 #include "encoding/uri_reference.hpp"
 

@@ -145,8 +145,7 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     return made;
 }
 
-/// Returns whether a `match` on this type must be exhaustive even when it is used as a statement
-/// (language reference §4.4).
+/// Returns whether a `match` on this type must be exhaustive even when it is used as a statement.
 bool has_closed_set(TypeRef type)
 {
     switch (type->kind) {

@@ -1,4 +1,4 @@
-//! Implicit conversions. The language reference lists them in §3.5.
+//! Implicit conversions. docs/reference/language/types.md lists them.
 #pragma once
 
 #include "semantics/check/body/part.hpp"

@@ -14,8 +14,7 @@ public:
 
     Expr* anonymous_literal(ast::Literal const& literal, TypeRef expected);
     Expr* struct_literal(ast::Literal const& literal, TypeRef expected);
-    /// Checks the fields of a literal, which may be named, shorthand or positional (language
-    /// reference §2.3, rule 3).
+    /// Checks the fields of a literal, which may be named, shorthand or positional.
     Expr* construct(TypeRef type, ast::List<ast::FieldInit> fields, Span span);
 
 private:

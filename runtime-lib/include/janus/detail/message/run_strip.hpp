@@ -8,7 +8,7 @@
 //         }, hoist(xs, loop_counter), promote(sum));
 //     }
 //
-// This header holds the optimisations of decision 83, so that generated code need not repeat them.
+// This header holds the optimisations of tight loops, so that generated code need not repeat them.
 
 #include <cstddef>
 #include <tuple>
