@@ -16,7 +16,8 @@ if(TARGET janusc)
     DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" COMPONENT Transpiler)
   install(FILES "${CMAKE_CURRENT_LIST_DIR}/package/janusc.bash" RENAME janusc
     DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" COMPONENT Transpiler)
-  install(DIRECTORY docs/ DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Transpiler)
+  install(DIRECTORY docs/ DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Transpiler
+    PATTERN site EXCLUDE)
   install(EXPORT JanusTranspilerTargets NAMESPACE janus::
     DESTINATION "${transpiler_package_dir}" COMPONENT Transpiler)
   configure_file("${CMAKE_CURRENT_LIST_DIR}/JanusTranspilerConfig.cmake.in"

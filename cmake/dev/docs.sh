@@ -1,8 +1,8 @@
-# Builds the manual as a web site; the configuration is in cmake/docs. Sourced by `dev`.
+# Builds the manual as a web site; the configuration is in docs/site. Sourced by `dev`.
 
 build_cpp_reference() {
-    python3 cmake/docs/prepare_headers.py runtime-lib/include build/docs-work/include
-    doxygen cmake/docs/Doxyfile || fail "docs: Doxygen found problems in runtime-lib/include"
+    python3 docs/site/prepare_headers.py runtime-lib/include build/docs-work/include
+    doxygen docs/site/Doxyfile || fail "docs: Doxygen found problems in runtime-lib/include"
 }
 
 command_docs() {
@@ -18,7 +18,7 @@ command_docs() {
     mkdir -p build/docs-work/pages/reference
     build_cpp_reference
     quietly build/docs-work/mkdocs.log \
-        env PYTHONDONTWRITEBYTECODE=1 mkdocs build --strict --config-file cmake/docs/mkdocs.yml
+        env PYTHONDONTWRITEBYTECODE=1 mkdocs build --strict --config-file docs/site/mkdocs.yml
     say "done: build/docs/index.html"
     if (($# == 0)); then
         say "The search needs a web server; './dev docs serve' starts one."

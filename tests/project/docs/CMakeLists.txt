@@ -5,7 +5,7 @@ if(NOT TARGET janusc OR NOT TARGET janus_runtime)
 endif()
 
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/*.md")
-list(FILTER pages EXCLUDE REGEX "/docs/decisions/")
+list(FILTER pages EXCLUDE REGEX "/docs/(decisions|site)/[^/]*$")
 list(APPEND pages "${PROJECT_SOURCE_DIR}/README.md")
 foreach(page IN LISTS pages)
   cmake_path(RELATIVE_PATH page BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE name)

@@ -157,7 +157,8 @@ def on_config(config):
     shutil.copy(HERE / "cpp-reference.md", folder / "reference")
     pages = Pages(folder)
     for page in sorted(DOCS.rglob("*.md")):
-        pages.add(page)
+        if HERE not in page.parents:
+            pages.add(page)
     config["nav"] = navigation()
     return config
 
