@@ -1,4 +1,4 @@
-# What janusc writes, as a reviewer sees it: NAME.jan beside NAME.jan.hpp and NAME.jan.cpp (with
+# What janusc writes, as a reader sees it: NAME.jan beside NAME.jan.hpp and NAME.jan.cpp (with
 # --no-line; lines_*.jan with #line). `JANUS_BLESS=1 ctest -L golden` rewrites them. Each golden
 # is also compiled, so that none can rot.
 

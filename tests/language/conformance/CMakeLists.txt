@@ -1,12 +1,13 @@
-# These programs were written from the language reference alone, and their folders are named after
-# its sections. A program's comments give its expected output; see tests/harness/run_program.sh.
+# These programs check the rules of the language. Each folder is named after a page of
+# docs/reference/language, or after docs/reference/library.md or diagnostics.md. A program's
+# comments give its expected output; see tests/harness/run_program.sh.
 #
-#   SECTION/NAME.jan        a program that is compiled in a batch with others
-#   SECTION/NAME/main.jan   a program of several files, or of statements only; `janusc run` runs it
-#   SECTION/bad_NAME.jan    an invalid program, whose comments give the expected diagnostics (see
-#                           tests/harness/check_diagnostics.sh); also SECTION/bad_NAME/main.jan
+#   PAGE/NAME.jan        a program that is compiled in a batch with others
+#   PAGE/NAME/main.jan   a program of several files, or of statements only; `janusc run` runs it
+#   PAGE/bad_NAME.jan    an invalid program, whose comments give the expected diagnostics (see
+#                        tests/harness/check_diagnostics.sh); also PAGE/bad_NAME/main.jan
 #
-# `ctest -L conformance -R s3_4` runs one section. The folder `programs` holds complete, realistic
+# `ctest -R conformance/traits` runs one folder. The folder `programs` holds complete, realistic
 # programs.
 
 if(NOT TARGET janusc OR NOT TARGET janus_runtime)

@@ -1,5 +1,6 @@
 # Tests the six programs of the original Janus page, exactly as printed there (NAME.jan).
 # NAME_names.jan defines the names that a program leaves undefined, and NAME_main.jan runs it.
+# SHA256SUMS has the checksums of the originals, so that no edit or formatter changes them.
 
 file(GLOB mains CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*_main.jan")
 foreach(main IN LISTS mains)
@@ -9,11 +10,10 @@ foreach(main IN LISTS mains)
   janus_add_program_test("seed/${name}" seed ${files})
   add_test(NAME "${JANUS_TEST_PREFIX}seed/${name} is checked" COMMAND janus::janusc check ${files})
   set_tests_properties("${JANUS_TEST_PREFIX}seed/${name} is checked" PROPERTIES LABELS seed)
-  # If the original programs are next to the repository, check that our copies match them.
-  set(original "${PROJECT_SOURCE_DIR}/../shared/seed/${name}.jan")
-  if(EXISTS "${original}")
-    add_test(NAME "${JANUS_TEST_PREFIX}seed/${name} is verbatim"
-      COMMAND ${CMAKE_COMMAND} -E compare_files "${original}" "${stem}.jan")
-    set_tests_properties("${JANUS_TEST_PREFIX}seed/${name} is verbatim" PROPERTIES LABELS seed)
-  endif()
+  file(STRINGS SHA256SUMS checksum REGEX "  ${name}\\.jan$")
+  add_test(NAME "${JANUS_TEST_PREFIX}seed/${name} is verbatim"
+    COMMAND ${CMAKE_COMMAND} -E sha256sum "${name}.jan"
+    WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  set_tests_properties("${JANUS_TEST_PREFIX}seed/${name} is verbatim" PROPERTIES LABELS seed
+    PASS_REGULAR_EXPRESSION "^${checksum}\n")
 endforeach()

@@ -443,8 +443,26 @@ check_leftovers() {
     done
 }
 
+# Checks that no text relies on something that a reader of the repository cannot open.
+check_references() {
+    own_files . -- .cpp .hpp .def .jan .stderr .md .py .js .sh .cmake .in .txt .yml dev |
+        grep -v -e '^tests/project/tidy/' -e node_modules/ |
+        xargs -r awk -v records="$(echo docs/decisions/*)" '
+        function complain(text) { print FILENAME ":" FNR ": " text }
+        /\.\.\/shared\/|PROJECT_SOURCE_DIR\}\/\.\./ { complain("a path outside the repository") }
+        /[Rr]eviewer|[Ii]ssue [0-9]/ { complain("give the reason, and not who asked for it") }
+        /SPEC-|language spec(ification|[^a-z])|(§ ?|[Ss]ection )[0-9]/ && (last $0) !~ /RFC/ {
+            complain("name a page of the manual or a public standard")
+        }
+        match($0, /[Dd]ecision [0-9]+/) &&
+            records !~ ("/0*" substr($0, RSTART + 9, RLENGTH - 9) "-") {
+            complain("there is no such decision record")
+        }
+        { last = $0 }'
+}
+
 checks=(lengths function_lengths class_sizes names layers architecture libraries seams platform
-    alignment pipelines leftovers)
+    alignment pipelines leftovers references)
 (($# == 0)) || checks=("$@")
 
 complaints=""

@@ -75,11 +75,18 @@ put tests/compiler/unit/sleep_test.cpp 'std::this_thread::sleep_for(x);'
 put tests/compiler/unit/pipes.sh 'a | grep -F -q b\na || grep -q b c\na |\n  head -1\na | grep b'
 put transpiler/source/todo.cpp '// TODO later'
 put transpiler/source/todo_with_issue.cpp '// TODO(#12) later'
+mkdir "$tree/docs/decisions"
+put docs/decisions/0012-kept.md 'See decision 12 and RFC 3986,\nsection 5.2.'
+put docs/outside.md '../shared/notes.md\nA reviewer asked.\nSee §3.4.\nSee decision 2.'
 put templates/cpp/used.cpp.in ''
 put templates/cpp/unused.cpp.in ''
 put transpiler/emit/user.cpp 'auto t = embedded_template("used.cpp.in");'
 
 expected='
+docs/outside.md:1
+docs/outside.md:2
+docs/outside.md:3
+docs/outside.md:4
 docs/internals/architecture.md:1
 runtime-lib/include/janus/actor.hpp:1
 runtime-lib/include/janus/reply.hpp:1
