@@ -25,14 +25,14 @@ public:
     NameArchive();
     ~NameArchive();
 
-    // Adds the entries that are not archived yet. Returns false, and adds none, if the file cannot
-    // be written.
+    // Adds the entries that are not archived yet. Returns false if the file cannot be written. Some
+    // of the entries may then be missing, but all that were added earlier can still be found.
     bool add(std::span<Entry const> entries);
     std::optional<Entry> find(std::uint32_t generation);
     std::optional<Entry> find(std::string_view type, std::string_view key);
 
 private:
-    struct File;
+    class File;
 
     Lock lock_;
     std::unique_ptr<File> file_; // created by the first `add`
