@@ -62,7 +62,9 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
     }
     store_ = open_store(where, "janusc");
     static StandardErrorLog log;
-    store_->set_log(log);
+    if (StoreDiagnosis* const diagnosis = store_->features().diagnosis) {
+        diagnosis->set_log(log);
+    }
     std::vector<StoreRow> rows;
     for_each_page(std::string(detail::schema_type), [&](Keys keys) {
         for (LoadResult& found : read(keys)) {
@@ -75,6 +77,21 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
     for (StoreRow const& row : rows) {
         schemas_.push_back({parse(row.bytes)});
     }
+}
+
+void OpenStore::read_from_snapshot()
+{
+    StoreDiagnosis* const diagnosis = store_->features().diagnosis;
+    if (diagnosis == nullptr) {
+        throw Problem("the store's engine has no snapshots; use the backup tool of the database");
+    }
+    diagnosis->read_from_snapshot();
+}
+
+std::vector<std::string> OpenStore::find_lock_holders()
+{
+    StoreDiagnosis* const diagnosis = store_->features().diagnosis;
+    return diagnosis != nullptr ? diagnosis->find_lock_holders() : std::vector<std::string>();
 }
 
 detail::TableResult OpenStore::exchange(detail::TableRequest request)

@@ -34,11 +34,11 @@ public:
     void write(Keys keys, std::span<StoreRow const> rows);
 
     // Makes all later reads see the store as it was at one moment. Nothing may be written then.
-    void read_from_snapshot() { store_->read_from_snapshot(); }
+    void read_from_snapshot();
 
     detail::TableResult exchange(detail::TableRequest request);
     // Describes the other clients that keep a part of the store locked.
-    std::vector<std::string> find_lock_holders() { return store_->find_lock_holders(); }
+    std::vector<std::string> find_lock_holders();
 
     // Returns the newest schema of the type.
     Schema schema_of(std::string const& type);

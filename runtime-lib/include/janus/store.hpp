@@ -158,6 +158,61 @@ public:
     using std::runtime_error::runtime_error;
 };
 
+/// Queries the fields that grains expose with `@index` and `@column`.
+class StoreViews {
+public:
+    /// Receives the outcome of `use_view`.
+    using ViewUsed = std::function<void(detail::ViewResult)>;
+
+    /// Runs a query over the exposed fields of a grain type, or maintains them. It does not wait
+    /// for other requests and does not delay them, and it sees every commit that has been reported.
+    virtual void use_view(detail::ViewRequest const& request, ViewUsed done) = 0;
+    /// Throws StoreError unless the database stores UTF-8 unchanged, as exposed fields require.
+    virtual void require_utf8() const {}
+
+protected:
+    ~StoreViews() = default;
+};
+
+/// Guards against a failover to a standby that lacks the last commits.
+class StoreTimelines {
+public:
+    /// Makes requests fail while the server is on another timeline than the given one. The timeline
+    /// changes when a standby takes over.
+    virtual void stay_on(std::uint64_t timeline) = 0;
+
+protected:
+    ~StoreTimelines() = default;
+};
+
+/// Inspects a store as a whole, for warnings and for tools.
+class StoreDiagnosis {
+public:
+    /// Returns the types that have stored state. It blocks for a few index lookups per type,
+    /// regardless of the number of rows.
+    virtual std::vector<StoredType> types(StoreUser const& user) = 0;
+    /// Makes the store log what delays requests without failing them, such as a lock that another
+    /// client holds. `log` must outlive the store and its table of members.
+    virtual void set_log(Log& /* log */) {}
+    /// Makes all later reads see the rows as they were at one moment. Call it only in a process
+    /// that never writes, such as a backup.
+    virtual void read_from_snapshot() = 0;
+    /// Describes each other client that has kept a part of the store locked for a second. It may
+    /// block for that second. Throws StoreError.
+    virtual std::vector<std::string> find_lock_holders() { return {}; }
+
+protected:
+    ~StoreDiagnosis() = default;
+};
+
+/// Points to the optional interfaces of a store, and is null for those that the store lacks. They
+/// live as long as the store, and follow its rules for threads and callbacks.
+struct StoreFeatures {
+    StoreViews* views = nullptr;         ///< Required by a program that exposes fields.
+    StoreTimelines* timelines = nullptr; ///< Required if a standby can take over.
+    StoreDiagnosis* diagnosis = nullptr; ///< Required by `janusc state dump`.
+};
+
 /// Keeps the state of grains, one row for each.
 ///
 /// Only the owner of a row may write it. The store itself checks that the owner has seen the latest
@@ -174,8 +229,6 @@ public:
     using Listed = std::function<void(ListResult)>;
     /// Receives the outcome of a write.
     using Committed = std::function<void(CommitResult)>;
-    /// Receives the outcome of `use_view`.
-    using ViewUsed = std::function<void(detail::ViewResult)>;
 
     Store() = default;
     Store(Store const&) = delete;
@@ -205,12 +258,6 @@ public:
     virtual void commit(StoreWrite write, Committed done) = 0;
     /// Gives up the ownership of a row that was never written. Does nothing to other rows.
     virtual void release(StoreKey key) = 0;
-    /// Runs a query over the exposed fields of a grain type, or maintains them. It does not wait
-    /// for other requests and does not delay them, and it sees every commit that has been reported.
-    virtual void use_view(detail::ViewRequest const& request, ViewUsed done) = 0;
-    /// Returns the types that have stored state. It blocks for a few index lookups per type,
-    /// regardless of the number of rows.
-    virtual std::vector<StoredType> types(StoreUser const& user) = 0;
     /// Returns whether other processes may use the same rows.
     virtual bool is_shared() const = 0;
 
@@ -218,21 +265,11 @@ public:
     virtual std::uint64_t owner() const = 0;
     /// Gives this process a new `owner` number. The former number then counts as dead.
     virtual void renew_owner() = 0;
-    /// Makes requests fail while the server is on another timeline than the given one. The timeline
-    /// changes when a standby takes over.
-    virtual void stay_on(std::uint64_t /* timeline */) {}
-    /// Makes the store log what delays requests without failing them, such as a lock that another
-    /// client holds. `log` must outlive the store and its table of members.
-    virtual void set_log(Log& /* log */) {}
-    /// Makes all later reads see the rows as they were at one moment. Call it only in a process
-    /// that never writes, such as a backup. A store that is not shared ignores it.
-    virtual void read_from_snapshot() {}
-    /// Describes each other client that has kept a part of the store locked for a second. It may
-    /// block for that second. Throws StoreError.
-    virtual std::vector<std::string> find_lock_holders() { return {}; }
     /// Opens the table of cluster members. It has its own connection, so that commits cannot delay
     /// heartbeats. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
+    /// Returns what the store offers beyond rows. The result never changes.
+    virtual StoreFeatures features() { return {}; }
 };
 
 /// Returns an empty store whose rows are lost when it is destroyed.

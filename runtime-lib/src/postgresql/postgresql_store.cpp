@@ -14,7 +14,6 @@
 #include "postgresql/session.hpp"
 #include "seams/threads.hpp"
 #include "store/batching_store.hpp"
-#include "store/view/encoded_store.hpp"
 
 namespace janus::detail {
 
@@ -30,7 +29,10 @@ constexpr Duration reopen_interval = milliseconds(250);
 // size of a state.
 constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 
-class PostgresqlStore final : public BatchingStore, public EncodedStore {
+class PostgresqlStore final : public BatchingStore,
+                              public StoreViews,
+                              public StoreTimelines,
+                              public StoreDiagnosis {
 public:
     explicit PostgresqlStore(std::string const& url)
         : BatchingStore(url_without_passwords(url), max_postgresql_value),
@@ -113,6 +115,10 @@ public:
         throw StoreError(log_line_for(group_->finder.url(), error));
     }
 
+    StoreFeatures features() override
+    {
+        return {.views = this, .timelines = this, .diagnosis = this};
+    }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
         views_.submit(request, std::move(done));

@@ -173,8 +173,9 @@ void ModelSession::due(std::int64_t from, std::int64_t until, std::size_t limit,
 // session, and FaultyStore lets other requests overtake them.
 void ModelSession::use_view(ViewRequest const& request, ViewUsed done)
 {
-    submit({}, false, std::move(done),
-           [request](Store& rows, ViewUsed const& report) { rows.use_view(request, report); });
+    submit({}, false, std::move(done), [request](Store& rows, ViewUsed const& report) {
+        rows.features().views->use_view(request, report);
+    });
 }
 
 // -- the queue

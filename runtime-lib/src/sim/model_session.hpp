@@ -9,7 +9,7 @@
 
 namespace janus::detail {
 
-class ModelSession final : public Store {
+class ModelSession final : public Store, public StoreViews, public StoreTimelines {
 public:
     /// Names one of a node's two connections.
     enum class Connection : std::uint8_t { rows, members };
@@ -37,7 +37,7 @@ public:
     void list(StoreKey from, std::size_t limit, Listed done) override;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
     void use_view(ViewRequest const& request, ViewUsed done) override;
-    std::vector<StoredType> types(StoreUser const&) override { return {}; }
+    StoreFeatures features() override { return {.views = this, .timelines = this}; }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }

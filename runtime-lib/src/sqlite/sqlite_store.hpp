@@ -8,11 +8,12 @@
 
 namespace janus::detail {
 
-class SqliteStore final : public BatchingStore {
+class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
     explicit SqliteStore(std::string const& path);
     ~SqliteStore() override { stop(); }
 
+    StoreFeatures features() override { return {.views = this, .diagnosis = this}; }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
         views_.submit(request, std::move(done));

@@ -21,7 +21,6 @@
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
 #include "store/recovering_store.hpp"
-#include "store/view/encoded_store.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -277,12 +276,18 @@ Store& GrainHost::store()
         auto const& [where, program] = store_name_;
         std::unique_ptr<Store> opened =
             stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
-        if (auto const* const encoded = dynamic_cast<EncodedStore const*>(opened.get());
-            encoded != nullptr && std::ranges::any_of(types(), &GrainType::exposed)) {
-            encoded->require_utf8();
+        StoreFeatures const features = opened->features();
+        if (std::ranges::any_of(types(), &GrainType::exposed)) {
+            if (features.views == nullptr) {
+                throw StoreError("the store's engine does not support `@index` and `@column`\n"
+                                 "Choose another engine with --store.");
+            }
+            features.views->require_utf8();
+        }
+        if (features.diagnosis != nullptr) {
+            features.diagnosis->set_log(runtime_.log());
         }
         store_ = std::move(opened);
-        store_->set_log(runtime_.log());
         if (routes != nullptr) {
             store_.reset(recovering_ = new RecoveringStore(std::move(store_)));
         }
@@ -296,7 +301,8 @@ Store& GrainHost::store()
         // The backfill does this too, but a short program could end before the backfill has run.
         for (GrainType const* const type : types()) {
             if (type->exposed != nullptr && routes == nullptr && store_->is_shared()) {
-                store_->use_view({type->exposed->view, UpdateSchema{}}, [](ViewResult const&) {});
+                store_->features().views->use_view({type->exposed->view, UpdateSchema{}},
+                                                   [](ViewResult const&) {});
             }
         }
     }

@@ -140,7 +140,11 @@ void warn_of_unread_state(Log& log, Store& store, std::string const& program)
         user.types.emplace_back(type->name);
         user.types.insert(user.types.end(), type->former_names.begin(), type->former_names.end());
     }
-    std::vector<StoredType> stored = store.types(user);
+    StoreDiagnosis* const diagnosis = store.features().diagnosis;
+    if (diagnosis == nullptr) {
+        return;
+    }
+    std::vector<StoredType> stored = diagnosis->types(user);
     std::erase_if(stored, [](StoredType const& type) { return is_runtime_row_type(type.name); });
     for (StoredType const& type : stored) {
         if (std::string const line = warning_for(type, stored, types); !line.empty()) {

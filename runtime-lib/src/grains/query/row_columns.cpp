@@ -34,7 +34,7 @@ ColumnValues key_values_of(GrainView const& view, DetachedGrain const* object)
 Task<ViewResult> call_view(Store& store, ViewRequest request)
 {
     return call_store<ViewResult>([&store, request = std::move(request)](auto done) {
-        store.use_view(request, std::move(done));
+        store.features().views->use_view(request, std::move(done));
     });
 }
 

@@ -11,7 +11,7 @@
 
 namespace janus::detail {
 
-/// Yields the result of `Store::use_view`.
+/// Yields the result of `StoreViews::use_view`.
 Task<ViewResult> call_view(Store& store, ViewRequest request);
 
 /// Reads the rows of the given grains together. The results have the order of `keys`.

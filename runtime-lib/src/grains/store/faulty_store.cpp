@@ -9,11 +9,18 @@ namespace janus::detail {
 
 namespace {
 
-class FaultyStore final : public ForwardingStore {
+class FaultyStore final : public ForwardingStore, public StoreViews {
 public:
     FaultyStore(std::unique_ptr<Store> store, Faults& faults)
         : ForwardingStore(std::move(store)), faults_(faults)
     {}
+
+    StoreFeatures features() override
+    {
+        StoreFeatures offered = store_->features();
+        offered.views = offered.views != nullptr ? this : nullptr;
+        return offered;
+    }
 
     void load(StoreKey key, Loaded done) override
     {
@@ -49,7 +56,7 @@ public:
     // The request is delayed, so that a row may have been written since the backfill has read it.
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
-        maybe_delay([=, this] { store_->use_view(request, done); });
+        maybe_delay([=, this] { store_->features().views->use_view(request, done); });
     }
 
     // A release must not overtake a delayed commit, which would then find no claim.

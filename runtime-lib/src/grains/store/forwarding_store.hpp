@@ -26,18 +26,10 @@ public:
     {
         store_->due(from, until, limit, done);
     }
-    void use_view(ViewRequest const& request, ViewUsed done) override
-    {
-        store_->use_view(request, std::move(done));
-    }
-    std::vector<StoredType> types(StoreUser const& user) override { return store_->types(user); }
     bool is_shared() const override { return store_->is_shared(); }
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }
-    void stay_on(std::uint64_t timeline) override { store_->stay_on(timeline); }
-    void set_log(Log& log) override { store_->set_log(log); }
-    void read_from_snapshot() override { store_->read_from_snapshot(); }
-    std::vector<std::string> find_lock_holders() override { return store_->find_lock_holders(); }
+    StoreFeatures features() override { return store_->features(); }
     std::unique_ptr<MemberTable> open_members() override { return store_->open_members(); }
 
 protected:

@@ -15,7 +15,7 @@ struct MemoryRows::Table {
     std::map<StoreKey, StoreRow> rows;
 };
 
-class MemoryRows::View final : public Store {
+class MemoryRows::View final : public Store, public StoreViews {
 public:
     View(std::shared_ptr<Table> table, std::uint64_t owner)
         : table_(std::move(table)), rows_(table_->rows), owner_(owner)
@@ -99,14 +99,14 @@ public:
     {
         done(locked([&] { return use_view_in_memory(rows_, request); }));
     }
-    std::vector<StoredType> types(StoreUser const&) override { return {}; } // starts empty
+    StoreFeatures features() override { return {.views = this}; }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
     std::unique_ptr<MemberTable> open_members() override
     {
         throw StoreError("the nodes of a cluster cannot share the store 'memory'\n"
-                         "Give all of them the same file or postgresql://… with --store.");
+                         "Give all of them the same file or database URL with --store.");
     }
 
 private:

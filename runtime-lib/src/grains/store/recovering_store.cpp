@@ -105,6 +105,14 @@ void RecoveringStore::release(StoreKey key)
     }
 }
 
+StoreFeatures RecoveringStore::features()
+{
+    StoreFeatures offered = store_->features();
+    offered.views = offered.views != nullptr ? this : nullptr;
+    offered.timelines = this;
+    return offered;
+}
+
 // The request has its own connection, so it can reach the new server in the middle of a recovery
 // that has begun after it was submitted.
 void RecoveringStore::use_view(ViewRequest const& request, ViewUsed done)
@@ -113,7 +121,8 @@ void RecoveringStore::use_view(ViewRequest const& request, ViewUsed done)
     if (access_ != Access::all) {
         return done({.failure = {recovering}});
     }
-    store_->use_view(request, [this, recoveries, done = std::move(done)](ViewResult result) {
+    StoreViews& views = *store_->features().views;
+    views.use_view(request, [this, recoveries, done = std::move(done)](ViewResult result) {
         done(recoveries == recoveries_ ? std::move(result) : ViewResult{.failure = {recovering}});
     });
 }
@@ -121,7 +130,14 @@ void RecoveringStore::use_view(ViewRequest const& request, ViewUsed done)
 void RecoveringStore::stay_on(std::uint64_t timeline)
 {
     is_recording_ = timeline != 0;
-    store_->stay_on(timeline);
+    pass_on_timeline(timeline);
+}
+
+void RecoveringStore::pass_on_timeline(std::uint64_t timeline)
+{
+    if (StoreTimelines* const timelines = store_->features().timelines) {
+        timelines->stay_on(timeline);
+    }
 }
 
 void RecoveringStore::age()
@@ -142,7 +158,7 @@ void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recover
     ++recoveries_;
     // The empty listing is a barrier, which completes after all requests to the former server.
     store_->list({}, 0, [this, timeline, done = std::move(done)](ListResult const&) {
-        store_->stay_on(timeline);
+        pass_on_timeline(timeline);
         auto const progress = std::make_shared<Progress>(done);
         RecentWrites::Rows rows;
         {

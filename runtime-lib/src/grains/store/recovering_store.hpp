@@ -12,7 +12,7 @@
 
 namespace janus::detail {
 
-class RecoveringStore final : public ForwardingStore {
+class RecoveringStore final : public ForwardingStore, public StoreViews, public StoreTimelines {
 public:
     struct Recovery {
         bool has_failed = false; // the recovery must be retried
@@ -30,6 +30,7 @@ public:
     void claim(StoreClaim claim, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
+    StoreFeatures features() override;
     // Fails until all members have written back, because the rows may lack commits until then.
     void use_view(ViewRequest const& request, ViewUsed done) override;
     // Also starts to remember writes, unless the timeline is 0, because such a store has no
@@ -48,6 +49,7 @@ public:
 private:
     struct Progress;
 
+    void pass_on_timeline(std::uint64_t timeline);
     bool refuses(Access needed, Loaded const& done) const;
     Loaded with_recording(StoreKey const& key, Loaded done);
     void recover_row(StoreKey const& key, RecentWrites::Row row,

@@ -84,13 +84,13 @@ TEST_CASE("programs that use a store in turns do not warn of each other's types"
     std::string const path = folder.file("store.db");
     store_one(path, "audit.Log", janus::String("x"));
     janus::StoreUser const audit{"audit", {"audit.Log"}};
-    janus::open_sqlite_store(path)->types(audit);
+    janus::open_sqlite_store(path)->features().diagnosis->types(audit);
     CHECK(has(warnings(path), "audit.Log")); // may be the same program under another name
-    janus::open_sqlite_store(path)->types(audit);
+    janus::open_sqlite_store(path)->features().diagnosis->types(audit);
     CHECK(warnings(path).empty());
     CHECK(warnings(path).empty());
     // A type that this program itself used to have is still reported.
     store_one(path, "shop.Cart", janus::String("x"));
-    janus::open_sqlite_store(path)->types({"shop", {"shop.Cart"}});
+    janus::open_sqlite_store(path)->features().diagnosis->types({"shop", {"shop.Cart"}});
     CHECK(has(warnings(path), "shop.Cart"));
 }

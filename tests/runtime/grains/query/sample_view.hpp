@@ -74,8 +74,8 @@ inline void put(Store& store, std::string const& key,
 inline std::future<ViewResult> start_request(Store& store, ViewRequest const& request)
 {
     auto const promise = std::make_shared<std::promise<ViewResult>>();
-    store.use_view(request,
-                   [promise](ViewResult result) { promise->set_value(std::move(result)); });
+    store.features().views->use_view(
+        request, [promise](ViewResult result) { promise->set_value(std::move(result)); });
     return promise->get_future();
 }
 

@@ -302,7 +302,7 @@ TEST_CASE("PostgreSQL builds indexes beside commits, and replaces an invalid one
     CHECK(keys_from(*store, {accounts, FindIncomplete{{}, 5}}) == "bob ");
     person.sql("ROLLBACK");
 
-    store->stay_on(99);
+    store->features().timelines->stay_on(99);
     CHECK(has(try_request(*store, all_by(balance)).failure.text, "a standby has taken over"));
 }
 

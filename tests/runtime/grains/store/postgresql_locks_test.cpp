@@ -21,7 +21,7 @@ struct Setting {
     std::unique_ptr<Store> store = janus::open_store(url, "test");
     Person person{url + "&application_name=janus"}; // looks as much like a node as a person can
 
-    Setting() { store->set_log(log); }
+    Setting() { store->features().diagnosis->set_log(log); }
     StoreKey owned(std::string key)
     {
         REQUIRE(load(*store, {"t", key}).status == StoreStatus::done);
@@ -51,7 +51,7 @@ void locked_row_delays_only_its_own_requests(Setting& s)
 {
     StoreKey const locked = s.owned("locked"), free = s.owned("free");
     std::string const backend = std::to_string(s.person.sql("SELECT pg_backend_pid()"));
-    CHECK(s.store->find_lock_holders().empty());
+    CHECK(s.store->features().diagnosis->find_lock_holders().empty());
     s.person.begin("SELECT 1 FROM janus_grains WHERE key = 'locked' FOR UPDATE");
     std::promise<void> gate; // makes the next three requests form one batch
     s.store->read({}, [opened = gate.get_future().share()](auto const&) { opened.wait(); });
@@ -62,7 +62,8 @@ void locked_row_delays_only_its_own_requests(Setting& s)
     CHECK(wait_for(std::move(unrelated)).status == StoreStatus::done);
     auto third = start_commit(*s.store, write_of(locked, 2, 1, "third"));
 
-    CHECK_THAT(s.store->find_lock_holders().at(0), ContainsSubstring("session " + backend));
+    CHECK_THAT(s.store->features().diagnosis->find_lock_holders().at(0),
+               ContainsSubstring("session " + backend));
     CHECK(s.log.await("session " + backend + " (user app, application janus) holds a lock"));
     CHECK(commit(*s.store, write_of(free, 1, 1, "b")).status == StoreStatus::done);
     CHECK(is_pending(first));

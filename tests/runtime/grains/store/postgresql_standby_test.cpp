@@ -146,14 +146,14 @@ void timeline_may_go_down(Servers& s)
 {
     s.reload("synchronous_standby_names", "");
     auto const store = s.open_with(*s.standby, s.primary);
-    store->stay_on(2);
+    store->features().timelines->stay_on(2);
     REQUIRE(load(*store, {"t", "other"}).status == StoreStatus::done);
     s.standby->tell("sql", "CREATE FUNCTION demoted() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN"
                            " RAISE read_only_sql_transaction; END'; CREATE TRIGGER demoted BEFORE"
                            " UPDATE ON janus_grains FOR EACH ROW EXECUTE FUNCTION demoted()");
     CHECK(commit(*store, write_of({"t", "other"}, 0, 1, "a")).status == StoreStatus::unavailable);
     CHECK_THAT(load(*store, account).failure.text, ContainsSubstring("has taken over"));
-    store->stay_on(1);
+    store->features().timelines->stay_on(1);
     CHECK(load(*store, account).row.bytes == "lost");
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // The requests with which the runtime uses the exposed fields of a grain type; see
-// `Store::use_view` and docs/internals/queries.md.
+// `StoreViews::use_view` and docs/internals/queries.md.
 
 #include <cstddef>
 #include <cstdint>

@@ -13,7 +13,7 @@ ViewThreads::~ViewThreads()
     closing_deadline_ns_ = (time_since_boot() + closing_grace_period).nanoseconds();
 }
 
-void ViewThreads::submit(ViewRequest request, Store::ViewUsed done)
+void ViewThreads::submit(ViewRequest request, StoreViews::ViewUsed done)
 {
     constexpr Duration schema_timeout = days(7); // in effect unlimited
     bool const changes_schema = std::holds_alternative<UpdateSchema>(request.operation);

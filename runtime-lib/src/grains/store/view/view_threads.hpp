@@ -37,13 +37,13 @@ public:
     /// Gives the remaining requests a few seconds, so that even a short program creates its views.
     ~ViewThreads();
 
-    /// Implements `Store::use_view`.
-    void submit(ViewRequest request, Store::ViewUsed done);
+    /// Implements `StoreViews::use_view`.
+    void submit(ViewRequest request, StoreViews::ViewUsed done);
 
 private:
     struct Job {
         ViewRequest request;
-        Store::ViewUsed done;
+        StoreViews::ViewUsed done;
         Duration deadline;
     };
     struct Lane {
