@@ -52,12 +52,13 @@ bool fold_and_verify(StoreKey const& key, StoreRow& row)
 
 OpenStore::OpenStore(std::string const& where, bool may_create)
 {
-    detail::StoreKind const kind = detail::store_kind(where);
-    if (where.empty() || kind == detail::StoreKind::memory) {
+    auto const [engine, location] = detail::parse_store_address(where);
+    if (where.empty() || engine.kind == detail::StoreKind::memory) {
         throw Problem(
             "no store was given; name a file or postgresql://… with --store or JANUS_STORE");
     }
-    if (!may_create && kind == detail::StoreKind::file && !std::filesystem::exists(where)) {
+    if (!may_create && engine.kind == detail::StoreKind::file &&
+        !std::filesystem::exists(location)) {
         throw Problem(fmt::format("there is no store '{}'", where));
     }
     store_ = open_store(where, "janusc");

@@ -7,6 +7,7 @@
 
 #include "commands.hpp"
 #include "schema/state_json.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_script.hpp"
 
@@ -188,7 +189,11 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
 
 void print_view_scripts(json::array const& schemas, std::string_view engine, bool as_json)
 {
-    using detail::SqlEngine;
+    auto const engines = detail::store_engines();
+    auto const found = std::ranges::find(engines, engine, &detail::StoreEngine::name);
+    if (found == engines.end() || found->dialect == nullptr) {
+        throw Problem(fmt::format("there is no store engine '{}' that uses SQL", engine));
+    }
     for (json::value const& facts : schemas) {
         SchemaView const exposed(Schema{facts});
         GrainView const& view = exposed.view();
@@ -198,8 +203,7 @@ void print_view_scripts(json::array const& schemas, std::string_view engine, boo
         if (!as_json) {
             std::cout << "-- " << view.type << '\n';
         }
-        for (std::string const& statement : detail::view_script(
-                 view, engine == "sqlite" ? SqlEngine::sqlite : SqlEngine::postgresql)) {
+        for (std::string const& statement : detail::view_script(view, found->dialect())) {
             std::cout << (as_json ? text_of({{"type", view.type}, {"sql", statement}})
                                   : statement + ';')
                       << '\n';

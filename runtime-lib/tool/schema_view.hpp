@@ -34,7 +34,7 @@ private:
 // Reports how queries and SQL views change from one version of a grain to the next.
 void compare_views(Schema const& before, Schema const& now, std::vector<Difference>& all);
 
-// Implements `janusc schema sql`. `engine` is "sqlite" or "postgresql".
+// Implements `janusc schema sql`. `engine` is the name of a store engine.
 void print_view_scripts(json::array const& schemas, std::string_view engine, bool as_json);
 
 } // namespace janus::tool

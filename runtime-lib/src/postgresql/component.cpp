@@ -1,10 +1,20 @@
 #include "node/component.hpp"
+#include "postgresql/connection_url.hpp"
+#include "postgresql/postgresql_dialect.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 
 JANUS_COMPONENT(postgresql)
 {
     add_component({.name = "postgresql"});
+    add_store_engine({.name = "postgresql",
+                      .schemes = {"postgresql", "postgres"},
+                      .kind = StoreKind::remote,
+                      .usage = "postgresql://USER@HOST:PORT/DATABASE",
+                      .open = open_postgresql_store,
+                      .without_passwords = url_without_passwords,
+                      .dialect = postgresql_dialect});
 }
 
 } // namespace janus::detail

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "postgresql/postgresql_dialect.hpp"
 #include "postgresql/stored_keys.hpp"
 #include "store/view/view_sql.hpp"
 
@@ -86,7 +87,7 @@ private:
     ViewResult execute(GrainView const& view, SelectPage const& page)
     {
         constexpr std::size_t readiness = 2; // the position of that statement's result
-        ViewSql const sql(view, SqlEngine::postgresql);
+        ViewSql const sql(view, postgresql_dialect());
         std::vector<ViewStatement> const ranges = sql.select(page);
         server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
         queue_timeout();
@@ -107,7 +108,7 @@ private:
     ViewResult execute(GrainView const& view, FindIncomplete const& search)
     {
         queue_timeout();
-        queue(ViewSql(view, SqlEngine::postgresql).find_incomplete(search));
+        queue(ViewSql(view, postgresql_dialect()).find_incomplete(search));
         ViewResult result{StoreStatus::done};
         add_rows(result, server().run().back(), search.limit);
         return result;
@@ -168,14 +169,14 @@ private:
 
     std::vector<std::string> find_changes(GrainView const& view, UpdateSchema update)
     {
-        server().queue(schema_objects_sql(view, SqlEngine::postgresql).c_str());
+        server().queue(postgresql_dialect().select_schema_objects(view).c_str());
         Pipeline::Rows const rows = server().run()[0];
         std::vector<SchemaObject> existing;
         for (int i = 0; i < rows.count(); ++i) {
             existing.push_back(
                 {std::string(rows.bytes(0, i)), rows.number(1, i) != 0, rows.number(2, i) != 0});
         }
-        return schema_changes(view, SqlEngine::postgresql, existing, update.only_adds);
+        return schema_changes(view, postgresql_dialect(), existing, update.only_adds);
     }
 
     std::shared_ptr<SessionGroup> const group_;

@@ -1,10 +1,19 @@
 #include "node/component.hpp"
+#include "sqlite/sqlite_dialect.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 
 JANUS_COMPONENT(sqlite)
 {
     add_component({.name = "sqlite"});
+    add_store_engine({.name = "sqlite",
+                      .schemes = {"sqlite"},
+                      .takes_paths = true,
+                      .kind = StoreKind::file,
+                      .usage = "./NAME for a file",
+                      .open = open_sqlite_store,
+                      .dialect = sqlite_dialect});
 }
 
 } // namespace janus::detail

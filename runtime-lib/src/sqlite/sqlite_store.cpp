@@ -188,3 +188,8 @@ void SqliteStore::roll_back()
 }
 
 } // namespace janus::detail
+
+std::unique_ptr<janus::Store> janus::open_sqlite_store(std::string const& path)
+{
+    return std::make_unique<detail::SqliteStore>(path);
+}

@@ -5,6 +5,7 @@
 #include <sqlite3.h>
 
 #include "sqlite/error_text.hpp"
+#include "sqlite/sqlite_dialect.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -68,7 +69,7 @@ private:
 
     ViewResult execute(GrainView const& view, SelectPage const& page)
     {
-        ViewSql const sql(view, SqlEngine::sqlite);
+        ViewSql const sql(view, sqlite_dialect());
         ViewResult result{StoreStatus::done};
         connection_->run("BEGIN");
         add_rows(result, sql.find_unready(page.column), 1);
@@ -86,7 +87,7 @@ private:
     ViewResult execute(GrainView const& view, FindIncomplete const& search)
     {
         ViewResult result{StoreStatus::done};
-        add_rows(result, ViewSql(view, SqlEngine::sqlite).find_incomplete(search), search.limit);
+        add_rows(result, ViewSql(view, sqlite_dialect()).find_incomplete(search), search.limit);
         return result;
     }
 
@@ -109,13 +110,13 @@ private:
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         std::vector<SchemaObject> existing;
-        SqliteStatement objects(*connection_, schema_objects_sql(view, SqlEngine::sqlite).c_str());
+        SqliteStatement objects(*connection_, sqlite_dialect().select_schema_objects(view).c_str());
         while (objects.step()) {
             existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
         }
         objects.reset();
         for (std::string const& change :
-             schema_changes(view, SqlEngine::sqlite, existing, update.only_adds)) {
+             schema_changes(view, sqlite_dialect(), existing, update.only_adds)) {
             connection_->run(change.c_str());
         }
         return {StoreStatus::done};

@@ -177,7 +177,7 @@ json: values encoding
 calendar: values
 wire: values seams codec observe memory scheduler message actor task json
 peer: values codec seams scheduler message actor task wire
-store: values platform seams codec memory sqlite postgresql
+store: values platform seams codec memory
 sqlite: values platform seams memory store
 postgresql: values platform seams store
 schema: values codec json store
@@ -203,7 +203,7 @@ node: values seams observe scheduler message actor task grain supervision peer t
 node: platform membership placement rebalancing group session client http otlp wire query
 node: roles admin
 roles: values platform seams message actor wire supervision node grain transport peer membership
-roles: placement rebalancing group session client
+roles: placement rebalancing group session client store
 admin: values platform codec seams observe message actor encoding json store schema grain
 admin: supervision transport http peer membership rebalancing group client node roles otlp
 remote: values message actor wire supervision peer node roles

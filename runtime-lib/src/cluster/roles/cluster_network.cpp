@@ -7,6 +7,7 @@
 
 #include "platform/platform.hpp"
 #include "seams/machine.hpp"
+#include "store/store_address.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_net.hpp"
 #include "wire/actor_types.hpp"
@@ -68,7 +69,7 @@ ClusterNetwork::ClusterNetwork(Options const& options, Net* simulated,
 Member ClusterNetwork::listen(Peers& peers, GrainHost& host) const
 {
     ClusterOptions const& given = options_.cluster;
-    bool const is_on_one_machine = options_.store.find("://") == std::string::npos;
+    bool const is_on_one_machine = !is_remote_store(options_.store);
     std::string const bound = peers.listen(!given.listen.empty() ? given.listen
                                            : is_on_one_machine   ? "127.0.0.1:0"
                                                                  : "[::]:7470");

@@ -7,7 +7,6 @@
 
 #include <janus/store.hpp>
 
-#include "sqlite/sqlite_store.hpp"
 #include "store/store_address.hpp"
 
 namespace janus {
@@ -46,21 +45,10 @@ std::string default_path(std::string const& program)
 
 } // namespace
 
-std::unique_ptr<Store> open_sqlite_store(std::string const& path)
-{
-    return std::make_unique<detail::SqliteStore>(path);
-}
-
 std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
 {
-    detail::StoreKind const kind = detail::store_kind(where);
-    if (kind == detail::StoreKind::memory) {
-        return open_memory_store();
-    }
-    if (kind == detail::StoreKind::postgresql) {
-        return open_postgresql_store(where);
-    }
-    return open_sqlite_store(where.empty() ? default_path(program) : where);
+    auto const [engine, location] = detail::parse_store_address(where);
+    return engine.open(location.empty() ? default_path(program) : location);
 }
 
 } // namespace janus

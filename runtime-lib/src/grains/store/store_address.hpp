@@ -6,14 +6,25 @@
 #include <string>
 #include <string_view>
 
+#include "store/store_engine.hpp"
+
 namespace janus::detail {
 
-enum class StoreKind { memory, file, postgresql };
+struct StoreAddress {
+    StoreEngine const& engine;
+    std::string location; ///< The argument for `engine.open`, or empty for the default file.
+};
 
-/// Returns the kind of store that `address` names. The empty string names the default file. Throws
-/// StoreError, which does not quote `address`, if it looks like a misspelt URL or a connection
-/// string. Such an address must not become the name of a new, empty file.
-StoreKind store_kind(std::string_view address);
+/// Finds the engine for `address`. The empty string names the default file. Throws StoreError,
+/// which does not quote `address`, if the engine is not linked, or if the address looks like a
+/// misspelt URL or a connection string. Such an address must not become the name of a new, empty
+/// file.
+StoreAddress parse_store_address(std::string_view address,
+                                 std::span<StoreEngine const> engines = store_engines());
+
+/// Returns whether nodes on other machines can use the store. A URL without an engine counts as
+/// remote, because the seam `Stores` may open it.
+bool is_remote_store(std::string_view address);
 
 /// Returns `address` without its passwords, so that the result still names the same store. Returns
 /// nothing if `address` is invalid and may contain a password, whose extent is then unknown.

@@ -6,9 +6,11 @@
 #include <fmt/ranges.h>
 
 #include "../store/postgresql_clients.hpp"
+#include "postgresql/postgresql_dialect.hpp"
 #include "postgresql/schema.hpp"
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
+#include "sqlite/sqlite_dialect.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
 
@@ -18,7 +20,7 @@ namespace {
 
 // Both clients return the first column of each row as text, followed by a line break.
 struct SqliteClient {
-    static constexpr SqlEngine engine = SqlEngine::sqlite;
+    SqlDialect const& dialect = sqlite_dialect();
     static constexpr char const* table = "grains";
 
     std::unique_ptr<Store> open() { return janus::open_store(path, "test"); }
@@ -52,7 +54,7 @@ struct SqliteClient {
 };
 
 struct PostgresqlClient {
-    static constexpr SqlEngine engine = SqlEngine::postgresql;
+    SqlDialect const& dialect = postgresql_dialect();
     static constexpr char const* table = "janus_grains";
 
     PostgresqlClient()
@@ -99,10 +101,10 @@ struct PostgresqlClient {
     Pipeline connection{server.url(), endpoints_of(server.url()).at(0), {janus::seconds(60)}};
 };
 
-std::string index_names(janus::GrainView const& view, SqlEngine engine)
+std::string index_names(janus::GrainView const& view, SqlDialect const& dialect)
 {
     std::set<std::string> names;
-    for (ViewIndex const& index : ViewSql(view, engine).indexes()) {
+    for (ViewIndex const& index : ViewSql(view, dialect).indexes()) {
         names.insert(index.name + '\n');
     }
     return fmt::to_string(fmt::join(names, ""));
@@ -133,9 +135,9 @@ TEMPLATE_TEST_CASE("every page is read from an index, without sorting or filteri
         " indexed_fields, plain_fields) SELECT type, CAST(CAST(i AS text) AS {1}), 1, 1, 1, 1, 1, "
         "1,"
         " bytes, indexed_fields, plain_fields FROM {0}, n",
-        client.table, client.engine == SqlEngine::sqlite ? "blob" : "bytea"));
+        client.table, std::is_same_v<TestType, SqliteClient> ? "blob" : "bytea"));
     bool const has_statistics = GENERATE(false, true);
-    ViewSql const sql(accounts, client.engine);
+    ViewSql const sql(accounts, client.dialect);
     auto const check = [&](ViewStatement const& statement, std::string_view label, bool seeks_key) {
         std::string const plan = client.plan_of(statement);
         CAPTURE(statement.sql, plan);
@@ -203,7 +205,7 @@ TEMPLATE_TEST_CASE("a view shows exact values, and only for reading", "[store][q
         return client.sql(fmt::format(
             "SELECT coalesce(CAST({} AS text), '-') FROM accounts ORDER BY owner", column));
     };
-    bool const is_sqlite = client.engine == SqlEngine::sqlite;
+    bool const is_sqlite = std::is_same_v<TestType, SqliteClient>;
     CHECK(shown("owner") == "ann\nbob\n");
     CHECK(shown("city") == "O\uFFFDslo\n-\n");
     CHECK(shown("balance * ratio + visits") == "2.5\n-\n");
@@ -226,21 +228,21 @@ TEMPLATE_TEST_CASE("the schema follows the program, and spares the objects of ot
     CHECK(refused.refusal == ViewResult::Refusal::name_taken);
     CHECK(has(refused.failure.text, "already exists"));
     CHECK(client.sql("SELECT owner FROM accounts") == "mine\n");
-    CHECK(client.indexes() == index_names(old_accounts, client.engine));
+    CHECK(client.indexes() == index_names(old_accounts, client.dialect));
     client.sql("DROP VIEW accounts");
 
     update_schema(*store, old_accounts);
     CHECK_THROWS(client.sql("SELECT visits FROM accounts"));
     update_schema(*store);
     CHECK(client.sql("SELECT CAST(visits AS text) FROM accounts") == "5\n");
-    CHECK(client.indexes() == index_names(accounts, client.engine));
+    CHECK(client.indexes() == index_names(accounts, client.dialect));
 
     static constexpr janus::GrainView renamed{accounts.type, "Old \"ones\"", 1,
                                               old_accounts.columns};
     update_schema(*store, renamed);
     CHECK(client.sql("SELECT owner FROM \"Old \"\"ones\"\"\"") == "ann\n");
     CHECK_THROWS(client.sql("SELECT owner FROM accounts"));
-    CHECK(client.indexes() == index_names(old_accounts, client.engine));
+    CHECK(client.indexes() == index_names(old_accounts, client.dialect));
     CHECK_NOTHROW(client.open()); // with the raised format
 }
 
@@ -255,20 +257,20 @@ TEMPLATE_TEST_CASE("a store without the columns is upgraded when it is opened", 
     auto const store = client.open();
     CHECK(store_calls::load(*store, row_key("ann")).row.bytes == "state");
     CHECK(keys_from(*store, {accounts, FindIncomplete{{}, 5}}) == "ann ");
-    char const* const format = client.engine == SqlEngine::sqlite
+    char const* const format = std::is_same_v<TestType, SqliteClient>
                                    ? "SELECT user_version - 1 FROM pragma_user_version"
                                    : "SELECT max(version)::text FROM janus_format";
     CHECK(client.sql(format) == "1\n"); // an older Janus can still use the store
     for (int repetition = 0; repetition < 2; ++repetition) {
-        std::vector<std::string> const script = view_script(accounts, client.engine);
-        if constexpr (TestType::engine == SqlEngine::sqlite) {
+        std::vector<std::string> const script = view_script(accounts, client.dialect);
+        if constexpr (std::is_same_v<TestType, SqliteClient>) {
             SqliteConnection(client.path).run(fmt::to_string(fmt::join(script, ";")).c_str());
         } else {
             std::ranges::for_each(script, [&](std::string const& one) { client.sql(one); });
         }
     }
     CHECK(client.sql(format) == "2\n");
-    CHECK(client.indexes() == index_names(accounts, client.engine));
+    CHECK(client.indexes() == index_names(accounts, client.dialect));
 }
 
 TEST_CASE("PostgreSQL builds indexes beside commits, and replaces an invalid one", "[store][query]")
@@ -293,7 +295,7 @@ TEST_CASE("PostgreSQL builds indexes beside commits, and replaces an invalid one
     person.sql("ROLLBACK");
     REQUIRE(observer.sql("SELECT count(*) FROM pg_index WHERE NOT indisvalid") == 1);
     update_schema(*store);
-    CHECK(client.indexes() == index_names(accounts, client.engine));
+    CHECK(client.indexes() == index_names(accounts, client.dialect));
 
     // The backfill skips a locked row instead of waiting for it.
     put(*store, next_write(*store, "bob", {}));
@@ -355,7 +357,7 @@ TEST_CASE("the columns of a PostgreSQL view are null for other grain types", "[s
          {since, std::int64_t{1}},
          {visits, std::int64_t{5}}});
     // The columns of the view are computed for the whole table, without the view's condition.
-    std::string columns = ViewSql(accounts, client.engine).view_definition();
+    std::string columns = ViewSql(accounts, client.dialect).view_definition();
     columns.resize(columns.find("\nFROM"));
     std::string const count = fmt::format(
         "SELECT count(*)::text FROM ({} FROM janus_grains) v WHERE NOT v IS NULL", columns);
@@ -398,7 +400,7 @@ TEMPLATE_TEST_CASE("the periodic check restores indexes, and spares those of ano
     keys_from(*store, {accounts, UpdateSchema{.only_adds = true}});
     std::string const indexes = client.indexes();
     for (janus::GrainView const* const view : {&accounts, &old_accounts}) {
-        for (ViewIndex const& index : ViewSql(*view, client.engine).indexes()) {
+        for (ViewIndex const& index : ViewSql(*view, client.dialect).indexes()) {
             CHECK(has(indexes, index.name));
         }
         keys_from(*store, {*view, UpdateSchema{.only_adds = true}});
@@ -415,7 +417,7 @@ TEST_CASE("the script replaces a PostgreSQL view only if it is outdated", "[stor
     PostgresqlClient client;
     update_schema(*client.open(), old_accounts);
     auto const run_script = [&] {
-        for (std::string const& statement : view_script(accounts, client.engine)) {
+        for (std::string const& statement : view_script(accounts, client.dialect)) {
             client.sql(statement);
         }
     };

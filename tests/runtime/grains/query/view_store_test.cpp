@@ -7,6 +7,7 @@
 
 #include "../store/providers.hpp"
 #include "sample_view.hpp"
+#include "sqlite/sqlite_dialect.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace sample_view {
@@ -311,7 +312,7 @@ TEST_CASE("no index makes a database parse a decimal number", "[query]")
         CHECK(stored.plain.find("88.6764444228616") != std::string::npos);
         CHECK(decode_columns(accounts, {stored.indexed})[ratio] == ColumnValue(real));
     }
-    for (ViewIndex const& index : ViewSql(accounts, SqlEngine::sqlite).indexes()) {
+    for (ViewIndex const& index : ViewSql(accounts, sqlite_dialect()).indexes()) {
         CHECK(index.definition.find("REAL") == std::string::npos);
     }
 }

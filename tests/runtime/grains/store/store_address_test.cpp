@@ -9,7 +9,7 @@
 namespace store_address_test {
 
 using Catch::Matchers::ContainsSubstring;
-using janus::detail::store_kind;
+using janus::detail::parse_store_address;
 using janus::detail::store_without_passwords;
 using janus::detail::StoreKind;
 
@@ -26,7 +26,7 @@ TEST_CASE("a misspelt URL or a connection string is not taken for a file", "[sto
                               !ContainsSubstring("hunter"));
     }
     for (char const* const address : {"shop#1.db", "ann@home.db", "./a:b=c@d", "data/10:00.db"}) {
-        CHECK(store_kind(address) == StoreKind::file);
+        CHECK(parse_store_address(address).engine.kind == StoreKind::file);
     }
 }
 

@@ -1,7 +1,6 @@
 #pragma once
 // The statements that create, replace and drop the indexes and the SQL view of a grain type.
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -9,7 +8,7 @@
 
 namespace janus::detail {
 
-enum class SqlEngine : std::uint8_t { sqlite, postgresql };
+class SqlDialect;
 
 /// Describes an index or a view that some version of the program has created for a grain type.
 struct SchemaObject {
@@ -18,17 +17,15 @@ struct SchemaObject {
     bool is_usable = false; ///< The index is valid, or the view has the present definition.
 };
 
-/// Returns a query that yields the fields of one `SchemaObject` in each row.
-std::string schema_objects_sql(GrainView const& view, SqlEngine engine);
 /// Returns the statements that turn the `existing` objects into those that `view` needs. With
 /// `only_adds`, they keep the objects of other versions.
-std::vector<std::string> schema_changes(GrainView const& view, SqlEngine engine,
+std::vector<std::string> schema_changes(GrainView const& view, SqlDialect const& dialect,
                                         std::vector<SchemaObject> existing, bool only_adds);
 
 /// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
 /// program would create for `view`. Run them one by one, outside a transaction, on a store that has
 /// its tables. They can be repeated, and never drop a view that Janus has not created.
-std::vector<std::string> view_script(GrainView const& view, SqlEngine engine);
+std::vector<std::string> view_script(GrainView const& view, SqlDialect const& dialect);
 
 /// Returns the message for a view whose name another object of the database has taken.
 std::string describe_name_clash(GrainView const& view);

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "postgresql/stored_keys.hpp"
 #include "store/checksum.hpp"
 #include "store/view/columns.hpp"
 
@@ -59,68 +58,16 @@ std::string fingerprint_of(std::string_view text)
 
 // -- expressions
 
-std::string ViewSql::table() const
-{
-    return is_sqlite() ? "grains" : "janus_grains";
-}
-
-// SQLite gets a whole path, because its versions disagree on what a bare name means.
-std::string ViewSql::member(std::string_view object, std::string_view arrow,
-                            std::string_view name) const
-{
-    std::string const path = is_sqlite() ? fmt::format("$.\"{}\"", name) : std::string(name);
-    return fmt::format("({} {} {})", object, arrow, quote_sql(path, '\''));
-}
-
-// No cast can fail, not even on a row of another grain type, because a JSON name includes the type
-// of its value. SQLite has no unsigned integers, so it compares their padded digits.
-std::string ViewSql::comparable(ColumnType type, std::string_view object,
-                                std::string_view name) const
-{
-    auto const cast = [&](char const* in_sqlite, char const* in_postgresql) {
-        return fmt::format("CAST({} AS {})", member(object, "->>", name),
-                           is_sqlite() ? in_sqlite : in_postgresql);
-    };
-    if (type == ColumnType::u64 && is_sqlite()) {
-        return fmt::format("substr('0000000000000000000' || nullif({}, 'null'), -20)",
-                           member(object, "->", name));
-    }
-    switch (type) {
-    case ColumnType::boolean:
-        return cast("INTEGER", "boolean");
-    case ColumnType::u64:
-        return cast("TEXT", "numeric");
-    case ColumnType::real:
-        return cast("REAL", "double precision");
-    case ColumnType::text:
-        return cast("TEXT", "text") + (is_sqlite() ? "" : " COLLATE \"C\"");
-    case ColumnType::timestamp:
-    case ColumnType::integer:
-    case ColumnType::opaque:
-        break;
-    }
-    return cast("INTEGER", "bigint");
-}
-
-// PostgreSQL may evaluate the conditions of a view's reader before those of the view, so each value
-// has its own check of the type. With `security_barrier`, fewer conditions could use an index.
-std::string ViewSql::only_for_own_type(std::string const& value) const
-{
-    if (is_sqlite()) {
-        return value;
-    }
-    return fmt::format("CASE WHEN type = {} THEN {} END", quote_sql(view_.type, '\''), value);
-}
-
 std::string ViewSql::indexed_value_of(ViewColumn const& column) const
 {
-    return only_for_own_type(
-        comparable(type_in_index(column), "indexed_fields", indexed_name(view_, column)));
+    return dialect_.only_for_type(
+        view_.type,
+        dialect_.comparable(type_in_index(column), "indexed_fields", indexed_name(view_, column)));
 }
 
 std::string ViewSql::bound_for(ViewColumn const& column, std::string_view name) const
 {
-    return comparable(type_in_index(column), values_parameter(), name);
+    return dialect_.comparable(type_in_index(column), dialect_.phrases.values_parameter, name);
 }
 
 // A timestamp outside the years 1 to 9999 is shown as null, because PostgreSQL would fail the whole
@@ -130,39 +77,14 @@ std::string ViewSql::shown_value_of(ViewColumn const& column) const
     std::string const value =
         column.role == ColumnRole::indexed && !is_indexed_by_bits(column)
             ? indexed_value_of(column)
-            : only_for_own_type(comparable(column.type, "plain_fields", json_name(view_, column)));
+            : dialect_.only_for_type(view_.type, dialect_.comparable(column.type, "plain_fields",
+                                                                     json_name(view_, column)));
+    std::string shown = dialect_.shown(column.type, value);
     if (column.type == ColumnType::timestamp) {
-        std::string const shown =
-            is_sqlite()
-                ? fmt::format(
-                      "CAST(strftime('%Y-%m-%d %H:%M:%f', {} / 1000.0, 'unixepoch') AS TEXT)",
-                      value)
-                : fmt::format("to_timestamp({0} / 1000) + {0} % 1000 * interval '1 ms'", value);
         return fmt::format("CASE WHEN {} BETWEEN -62135596800000 AND 253402300799999 THEN {} END",
                            value, shown);
     }
-    if (column.type == ColumnType::u64 && is_sqlite()) {
-        return fmt::format("CAST(substr({0}, min(20, 21 - length(ltrim({0}, '0')))) AS TEXT)",
-                           value);
-    }
-    return value;
-}
-
-// PostgreSQL knows nothing about the values in the JSON objects, and would often walk the primary
-// key instead of our index. It does not see that this expression has the same order.
-std::string ViewSql::key() const
-{
-    return is_sqlite() ? "key" : "substr(key, 1)";
-}
-
-std::string ViewSql::values_parameter() const
-{
-    return is_sqlite() ? "?1" : "$1::text::jsonb";
-}
-
-std::string ViewSql::key_parameter() const
-{
-    return is_sqlite() ? "?2" : stored_key_sql("$2::bytea");
+    return shown;
 }
 
 std::string ViewSql::is_shown() const
@@ -175,42 +97,23 @@ std::string ViewSql::lacks(std::string_view name) const
 {
     return fmt::format("type = {} AND coalesce(indexed_fields <> '{}', true) AND {} IS NULL",
                        quote_sql(view_.type, '\''), hidden_row,
-                       member("indexed_fields", "->", name));
+                       dialect_.member("indexed_fields", "->", name));
 }
 
 std::string ViewSql::has_failed() const
 {
     return fmt::format("type = {} AND {} = '{}'", quote_sql(view_.type, '\''),
-                       member("indexed_fields", "->", completeness_mark(view_)), failed_mark_value);
+                       dialect_.member("indexed_fields", "->", completeness_mark(view_)),
+                       failed_mark_value);
 }
 
 // -- statements
 
-// Both parameters are mentioned, so that they can always be bound.
-std::string ViewSql::select_rows(std::string_view columns) const
-{
-    if (is_sqlite()) {
-        return fmt::format("SELECT key, {}, ?1, ?2 FROM grains", columns);
-    }
-    return fmt::format("SELECT {}, {}, $1::text IS NULL, $2::bytea IS NULL FROM janus_grains g",
-                       whole_key_sql(), columns);
-}
-
-// The order makes PostgreSQL use the index. Until the index is built, the order would make it read
-// all rows, although the first one probably lacks the column.
 ViewStatement ViewSql::find_unready(std::size_t column) const
 {
     ViewColumn const& indexed = view_.columns[column];
     std::string const name = indexed_name(view_, indexed);
-    if (is_sqlite()) {
-        return {fmt::format("{} WHERE {} LIMIT 1", select_rows("NULL, NULL"), lacks(name))};
-    }
-    return {fmt::format(R"(
-        SELECT $1::text, $2::bytea WHERE CASE
-            WHEN (SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('{0}'))
-            THEN (SELECT true FROM janus_grains WHERE {1} ORDER BY {2} LIMIT 1)
-            ELSE (SELECT true FROM janus_grains WHERE {1} LIMIT 1) END)",
-                        index_of_lacking(indexed.name, name).name, lacks(name), key())};
+    return {dialect_.select_any(lacks(name), index_of_lacking(indexed.name, name).name)};
 }
 
 ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
@@ -218,8 +121,9 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
     std::string const condition =
         search.lists_failed ? has_failed() : lacks(completeness_mark(view_));
     return {.sql = fmt::format("{} WHERE {} AND {} {} {} ORDER BY {} LIMIT {}",
-                               select_rows("NULL, NULL"), condition, key(),
-                               search.after ? ">" : ">=", key_parameter(), key(), search.limit),
+                               dialect_.select_rows("NULL, NULL"), condition, key(),
+                               search.after ? ">" : ">=", dialect_.phrases.key_parameter, key(),
+                               search.limit),
             .key = search.after.value_or("")};
 }
 
@@ -245,8 +149,6 @@ std::vector<ViewStatement> ViewSql::select(SelectPage const& page) const
     return statements;
 }
 
-// SQLite sorts if the order includes an expression that is constant, and PostgreSQL sorts unless it
-// includes one that is null.
 ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& value,
                                     std::string const* after_key) const
 {
@@ -259,13 +161,15 @@ ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& v
         condition += " = " + bound_for(column, "value");
     }
     if (after_key != nullptr) {
-        condition +=
-            fmt::format(" AND {} {} {}", key(), page.descending ? '<' : '>', key_parameter());
+        condition += fmt::format(" AND {} {} {}", key(), page.descending ? '<' : '>',
+                                 dialect_.phrases.key_parameter);
     }
-    std::string const order =
-        is_sqlite() ? "" : fmt::format("{}{}, ", indexed_value_of(column), direction);
-    return {fmt::format("{} WHERE {} AND {} ORDER BY {}{}{} LIMIT {}", select_rows(both_objects),
-                        is_shown(), condition, order, key(), direction, page.limit),
+    std::string const order = dialect_.phrases.orders_by_constant
+                                  ? fmt::format("{}{}, ", indexed_value_of(column), direction)
+                                  : "";
+    return {fmt::format("{} WHERE {} AND {} ORDER BY {}{}{} LIMIT {}",
+                        dialect_.select_rows(both_objects), is_shown(), condition, order, key(),
+                        direction, page.limit),
             fmt::format(R"({{"value":{}}})", indexed_json(value)),
             after_key != nullptr ? *after_key : std::string()};
 }
@@ -286,7 +190,7 @@ ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* a
             fmt::format(" AND {} {} {}", value, skips_max ? "<" : "<=", bound_for(column, "max"));
     }
     return {fmt::format("{0} WHERE {1} AND {2} ORDER BY {3}{5}, {4}{5} LIMIT {6}",
-                        select_rows(both_objects), is_shown(), condition, value, key(),
+                        dialect_.select_rows(both_objects), is_shown(), condition, value, key(),
                         page.descending ? " DESC" : "", page.limit),
             fmt::format(R"({{"min":{},"max":{}}})", indexed_json(min), indexed_json(max))};
 }
@@ -298,14 +202,13 @@ std::string ViewSql::name_prefix() const
     return fmt::format("janus_{}_", fingerprint_of(view_.type));
 }
 
-// The name depends on the definition, so an index with the right name is the right index. SQLite
-// prefers an index to the primary key only if that index also begins with the type.
+// The name depends on the definition, so an index with the right name is the right index.
 ViewIndex ViewSql::index(std::string_view label, std::string const& columns,
                          std::string const& condition) const
 {
     constexpr std::size_t max_label = 32; // PostgreSQL cuts a name after 63 bytes
-    std::string const definition = fmt::format("ON {} ({}{}) WHERE {}", table(),
-                                               is_sqlite() ? "type, " : "", columns, condition);
+    std::string const definition = fmt::format("ON {} ({}{}) WHERE {}", dialect_.phrases.table,
+                                               dialect_.phrases.index_prefix, columns, condition);
     std::string name = name_prefix();
     for (char const byte : label.substr(0, max_label)) {
         name += (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9') ? byte : '_';
@@ -345,8 +248,13 @@ std::string ViewSql::view_definition() const
     }
     return fmt::format(
         "SELECT {}\nFROM (SELECT type, indexed_fields, plain_fields FROM {} WHERE {}) g",
-        columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")), table(),
-        is_shown());
+        columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")),
+        dialect_.phrases.table, is_shown());
+}
+
+std::string ViewSql::view_mark() const
+{
+    return name_prefix() + fingerprint_of(std::string(view_.name) + view_definition());
 }
 
 } // namespace janus::detail

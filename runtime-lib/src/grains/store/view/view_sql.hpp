@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "store/view/sql_dialect.hpp"
 #include "store/view/view_request.hpp"
 #include "store/view/view_script.hpp"
 
@@ -26,7 +27,7 @@ struct ViewIndex {
 
 class ViewSql {
 public:
-    ViewSql(GrainView const& view, SqlEngine engine) : view_(view), engine_(engine) {}
+    ViewSql(GrainView const& view, SqlDialect const& dialect) : view_(view), dialect_(dialect) {}
 
     /// Returns a statement that yields a row if some grain lacks the indexed column.
     ViewStatement find_unready(std::size_t column) const;
@@ -41,24 +42,19 @@ public:
     std::vector<ViewIndex> indexes() const;
     /// Returns the SELECT statement that defines the SQL view.
     std::string view_definition() const;
+    /// Returns the mark that the SQL view carries in a comment. It distinguishes our views from
+    /// those of other people, which are never dropped, and the present definition from earlier
+    /// ones.
+    std::string view_mark() const;
 
 private:
-    bool is_sqlite() const { return engine_ == SqlEngine::sqlite; }
-    std::string table() const;
-    std::string member(std::string_view object, std::string_view arrow,
-                       std::string_view name) const;
-    std::string comparable(ColumnType type, std::string_view object, std::string_view name) const;
-    std::string only_for_own_type(std::string const& value) const;
     std::string indexed_value_of(ViewColumn const& column) const;
     std::string bound_for(ViewColumn const& column, std::string_view name) const;
     std::string shown_value_of(ViewColumn const& column) const;
-    std::string key() const;
-    std::string values_parameter() const;
-    std::string key_parameter() const;
+    std::string const& key() const { return dialect_.phrases.key; }
     std::string is_shown() const;
     std::string lacks(std::string_view name) const;
     std::string has_failed() const;
-    std::string select_rows(std::string_view columns) const;
     ViewIndex index(std::string_view label, std::string const& columns,
                     std::string const& condition) const;
     ViewIndex index_of_lacking(std::string_view label, std::string_view name) const;
@@ -67,7 +63,7 @@ private:
     ViewStatement select_range(SelectPage const& page, ColumnValue const* after_value) const;
 
     GrainView const& view_;
-    SqlEngine const engine_;
+    SqlDialect const& dialect_;
 };
 
 /// Encloses `text` in `quote`, which is `'` for a literal and `"` for a name.

@@ -1,0 +1,51 @@
+#pragma once
+// The store engines that this program is linked with; see docs/internals/store-engines.md.
+
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+class SqlDialect;
+
+/// Says where an engine keeps its rows.
+enum class StoreKind : std::uint8_t {
+    memory, ///< In this process.
+    file,   ///< In a file on this machine.
+    remote  ///< In a server, which nodes on other machines can reach too.
+};
+
+/// Describes an engine. Its strings must be literals, and any thread may call its functions.
+struct StoreEngine {
+    /// The name of its component, which is also the argument of `janusc schema sql`.
+    std::string_view name;
+    /// The schemes of its URLs, without `://`.
+    std::vector<std::string_view> schemes = {};
+    /// True if it also takes plain paths and provides the default store.
+    bool takes_paths = false;
+    StoreKind kind = StoreKind::remote;
+    /// The form of an address, for the hint after an invalid one.
+    std::string_view usage;
+    /// Opens a store, which in turn opens its table of members. An engine of the kind `file`
+    /// receives a path, and any other the whole address. Throws StoreError.
+    std::unique_ptr<Store> (*open)(std::string const& address) = nullptr;
+    /// Removes the passwords from a URL. Throws StoreError, which must not quote the URL, if their
+    /// extent is unclear. A remote engine must have this function.
+    std::string (*without_passwords)(std::string const& url) = nullptr;
+    /// Returns its SQL for views. It is null if the engine has no SQL.
+    SqlDialect const& (*dialect)() = nullptr;
+};
+
+/// Registers an engine, whose name and schemes must be new. Call it before `main` begins.
+void add_store_engine(StoreEngine engine);
+
+/// Returns the engines, beginning with `memory`, which is always present.
+std::span<StoreEngine const> store_engines();
+
+} // namespace janus::detail

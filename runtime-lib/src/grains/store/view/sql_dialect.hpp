@@ -1,0 +1,67 @@
+#pragma once
+// What an engine contributes to the SQL of views. The name of an index depends on the text of its
+// definition, so any change to that text makes existing stores rebuild the index.
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <janus/grain_view.hpp>
+
+namespace janus::detail {
+
+/// Holds the pieces of a dialect that do not depend on a view.
+struct SqlPhrases {
+    std::string table;                ///< The table of grains.
+    std::string key;                  ///< The expression by which indexes order keys.
+    std::string values_parameter;     ///< `ViewStatement::values`, as a JSON object.
+    std::string key_parameter;        ///< `ViewStatement::key`, comparable with `key`.
+    std::string index_prefix = {};    ///< Precedes the columns of every index.
+    std::string index_manner = {};    ///< Follows CREATE INDEX and DROP INDEX.
+    bool orders_by_constant = false;  ///< ORDER BY must include a column that WHERE has fixed.
+    std::string begin_writing;        ///< Begins a transaction that changes the schema.
+    std::string raise_format;         ///< Marks the store as one that has views.
+    std::string script_preamble = {}; ///< The first statement of `view_script`, if any.
+};
+
+/// Spells the SQL in which engines differ. Any thread may use a dialect.
+class SqlDialect {
+public:
+    /// Returns the member `name` of a JSON object. `arrow` is `->` for JSON or `->>` for a value.
+    virtual std::string member(std::string_view object, std::string_view arrow,
+                               std::string_view name) const = 0;
+    /// Returns that member in a form that sorts as values of `type` do. A cast cannot fail, not
+    /// even on a row of another grain type, because a JSON name includes the type of its value.
+    virtual std::string comparable(ColumnType type, std::string_view object,
+                                   std::string_view name) const = 0;
+    /// Keeps the readers of a view from seeing `value` in rows of other grain types.
+    virtual std::string only_for_type(std::string_view grain_type,
+                                      std::string const& value) const = 0;
+    /// Converts a result of `comparable` into what the SQL view shows.
+    virtual std::string shown(ColumnType type, std::string const& value) const = 0;
+    /// Returns `SELECT … FROM …` for the key and `columns`. It mentions both parameters, so that
+    /// they can always be bound.
+    virtual std::string select_rows(std::string_view columns) const = 0;
+    /// Returns a query that yields a row if some grain meets `condition`. The partial index for
+    /// that condition may not be built yet.
+    virtual std::string select_any(std::string_view condition,
+                                   std::string_view index_name) const = 0;
+    /// Returns a query that yields the fields of one `SchemaObject` in each row.
+    virtual std::string select_schema_objects(GrainView const& view) const = 0;
+    /// Returns the statements that record the mark of a new view, if the database drops the comment
+    /// in its definition.
+    virtual std::vector<std::string> record_mark(std::string_view quoted_name,
+                                                 std::string_view mark) const = 0;
+    /// Returns statements that create the SQL view, can be repeated, and spare the objects of
+    /// others.
+    virtual std::vector<std::string> create_view_guarded(GrainView const& view) const = 0;
+
+    SqlPhrases const phrases;
+
+protected:
+    explicit SqlDialect(SqlPhrases own_phrases) : phrases(std::move(own_phrases)) {}
+    ~SqlDialect() = default;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,152 @@
+#include "postgresql/postgresql_dialect.hpp"
+
+#include <fmt/format.h>
+
+#include "postgresql/schema.hpp"
+#include "postgresql/stored_keys.hpp"
+#include "store/view/view_sql.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+SqlPhrases postgresql_phrases()
+{
+    return {
+        .table = "janus_grains",
+        // PostgreSQL knows nothing about the values in the JSON objects, and would often walk the
+        // primary key instead of our index. It does not see that this expression has the same
+        // order.
+        .key = "substr(key, 1)",
+        .values_parameter = "$1::text::jsonb",
+        .key_parameter = stored_key_sql("$2::bytea"),
+        .index_manner = " CONCURRENTLY",
+        // PostgreSQL sorts unless the order includes an expression that is null.
+        .orders_by_constant = true,
+        .begin_writing = "BEGIN",
+        .raise_format = fmt::format("INSERT INTO janus_format VALUES ({}) ON CONFLICT DO NOTHING",
+                                    postgresql_format_with_views),
+        .script_preamble = add_field_columns_sql,
+    };
+}
+
+class PostgresqlDialect final : public SqlDialect {
+public:
+    PostgresqlDialect() : SqlDialect(postgresql_phrases()) {}
+
+    std::string member(std::string_view object, std::string_view arrow,
+                       std::string_view name) const override
+    {
+        return fmt::format("({} {} {})", object, arrow, quote_sql(name, '\''));
+    }
+
+    std::string comparable(ColumnType type, std::string_view object,
+                           std::string_view name) const override
+    {
+        auto const cast = [&](char const* sql_type) {
+            return fmt::format("CAST({} AS {})", member(object, "->>", name), sql_type);
+        };
+        switch (type) {
+        case ColumnType::boolean:
+            return cast("boolean");
+        case ColumnType::u64:
+            return cast("numeric");
+        case ColumnType::real:
+            return cast("double precision");
+        case ColumnType::text:
+            return cast("text") + " COLLATE \"C\"";
+        case ColumnType::timestamp:
+        case ColumnType::integer:
+        case ColumnType::opaque:
+            break;
+        }
+        return cast("bigint");
+    }
+
+    // PostgreSQL may evaluate the conditions of a view's reader before those of the view, so each
+    // value has its own check of the type. With `security_barrier`, fewer conditions could use an
+    // index.
+    std::string only_for_type(std::string_view grain_type, std::string const& value) const override
+    {
+        return fmt::format("CASE WHEN type = {} THEN {} END", quote_sql(grain_type, '\''), value);
+    }
+
+    std::string shown(ColumnType type, std::string const& value) const override
+    {
+        if (type == ColumnType::timestamp) {
+            return fmt::format("to_timestamp({0} / 1000) + {0} % 1000 * interval '1 ms'", value);
+        }
+        return value;
+    }
+
+    std::string select_rows(std::string_view columns) const override
+    {
+        return fmt::format("SELECT {}, {}, $1::text IS NULL, $2::bytea IS NULL FROM janus_grains g",
+                           whole_key_sql(), columns);
+    }
+
+    // The order makes PostgreSQL use the index. Until the index is built, the order would make it
+    // read all rows, although the first one probably meets the condition.
+    std::string select_any(std::string_view condition, std::string_view index_name) const override
+    {
+        return fmt::format(R"(
+        SELECT $1::text, $2::bytea WHERE CASE
+            WHEN (SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('{0}'))
+            THEN (SELECT true FROM janus_grains WHERE {1} ORDER BY {2} LIMIT 1)
+            ELSE (SELECT true FROM janus_grains WHERE {1} LIMIT 1) END)",
+                           index_name, condition, phrases.key);
+    }
+
+    std::string select_schema_objects(GrainView const& view) const override
+    {
+        ViewSql const sql(view, *this);
+        return fmt::format(R"(
+        SELECT relname::text, false, indisvalid FROM pg_index JOIN pg_class ON oid = indexrelid
+        WHERE indrelid = 'janus_grains'::regclass AND starts_with(relname, '{0}')
+        UNION ALL
+        SELECT relname::text, true, description = '{1}'
+        FROM pg_class c JOIN pg_description ON objoid = c.oid AND classoid = c.tableoid
+        WHERE relkind = 'v' AND pg_table_is_visible(c.oid) AND starts_with(description, '{0}'))",
+                           sql.name_prefix(), sql.view_mark());
+    }
+
+    std::vector<std::string> record_mark(std::string_view quoted_name,
+                                         std::string_view mark) const override
+    {
+        return {fmt::format("COMMENT ON VIEW {} IS '{}'", quoted_name, mark)};
+    }
+
+    // A view that is up to date is kept, because dropping it would lose its grants.
+    std::vector<std::string> create_view_guarded(GrainView const& view) const override
+    {
+        ViewSql const sql(view, *this);
+        std::string const name = quote_sql(view.name, '"');
+        return {fmt::format(R"(DO $janus$
+DECLARE
+    existing regclass := to_regclass({0});
+    mark text := coalesce(obj_description(existing, 'pg_class'), '');
+BEGIN
+IF mark = '{1}' THEN
+    RETURN;
+ELSIF starts_with(mark, '{2}') THEN
+    DROP VIEW {3};
+ELSIF existing IS NOT NULL THEN
+    RAISE duplicate_table USING MESSAGE = {4};
+END IF;
+CREATE VIEW {3} AS {5};
+COMMENT ON VIEW {3} IS '{1}';
+END $janus$)",
+                            quote_sql(name, '\''), sql.view_mark(), sql.name_prefix(), name,
+                            quote_sql(describe_name_clash(view), '\''), sql.view_definition())};
+    }
+};
+
+} // namespace
+
+SqlDialect const& postgresql_dialect()
+{
+    static auto const* const dialect = new PostgresqlDialect;
+    return *dialect;
+}
+
+} // namespace janus::detail
