@@ -88,7 +88,7 @@ std::string keys_of_all_pages(Store& store, SelectPage page)
 } // namespace
 
 TEMPLATE_TEST_CASE("a store orders and pages the values of every type", "[store][query]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+                   MemoryProvider, ModelProvider, DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -156,7 +156,7 @@ TEMPLATE_TEST_CASE("a position outside the range of a query does not widen it", 
 }
 
 TEMPLATE_TEST_CASE("no value makes a store refuse a write", "[store][query]", MemoryProvider,
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -191,7 +191,7 @@ TEMPLATE_TEST_CASE("no value makes a store refuse a write", "[store][query]", Me
 }
 
 TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", MemoryProvider,
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -247,7 +247,7 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
 }
 
 TEMPLATE_TEST_CASE("a query is not ready while a row lacks its column", "[store][query]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+                   MemoryProvider, ModelProvider, DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();

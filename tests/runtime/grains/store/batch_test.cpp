@@ -57,8 +57,7 @@ Results call_at_random(Store& store, bool together)
     return results;
 }
 
-TEMPLATE_TEST_CASE("calls of all kinds in one batch keep their order", "[store]", SqliteProvider,
-                   PostgresqlServer)
+TEMPLATE_TEST_CASE("calls of all kinds in one batch keep their order", "[store]", DURABLE_PROVIDERS)
 {
     TestType batched;
     SqliteProvider reference;

@@ -19,7 +19,7 @@ StoreKey const never_stored{"t", "k"};
 } // namespace
 
 TEMPLATE_TEST_CASE("loading a row that was never stored takes ownership of it", "[store]",
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     auto first = provider.open();
@@ -39,7 +39,7 @@ TEMPLATE_TEST_CASE("loading a row that was never stored takes ownership of it", 
 }
 
 TEMPLATE_TEST_CASE("a row that was never stored is released, and a stored row is kept", "[store]",
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const first = provider.open();
@@ -57,7 +57,7 @@ TEMPLATE_TEST_CASE("a row that was never stored is released, and a stored row is
     CHECK(load(*first, never_stored).status == StoreStatus::elsewhere);
 }
 
-TEMPLATE_TEST_CASE("an erased row keeps its owner", "[store]", SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("an erased row keeps its owner", "[store]", DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const first = provider.open();
@@ -71,7 +71,7 @@ TEMPLATE_TEST_CASE("an erased row keeps its owner", "[store]", SqliteProvider, P
 }
 
 TEMPLATE_TEST_CASE("of many processes that start a grain at once one gets it", "[store]",
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     std::vector<std::unique_ptr<janus::Store>> stores;

@@ -35,6 +35,7 @@ public:
     }
 
     // See providers.hpp.
+    static constexpr std::string_view engine = "postgresql";
     void begin_outage() const { tell("kill"); }
     void end_outage() const { tell("start"); }
     // Calls `send`, and kills the server after the commit but before its response.

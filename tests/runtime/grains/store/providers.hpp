@@ -1,6 +1,7 @@
 #pragma once
 // Each provider creates a new store of one kind for a test, and can inject faults into it.
 // PostgresqlServer is a provider too.
+//   engine                      is the name of the registered engine that it tests
 //   lose_answer(store, send)    makes the outcome of the commit that `send` begins unknown
 //   begin_outage, end_outage    make the store unavailable; the in-memory store lacks these
 
@@ -30,13 +31,26 @@ private:
 };
 
 struct MemoryProvider : LosesAnswers {
+    static constexpr std::string_view engine = "memory";
+
     std::unique_ptr<janus::Store> open()
     {
-        return janus::detail::make_faulty(janus::open_memory_store(), *this);
+        return janus::detail::make_faulty(janus::open_store("memory", "test"), *this);
+    }
+};
+
+// store_engine_test.cpp registers this engine.
+struct ToyProvider : LosesAnswers {
+    static constexpr std::string_view engine = "toy";
+
+    std::unique_ptr<janus::Store> open()
+    {
+        return janus::detail::make_faulty(janus::open_store("toy://box", "test"), *this);
     }
 };
 
 struct ModelProvider : LosesAnswers {
+    static constexpr std::string_view engine = {}; // the simulator opens it through a seam
     janus::detail::ManualClock clock;
     janus::detail::Timeline timeline{clock};
     janus::detail::ModelStore model{timeline,
@@ -55,6 +69,7 @@ struct ModelProvider : LosesAnswers {
 };
 
 struct SqliteProvider {
+    static constexpr std::string_view engine = "sqlite";
     FailingDisk disk;
     TemporaryFolder folder;
 
@@ -70,3 +85,7 @@ struct SqliteProvider {
     void begin_outage() { FailingDisk::is_away = true; }
     void end_outage() { FailingDisk::is_away = false; }
 };
+
+// The conformance tests run on these lists. A test fails if a registered engine is missing here.
+#define DURABLE_PROVIDERS SqliteProvider, PostgresqlServer
+#define ALL_PROVIDERS MemoryProvider, ToyProvider, ModelProvider, DURABLE_PROVIDERS

@@ -28,7 +28,7 @@ janus::StoreRow row_of(Store& store)
 }
 
 TEMPLATE_TEST_CASE("the write_id of a row resolves a commit with an unknown outcome", "[store]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+                   ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -100,7 +100,7 @@ Outcome call(Store& store, std::string const& name, janus::StoreRow const& row)
 }
 
 TEMPLATE_TEST_CASE("an outage fails each call with a reason, changes nothing and passes", "[store]",
-                   ModelProvider, SqliteProvider, PostgresqlServer)
+                   ModelProvider, DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();

@@ -27,8 +27,7 @@ using store_calls::result_of;
 using store_calls::wait_for;
 using store_calls::write_of;
 
-TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", MemoryProvider, ModelProvider,
-                   SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -53,7 +52,7 @@ TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", MemoryProvider
 }
 
 TEMPLATE_TEST_CASE("a store refuses a write that is not based on the latest state", "[store]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+                   ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -70,7 +69,7 @@ TEMPLATE_TEST_CASE("a store refuses a write that is not based on the latest stat
 }
 
 TEMPLATE_TEST_CASE("an erased row has no state, but keeps counting its etag", "[store]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+                   ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -88,8 +87,7 @@ TEMPLATE_TEST_CASE("an erased row has no state, but keeps counting its etag", "[
     CHECK(load(*store, key).row.has_state);
 }
 
-TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", MemoryProvider, ModelProvider,
-                   SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -108,7 +106,7 @@ TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", MemoryProvider, 
 }
 
 TEMPLATE_TEST_CASE("a reopened store keeps its rows and has a higher epoch", "[store]",
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     StoreKey const key{"t", "k"};
@@ -126,7 +124,7 @@ TEMPLATE_TEST_CASE("a reopened store keeps its rows and has a higher epoch", "[s
 }
 
 TEMPLATE_TEST_CASE("a row of a live process is refused, and a row of a dead one is taken over",
-                   "[store]", SqliteProvider, PostgresqlServer)
+                   "[store]", DURABLE_PROVIDERS)
 {
     TestType provider;
     StoreKey const key{"t", "k"};
@@ -147,8 +145,7 @@ TEMPLATE_TEST_CASE("a row of a live process is refused, and a row of a dead one 
     CHECK(commit(*second, write_of(key, 1, epoch + 1, "new")).status == StoreStatus::done);
 }
 
-TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[store]", MemoryProvider,
-                   ModelProvider, SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[store]", ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -174,8 +171,7 @@ TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[stor
     }
 }
 
-TEMPLATE_TEST_CASE("a value beyond the limit is refused with a hint", "[store]", SqliteProvider,
-                   PostgresqlServer)
+TEMPLATE_TEST_CASE("a value beyond the limit is refused with a hint", "[store]", DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -191,7 +187,7 @@ TEMPLATE_TEST_CASE("a value beyond the limit is refused with a hint", "[store]",
 }
 
 TEMPLATE_TEST_CASE("only one of many writes based on the same state succeeds", "[store]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+                   ALL_PROVIDERS)
 {
     TestType provider;
     std::vector<std::uint64_t> winners;
@@ -210,7 +206,7 @@ TEMPLATE_TEST_CASE("only one of many writes based on the same state succeeds", "
 }
 
 TEMPLATE_TEST_CASE("a read changes nothing, and a claim fences off the former owner", "[store]",
-                   ModelProvider, SqliteProvider, PostgresqlServer)
+                   ModelProvider, DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const first = provider.open();
@@ -237,8 +233,7 @@ TEMPLATE_TEST_CASE("a read changes nothing, and a claim fences off the former ow
     CHECK(commit(*second, write_of(key, 2, 2, "c")).status == StoreStatus::done);
 }
 
-TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[store]",
-                   MemoryProvider, ModelProvider, SqliteProvider, PostgresqlServer)
+TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[store]", ALL_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -267,7 +262,7 @@ TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[sto
 }
 
 TEMPLATE_TEST_CASE("keys of any length are stored, and listed in their order", "[store]",
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -297,7 +292,7 @@ TEMPLATE_TEST_CASE("keys of any length are stored, and listed in their order", "
 }
 
 TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store]", ModelProvider,
-                   SqliteProvider, PostgresqlServer)
+                   DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const one = provider.open();
@@ -316,7 +311,7 @@ TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store
 
 // The target of a migration accepts the transferred mailbox only if the epoch has risen by one.
 TEMPLATE_TEST_CASE("each claim raises the epoch by one, whether or not the row has been written",
-                   "[store]", ModelProvider, SqliteProvider, PostgresqlServer)
+                   "[store]", ModelProvider, DURABLE_PROVIDERS)
 {
     TestType provider;
     std::array const stores{provider.open(), provider.open()};
@@ -336,8 +331,7 @@ TEMPLATE_TEST_CASE("each claim raises the epoch by one, whether or not the row h
     }
 }
 
-TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", SqliteProvider,
-                   PostgresqlServer)
+TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", DURABLE_PROVIDERS)
 {
     TestType provider;
     auto const store = provider.open();
@@ -365,7 +359,7 @@ TEMPLATE_TEST_CASE("in a batch each commit has its own outcome", "[store]", Sqli
 }
 
 TEMPLATE_TEST_CASE("the membership table rejects a racing change and a death after a heartbeat",
-                   "[store]", SqliteProvider, PostgresqlServer)
+                   "[store]", DURABLE_PROVIDERS)
 {
     using janus::detail::TableResult;
     TestType provider;
