@@ -8,6 +8,8 @@
 
 #include "../../core/actor/virtual_world.hpp"
 #include "../store/postgresql_server.hpp"
+#include "grain/grain_host.hpp"
+#include "node/node.hpp"
 #include "player.hpp"
 #include "store/view/columns.hpp"
 
@@ -92,6 +94,13 @@ TEST_CASE("a query finds, orders and pages the grains by an indexed field", "[qu
     run.tell(2, 50);
     run.tell(1, erase_player);
     CHECK(run.find(by_score, {.from = 30}) == "5=40 2=50");
+}
+
+TEST_CASE("a program with an index refuses an engine without views", "[query]")
+{
+    Run<1> run("toy://box"); // store_engine_test.cpp registers this engine
+    CHECK_THROWS_WITH(run.system.node().grains().store(),
+                      Catch::Matchers::ContainsSubstring("does not support `@index`"));
 }
 
 TEST_CASE("a query refuses values that no index holds", "[query]")
