@@ -20,8 +20,6 @@
 
 namespace janus::detail {
 
-namespace {
-
 constexpr std::uint32_t words_per_page = 512; // 4 KiB, which is one block of most file systems
 using ArchivePage = std::array<std::uint64_t, words_per_page>;
 
@@ -159,8 +157,6 @@ private:
     std::uint64_t spare_page_;
     Ranges ranges_;
 };
-
-} // namespace
 
 class NameArchive::File {
 public:
