@@ -118,7 +118,7 @@ json::object NodeReporter::everything()
     add_actors(details);
     add_events(details);
     details["supervisors"] = supervisors_json(node_.runtime);
-    details["groups"] = groups_json(*node_.runtime.groups);
+    details["groups"] = groups_json(node_.runtime.get<Groups>());
     json::object report = counts();
     report["details"] = std::move(details);
     return report;

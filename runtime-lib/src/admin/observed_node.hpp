@@ -13,6 +13,7 @@
 namespace janus::detail {
 
 class ClusterClient;
+class ClusterMember;
 
 struct ObservedNode {
     /// Returns the id of this member, which is 0 outside a cluster.

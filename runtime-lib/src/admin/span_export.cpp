@@ -22,7 +22,7 @@ constexpr Duration max_span_flush_time = seconds(2);
 OtlpSettings with_resource_of(Node& node, OtlpSettings settings)
 {
     Runtime& runtime = node.runtime();
-    ClusterMember* const member = runtime.cluster_member;
+    ClusterMember* const member = runtime.find<ClusterMember>();
     settings.resource.insert({{"service.name", as_utf8(node.options().program)},
                               {"service.instance.id",
                                member != nullptr ? as_utf8(member->name())

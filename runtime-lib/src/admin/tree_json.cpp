@@ -47,7 +47,7 @@ schema::json::array supervisors_json(Runtime& runtime)
 {
     schema::json::array roots;
     std::size_t budget = max_tree_entries;
-    for (RootSupervisors::Root const& root : runtime.root_supervisors->alive()) {
+    for (RootSupervisors::Root const& root : runtime.get<RootSupervisors>().alive()) {
         if (budget == 0) {
             break;
         }

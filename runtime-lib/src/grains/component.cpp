@@ -1,10 +1,100 @@
+#include <array>
+
+#include "grain/grain_host.hpp"
+#include "grain/reminder_scan.hpp"
+#include "grain/shutdown.hpp"
+#include "grain/type_names.hpp"
+#include "message/node_directory.hpp"
 #include "node/component.hpp"
+#include "node/node.hpp"
+#include "query/backfill.hpp"
 
 namespace janus::detail {
 
+namespace {
+
+// A client has a GrainHost for its references, but neither hosts grains nor opens the store.
+class GrainsModule final : public NodeModule {
+public:
+    explicit GrainsModule(Node& node) : node_(node) {}
+
+    void start(NodeStage stage) override
+    {
+        bool const hosts_grains = !is_client(node_.runtime());
+        if (stage == NodeStage::objects) {
+            attach_host();
+        } else if (stage == NodeStage::services && hosts_grains) {
+            start_scans();
+        } else if (stage == NodeStage::main && hosts_grains && program_has_durable_grains()) {
+            host_->store(); // an unusable store ends the program before `main` has any effect
+        }
+    }
+
+    void stop(NodeStage stage) override
+    {
+        if (stage == NodeStage::services) {
+            stop_grains();
+        } else if (stage == NodeStage::storage) {
+            host_->close();
+            if (abandon_unstored_work(*host_)) {
+                node_.record_lost_work();
+            }
+        } else if (stage == NodeStage::objects) {
+            host_.reset();
+        }
+    }
+
+private:
+    void attach_host()
+    {
+        Runtime& runtime = node_.runtime();
+        host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
+                                            node_.options().program);
+        host_->state_observer = node_.seams().state_observer;
+        runtime.grains = host_.get();
+        runtime.slots.set(host_.get());
+    }
+
+    // A simulated node without a cluster starts with an empty store, so it needs the scan only for
+    // expiry.
+    void start_scans()
+    {
+        if (!node_.is_simulated() || has_expiring_types(*host_)) {
+            start_reminder_scan(*host_);
+        }
+        if (!node_.is_simulated()) {
+            start_backfills(*host_);
+        }
+    }
+
+    // A higher module may have closed the grains already, by its own rules.
+    void stop_grains()
+    {
+        if (!is_client(node_.runtime()) && !host_->refuses_activations()) {
+            deactivate_grains(std::array{host_.get()}, node_.end_of_drain());
+            close_grains(*host_);
+        }
+    }
+
+    Node& node_;
+    std::unique_ptr<GrainHost> host_;
+};
+
+void check_type_names()
+{
+    if (std::string const clash = type_name_clash(); !clash.empty()) {
+        throw StoreError(clash);
+    }
+}
+
+} // namespace
+
 JANUS_COMPONENT(grains)
 {
-    add_component({.name = "grains"});
+    add_component({.name = "grains",
+                   .level = 2,
+                   .make_module = &construct_module<GrainsModule>,
+                   .check_program = &check_type_names});
 }
 
 } // namespace janus::detail

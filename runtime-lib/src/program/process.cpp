@@ -56,7 +56,7 @@ Option<String> env(String const& name)
 void exit(std::int64_t code)
 {
     if (detail::Cell const* const cell = detail::current().cell) {
-        cell->runtime->task_failures->close();
+        cell->runtime->get<detail::TaskFailures>().close();
     }
     detail::finish_backtraces();
     output().flush();

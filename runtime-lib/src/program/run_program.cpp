@@ -18,7 +18,6 @@
 #include "observe/process_output.hpp"
 #include "program/command_line.hpp"
 #include "sim/simulate.hpp"
-#include "sqlite/sqlite_connection.hpp"
 #include "values/assertion.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -122,14 +121,16 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         return simulate(simulation, options, {main_job(run)});
     }
     flush_before_terminating();
-    skip_sqlite_statistics();
+    for (Component const& component : linked_components()) {
+        if (component.prepare_process != nullptr) {
+            component.prepare_process();
+        }
+    }
     options.ends_on_signals = true;
     std::int64_t code = 0;
     try {
         ActorSystem system(options);
-        if (program_has_durable_grains() && options.cluster.connect.is_empty()) {
-            system.node().grains().store();
-        }
+        system.node().start(NodeStage::main);
         try {
             code = options.cluster.serve ? system.run(&serve) : run(system);
         } catch (...) {

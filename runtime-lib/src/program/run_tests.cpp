@@ -138,7 +138,7 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
             ActorSystem system(own, seams);
             test.body(system);
             system.stop();
-            lost_panic = system.runtime().task_failures->first_lost_panic();
+            lost_panic = system.runtime().get<TaskFailures>().first_lost_panic();
         },
         start);
     if (lost_panic) {

@@ -1,8 +1,11 @@
 #include "sim/world.hpp"
 
+#include "grain/shutdown.hpp"
 #include "node/node.hpp"
 #include "roles/cluster_member.hpp"
+#include "roles/cluster_module.hpp"
 #include "sim/model_session.hpp"
+#include "task/task_failures.hpp"
 
 namespace janus::detail {
 
@@ -34,6 +37,25 @@ Replication replication_for(World::Settings const& settings, std::uint64_t seed)
         return settings.replication.value_or(Replication::none);
     }
     return mixed(seed + 0x5B) % 2 == 0 ? Replication::synchronous : Replication::asynchronous;
+}
+
+// Ends the actors and grains of all these nodes, which stay members.
+void stop_programs(std::span<Node* const> nodes)
+{
+    std::vector<GrainHost*> hosts;
+    for (Node* const node : nodes) {
+        if (!node->has_stopped()) {
+            node->stop_only(NodeStage::delivery);
+            hosts.push_back(&host_of(node->runtime()));
+        }
+    }
+    if (!hosts.empty()) {
+        deactivate_grains(hosts, nodes.front()->end_of_drain());
+    }
+    for (GrainHost* const host : hosts) {
+        close_grains(*host);
+        host->runtime().get<TaskFailures>().close();
+    }
 }
 
 } // namespace
@@ -156,7 +178,7 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
               types != nullptr ? types : settings_.types, &check_.checks.states});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
-        made.member = &made.system->node().join(made.clock);
+        made.member = &made.system->runtime().get<ClusterModule>().join(made.clock);
     }
     return number;
 }
@@ -179,7 +201,7 @@ std::size_t World::start_client(std::vector<std::size_t> const& gateways)
                                                                .net = made.net.get(),
                                                                .types = settings_.types});
     executor_.add(made.system->runtime());
-    made.system->node().connect();
+    made.system->runtime().get<ClusterModule>().connect();
     return number;
 }
 
@@ -307,7 +329,7 @@ void World::stop()
     for (std::size_t const number : living()) {
         stopping.push_back(&node(number).node());
     }
-    Node::stop_programs(stopping);
+    stop_programs(stopping);
 }
 
 void World::settle()

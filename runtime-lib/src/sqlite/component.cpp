@@ -1,4 +1,5 @@
 #include "node/component.hpp"
+#include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
 #include "store/store_engine.hpp"
 
@@ -6,7 +7,7 @@ namespace janus::detail {
 
 JANUS_COMPONENT(sqlite)
 {
-    add_component({.name = "sqlite"});
+    add_component({.name = "sqlite", .prepare_process = &skip_sqlite_statistics});
     add_store_engine({.name = "sqlite",
                       .schemes = {"sqlite"},
                       .takes_paths = true,

@@ -6,7 +6,7 @@
 #include <catch2.hpp>
 
 #include "client/client_frames.hpp"
-#include "node/node.hpp"
+#include "grain/grain_host.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"
@@ -153,7 +153,8 @@ TEST_CASE("a client reaches every grain, and neither hosts one nor becomes a mem
     CHECK(sim.hosted(0) + sim.hosted(1) + sim.hosted(2) == 30);
     CHECK(sim.world.store().membership().members.size() == 3);
     CHECK(sim.world.node(client).run([] { return janus::cluster::nodes(); }).len() == 3);
-    CHECK_THROWS_AS(sim.world.node(client).node().grains().store(), janus::StoreError);
+    CHECK_THROWS_AS(janus::detail::host_of(sim.world.node(client).runtime()).store(),
+                    janus::StoreError);
 
     auto const deposit = [] {
         return janus::ask_with_key<PortMsg>(janus::grain<Tally>(1), PortMsg::Count{2, {}},

@@ -324,7 +324,8 @@ TEST_CASE("an overloaded node queues one marker for any number of dropped messag
             for (std::int64_t serial = 1; serial <= 1'000; ++serial) {
                 room.group.publish(NewsMsg::Item{0, serial, text});
             }
-            auto& sender = room.world.node(0).runtime().groups->service().sender();
+            auto& sender =
+                room.world.node(0).runtime().get<janus::detail::Groups>().service().sender();
             queued = janus::detail::messages_of(sender.queue_for("any").cell->backlog);
             co_return;
         });
@@ -360,7 +361,7 @@ TEST_CASE("a message that a node cannot read becomes a gap, and is logged", "[wo
     Newsroom room(2, 0);
     Inbox const& member = room.join(1);
     room.publish(0);
-    room.world.node(0).runtime().groups->service().sender().publish(
+    room.world.node(0).runtime().get<janus::detail::Groups>().service().sender().publish(
         {"group_test.NewsMsg\n" + room.group.name().to_std(), {.revision = 2}});
     room.publish(0);
     room.settle();

@@ -36,7 +36,7 @@ GroupService& own_group_service()
     if (is_client(current_runtime())) {
         panic("P004", "a client cannot use groups; ask a grain to do it");
     }
-    return current_runtime().groups->service();
+    return current_runtime().get<Groups>().service();
 }
 
 // Returns the name by which all nodes know the group.

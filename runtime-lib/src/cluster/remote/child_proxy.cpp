@@ -252,7 +252,7 @@ Body* make_remote_child(Cell& cell, RemoteChild const& child)
     if (std::holds_alternative<ThisNode>(chosen)) {
         return child.type.make(cell, child.arguments.get());
     }
-    if (cell.runtime->cluster_member == nullptr) { // no other node can ever join
+    if (cell.runtime->find<ClusterMember>() == nullptr) { // no other node can ever join
         NoNode const& no_node = std::get<NoNode>(chosen);
         cell.runtime->log().write(
             LogLevel::error,

@@ -66,7 +66,7 @@ NoNode explain_no_node(MembershipView const& membership, NodeChoice const& choic
 ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType const& type,
                        NodeId former)
 {
-    ClusterMember* const own = runtime.cluster_member;
+    ClusterMember* const own = runtime.find<ClusterMember>();
     if (is_client(runtime)) {
         return NoNode{"not_on_client", "a client cannot start actors on nodes. Leave out `node:`, "
                                        "or ask a grain to start the actor"};

@@ -19,8 +19,9 @@ public:
     /// Sends the request. `waiter` is woken after each report. See StartActorFrame for `child`.
     RemoteStart(Cell& waiter, PeerHandle host, std::uint32_t child, ActorType const& type,
                 ActorArguments arguments)
-        : host_(host), progress_(std::make_shared<StartProgress>(
-                           waiter, waiter.runtime->cluster_member->peers().new_number(), child))
+        : host_(host),
+          progress_(std::make_shared<StartProgress>(
+              waiter, waiter.runtime->get<ClusterMember>().peers().new_number(), child))
     {
         host_.post([progress = progress_, &type, given = std::move(arguments)](Peer& peer) {
             peer.starts().start(progress, type, given);
@@ -60,7 +61,7 @@ private:
 /// Returns the peer through which this node reaches another member.
 inline PeerHandle peer_of(Runtime& runtime, NodeId node)
 {
-    return runtime.cluster_member->peers().directory().of(node).handle;
+    return runtime.get<ClusterMember>().peers().directory().of(node).handle;
 }
 
 } // namespace janus::detail

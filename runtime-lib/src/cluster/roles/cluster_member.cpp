@@ -21,7 +21,7 @@ ClusterMember::~ClusterMember() = default;
 
 void ClusterMember::start()
 {
-    runtime_.groups->connect(peers_);
+    runtime_.get<Groups>().connect(peers_);
     RecoveringStore& store = placement_.host.shared_store();
     Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
     membership_ = std::make_unique<Membership>(
@@ -32,7 +32,7 @@ void ClusterMember::start()
     membership_->add_listener(*this);
     membership_->add_listener(sessions_);
     membership_->add_listener(watchers_);
-    membership_->add_listener(*runtime_.groups);
+    membership_->add_listener(runtime_.get<Groups>());
     network_.net().after(0, [this] {
         membership_->start();
         balancer_.start();

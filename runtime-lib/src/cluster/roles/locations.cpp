@@ -19,7 +19,7 @@ namespace {
 // Returns null if the node is not part of a cluster.
 ClusterMember* own_member()
 {
-    return current_runtime().cluster_member;
+    return current_runtime().find<ClusterMember>();
 }
 
 // Returns 0 if the host cannot be determined in time.

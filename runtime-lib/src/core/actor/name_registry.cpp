@@ -44,17 +44,17 @@ Address NameRegistry::find(std::string const& name, Protocols const& protocols) 
 
 bool register_address(String const& name, Address address, Protocols protocols)
 {
-    return current_runtime().names->add(name.to_std(), address, std::move(protocols));
+    return current_runtime().get<NameRegistry>().add(name.to_std(), address, std::move(protocols));
 }
 
 void unregister_address(String const& name)
 {
-    current_runtime().names->remove(name.to_std());
+    current_runtime().get<NameRegistry>().remove(name.to_std());
 }
 
 Address find_registered(String const& name, Protocols const& protocols)
 {
-    return current_runtime().names->find(name.to_std(), protocols);
+    return current_runtime().get<NameRegistry>().find(name.to_std(), protocols);
 }
 
 } // namespace janus::detail

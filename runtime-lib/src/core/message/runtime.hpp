@@ -1,6 +1,6 @@
 #pragma once
 // Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
-// layers store pointers here, so that they can be reached from any cell. Any thread may use a
+// layers attach objects to it, so that they can be reached from any cell. Any thread may use a
 // member unless it says otherwise.
 
 #include <atomic>
@@ -23,6 +23,7 @@
 #include "message/metric_handles.hpp"
 #include "message/node_variables.hpp"
 #include "message/overload_report.hpp"
+#include "message/slots.hpp"
 #include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
@@ -31,20 +32,12 @@
 namespace janus::detail {
 
 class ActorLife;
-class ClusterMember;
 class GrainDirectory;
-class GrainHost;
-class Groups;
-class NameRegistry;
-class Network;
 class NodeDirectory;
-class NodeNetwork;
 class Observer;
 struct RecentEvents;
 class RemoteActors;
-class RootSupervisors;
 class SpanRecorder;
-class TaskFailures;
 class TurnSamples;
 struct SpanSettings;
 
@@ -126,24 +119,26 @@ public:
     bool has_end_waiter() noexcept;
     bool has_root_failed() const noexcept { return root_failed_.load(std::memory_order_acquire); }
 
-    // -- state of the higher layers, which the system sets once
-    NameRegistry* names = nullptr;
+    /// Returns the object of type `T` that a higher layer has put into `slots`. It must exist.
+    template <class T> T& get() const noexcept
+    {
+        T* const object_of_linked_component = find<T>();
+        JANUS_ASSERT(object_of_linked_component != nullptr);
+        return *object_of_linked_component;
+    }
+    /// Returns the object of type `T` in `slots`, or null if there is none.
+    template <class T> T* find() const noexcept { return slots.find<T>(); }
+
+    // -- interfaces on the path of a message, which higher layers implement and set once
     GrainDirectory* grains = nullptr;
-    Groups* groups = nullptr;
-    RootSupervisors* root_supervisors = nullptr;
     NodeDirectory* nodes = nullptr;        // null unless the process has links to others
     RemoteActors* remote_actors = nullptr; // null if `nodes` is
-    ProgramTypes const* types = nullptr;   // null if the node has all types of the process
-    // These are the same objects as `grains` and `nodes`, for the layers that know their types.
-    GrainHost* grain_host = nullptr;
-    ClusterMember* cluster_member = nullptr; // null unless the node is a member of a cluster
-    std::shared_ptr<TaskFailures> task_failures;
+
+    ProgramTypes const* types = nullptr; // null if the node has all types of the process
     List<String> arguments;
     SettingValues settings;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
     bool logs_json = false;
-    List<String> trusted_proxies; // this field and the next are copied from `Options`
-    bool uses_forwarded_header = false;
     Metrics metrics{&warn_about_metric};
     std::shared_ptr<SpanRecorder> spans; // null unless the node is tracing
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.
@@ -159,11 +154,7 @@ public:
     // senders to inactive grains wait. The cell has no actor. Otherwise the pointer is null.
     std::atomic<Cell*> congested_store{nullptr};
 
-    // The first user starts the network under the lock, because most programs need not even link
-    // it.
-    std::shared_ptr<NodeNetwork> network;
-    Network* typed_network = nullptr; // the same object, for the layers that know its type
-    Lock network_lock;
+    Slots slots;        // the objects that it owns outlive all actors and module-level variables
     Net* const sockets; // null selects real sockets
 
     NodeVariables variables;

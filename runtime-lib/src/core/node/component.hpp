@@ -1,23 +1,46 @@
 #pragma once
 // The optional components of the runtime that this program is linked with.
 
+#include <memory>
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace janus::detail {
 
-/// Describes a component to the code below it.
+class Node;
+class NodeModule;
+
+/// Describes a component to the code below it. Each function may be null.
 struct Component {
     /// The name of its folder and of its CMake target.
     std::string_view name;
+    /// A component with a module or with options has a higher level than the components it uses.
+    int level = 0;
+    /// Returns the component's part of a node, whose runtime does not exist yet.
+    std::unique_ptr<NodeModule> (*make_module)(Node& node) = nullptr;
+    /// Throws StoreError if the types that are linked into the program cannot work together.
+    void (*check_program)() = nullptr;
+    /// Changes settings of the whole process. Only `run_program` calls it, before any thread
+    /// starts.
+    void (*prepare_process)() = nullptr;
 };
+
+/// Implements `Component::make_module`.
+template <class Module> std::unique_ptr<NodeModule> construct_module(Node& node)
+{
+    return std::make_unique<Module>(node);
+}
 
 /// Adds a component to `linked_components()`. Call it only from `JANUS_COMPONENT`.
 void add_component(Component component);
 
-/// Returns the linked components. The list is complete before any static variable of the program
-/// is initialised, and any thread may read it.
+/// Returns the linked components, ordered by level and name. The list is complete before any static
+/// variable of the program is initialised, and any thread may read it.
 std::span<Component const> linked_components();
+
+/// Calls `Component::check_program` of each linked component.
+void check_linked_program();
 
 } // namespace janus::detail
 

@@ -6,14 +6,9 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "grain/reminder_scan.hpp"
-#include "grain/type_names.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
-#include "query/backfill.hpp"
-#include "roles/cluster_client.hpp"
-#include "roles/cluster_member.hpp"
 
 namespace janus {
 
@@ -100,49 +95,18 @@ void throw_cancelled()
 static std::unique_ptr<detail::Node> make_system_node(Options options, Seams seams)
 {
     using detail::Node;
-    // A simulation ignores the `OTEL_*` variables, because only its seed may decide what it does.
+    // A simulation ignores the environment, because only its seed may decide what it does.
     if (seams.executor != nullptr) {
-        return std::make_unique<Node>(std::move(options), seams, Node::Tracing::off);
+        return std::make_unique<Node>(std::move(options), seams, Node::Environment::ignored);
     }
-    if (std::string const clash = detail::type_name_clash(); !clash.empty()) {
-        throw StoreError(clash);
-    }
-    return std::make_unique<Node>(std::move(options), seams, Node::Tracing::by_environment);
+    detail::check_linked_program();
+    return std::make_unique<Node>(std::move(options), seams, Node::Environment::read);
 }
 
 ActorSystem::ActorSystem(Options options, Seams seams)
     : node_(make_system_node(std::move(options), seams))
 {
-    ClusterOptions const& cluster = node_->options().cluster;
-    // A simulation starts all its nodes before it waits for any.
-    if (!cluster.name.empty() && cluster.connect.is_empty() && seams.executor == nullptr) {
-        node_->join(runtime().clock()).wait_until_joined();
-        node_->export_spans();
-        return;
-    }
-    if (node_->options().ends_on_signals) {
-        end_on_signals();
-    }
-    if (!cluster.connect.is_empty() && seams.executor == nullptr) {
-        detail::ClusterClient& client = node_->connect();
-        node_->open_admin_port();
-        node_->export_spans();
-        client.wait_until_connected();
-        return;
-    }
-    node_->open_admin_port();
-    node_->export_spans();
-    if (!cluster.listen.empty() && seams.executor == nullptr) {
-        node_->listen();
-    }
-    // A simulated node without a cluster starts with an empty store, so it needs the scan only
-    // for expiry.
-    if (seams.executor == nullptr || detail::has_expiring_types(node_->grains())) {
-        detail::start_reminder_scan(node_->grains());
-    }
-    if (seams.executor == nullptr) {
-        detail::start_backfills(node_->grains());
-    }
+    node_->start(detail::NodeStage::ready);
 }
 
 ActorSystem::~ActorSystem() = default;

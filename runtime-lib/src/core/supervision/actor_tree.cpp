@@ -48,7 +48,7 @@ public:
 
     std::string text()
     {
-        for (RootSupervisors::Root const& root : runtime_.root_supervisors->alive()) {
+        for (RootSupervisors::Root const& root : runtime_.get<RootSupervisors>().alive()) {
             text_ += fmt::format("supervisor {} <{}> {}\n", shown_name(root.name),
                                  root.address.number, state_of(phase_of(root.address)));
             listed_.insert(root.address.number);

@@ -87,7 +87,7 @@ Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std
     table = body->table();
     cell.body = body;
     Address const address = address_of(cell);
-    runtime.root_supervisors->add({address, name, table});
+    runtime.get<RootSupervisors>().add({address, name, table});
     runtime.ready(cell);
     return address;
 }

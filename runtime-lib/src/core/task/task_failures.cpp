@@ -66,7 +66,7 @@ void TaskFailures::report_as_lost(Entry& entry)
 }
 
 TaskFailure::TaskFailure(Cell& cell, FailureText failure, Kind kind)
-    : all_(cell.runtime->task_failures)
+    : all_(cell.runtime->get<TaskFailures>().shared_from_this())
 {
     std::string name = own_name_for_log(cell);
     failure.text = fmt::format("not awaited: {}: {}", name, failure.text);

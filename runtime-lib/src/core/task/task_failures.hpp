@@ -15,7 +15,7 @@
 namespace janus::detail {
 
 /// The failures of one node's tasks that may still be awaited.
-class TaskFailures {
+class TaskFailures : public std::enable_shared_from_this<TaskFailures> {
 public:
     explicit TaskFailures(Runtime& runtime);
 

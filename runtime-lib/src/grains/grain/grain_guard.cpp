@@ -152,7 +152,8 @@ public:
     Behaviour on_stop(ExitReason const&) override
     {
         Runtime& runtime = *cell_.runtime;
-        if (runtime.cluster_member == nullptr || runtime.is_ending() || runtime.is_stopping()) {
+        bool const is_member = host_of(runtime).routes != nullptr && !is_client(runtime);
+        if (!is_member || runtime.is_ending() || runtime.is_stopping()) {
             auto const progress = command(GuardCommand::Kind::deactivate);
             ConditionWait deactivating(cell_, plain_wait, [&] { return progress->is_done; });
             co_await deactivating;

@@ -96,7 +96,7 @@ GrainHost::~GrainHost()
 {
     store_gate_.close();
     runtime_.grains = nullptr;
-    runtime_.grain_host = nullptr;
+    runtime_.slots.set<GrainHost>(nullptr);
     for (NameTable& shard : shards_) {
         for (NameRecord const* const name : shard.records()) {
             if (auto const* const activation = name->state_as<GrainActivation>()) {
@@ -429,7 +429,7 @@ void GrainHost::close()
 
 GrainHost& host_of(Runtime& runtime) noexcept
 {
-    return *runtime.grain_host;
+    return runtime.get<GrainHost>();
 }
 
 // While the store is congested, a reference to an inactive grain names another cell, as a reference
@@ -451,7 +451,8 @@ void activate_grain(Address grain)
 
 void deactivate_grain(Address grain)
 {
-    GrainHost const* const host = grain.is_grain() ? grain.cell->runtime->grain_host : nullptr;
+    GrainHost const* const host =
+        grain.is_grain() ? grain.cell->runtime->find<GrainHost>() : nullptr;
     if (host != nullptr && host->routes != nullptr) {
         return post_call(grain, make_control_call(GrainControl{GrainControl::deactivate}));
     }

@@ -6,6 +6,7 @@
 #include <janus/spawn.hpp>
 
 #include "http/server_connection.hpp"
+#include "net/node_network.hpp"
 
 namespace janus {
 
@@ -76,8 +77,8 @@ Task<HttpServer> open_server(std::int64_t port, String address, String tls,
                              std::int64_t max_connections, HttpLimits limits)
 {
     using Headers = detail::TrustedProxies::Headers;
-    detail::Runtime const& runtime = detail::current_runtime();
-    detail::TrustedProxies const proxies(runtime.trusted_proxies, runtime.uses_forwarded_header
+    auto const& network = detail::current_runtime().get<detail::NodeNetwork>();
+    detail::TrustedProxies const proxies(network.trusted_proxies, network.uses_forwarded_header
                                                                       ? Headers::forwarded
                                                                       : Headers::x_forwarded);
     std::shared_ptr<HttpServer::State> const state(new HttpServer::State{

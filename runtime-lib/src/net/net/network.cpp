@@ -8,6 +8,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "net/flusher.hpp"
+#include "net/node_network.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
 
@@ -42,14 +43,7 @@ std::shared_ptr<Net> net_of(Runtime& runtime)
 
 Network& Network::of_this_node()
 {
-    Runtime& runtime = *current_cell().runtime;
-    LockGuard const guard(runtime.network_lock);
-    if (runtime.network == nullptr) {
-        auto const network = std::make_shared<Network>(runtime);
-        runtime.network = network;
-        runtime.typed_network = network.get();
-    }
-    return *runtime.typed_network;
+    return current_cell().runtime->get<NodeNetwork>().start();
 }
 
 Network::Network(Runtime& node_runtime) : runtime(node_runtime), net(net_of(runtime)) {}

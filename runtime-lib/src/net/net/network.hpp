@@ -4,7 +4,6 @@
 
 #include <map>
 
-#include "message/node_network.hpp"
 #include "net/connection.hpp"
 #include "net/socket_certificates.hpp"
 #include "net/unfinished_messages.hpp"
@@ -22,7 +21,7 @@ struct Destination {
     friend auto operator<=>(Destination const&, Destination const&) = default;
 };
 
-class Network final : public NodeNetwork {
+class Network {
 public:
     // Returns the network of the running actor's node, and starts it on first use. Throws
     // NetFailure.
@@ -42,8 +41,10 @@ public:
     std::vector<std::weak_ptr<Acceptor>> acceptors();
     void add_socket(Address cell);
     void remove_socket(Address cell);
-    void close_sockets() override;
-    void stop() override;
+    // Notifies the sockets' owners and clients, and waits for them for at most half of --shutdown.
+    void close_sockets();
+    // Stops the network, which wakes no actor afterwards.
+    void stop();
 
     // Returns false in a simulation, which skips TLS because its bytes would differ between runs.
     bool is_real() const { return runtime.sockets == nullptr; }

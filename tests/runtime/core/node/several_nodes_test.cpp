@@ -6,6 +6,7 @@
 #include <janus/detail/message/module_variables.hpp>
 
 #include "message/runtime.hpp"
+#include "net/node_network.hpp"
 
 namespace several_nodes {
 
@@ -62,8 +63,8 @@ TEST_CASE("each node has its own network thread, which its servers may outlive",
     {
         Node two("b", janus::LogLevel::info);
         kept = two.system.run(listen).unwrap();
-        CHECK(two.system.runtime().network != nullptr);
-        CHECK(one.system.runtime().network == nullptr);
+        CHECK(two.system.runtime().get<janus::detail::NodeNetwork>().find() != nullptr);
+        CHECK(one.system.runtime().get<janus::detail::NodeNetwork>().find() == nullptr);
     }
     CHECK(one.system.run(listen).unwrap().port() != kept.port());
     kept.stop();

@@ -1,0 +1,41 @@
+#pragma once
+// ClusterModule gives a node its groups and its role. A node is alone, a member (--cluster), a
+// client (--connect), or alone with clients (--listen).
+
+#include <memory>
+
+#include "node/node_module.hpp"
+
+namespace janus::detail {
+
+class ClusterMember;
+class Groups;
+class Node;
+
+class ClusterModule final : public NodeModule {
+public:
+    explicit ClusterModule(Node& node);
+    ~ClusterModule() override;
+
+    /// Makes a simulated node start to join its cluster, and measures leases on `clock`. Such a
+    /// node takes no role by itself, because a simulation starts all its nodes before it waits for
+    /// any.
+    ClusterMember& join(Clock& clock);
+    /// Makes a simulated node a client of the nodes that its options name.
+    void connect();
+
+    void start(NodeStage stage) override;
+    void stop(NodeStage stage) override { role_->stop(stage); }
+    Duration begin_draining() override { return role_->begin_draining(); }
+    bool has_drained() override { return role_->has_drained(); }
+    std::vector<std::string> drain_problems() override { return role_->drain_problems(); }
+
+private:
+    void take_role();
+
+    Node& node_;
+    std::unique_ptr<Groups> groups_;
+    std::unique_ptr<NodeModule> role_; // never null; it does nothing while the node is alone
+};
+
+} // namespace janus::detail
