@@ -79,6 +79,13 @@ public:
     using std::runtime_error::runtime_error;
 };
 
+/// Reports that a store cannot be opened. The first line of the message names the store and the
+/// cause, and the second line suggests what to do.
+class StoreError : public std::runtime_error {
+public:
+    using std::runtime_error::runtime_error;
+};
+
 /// Opens the store in which grains are kept.
 class Stores {
 public:

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include <janus/seams.hpp>
+
 namespace janus {
 
 class Log;
@@ -149,13 +151,6 @@ struct StoredType {
     std::vector<std::string> keys; ///< A sample of the keys that have state.
     /// True if another program that shares the store with this one knows the type.
     bool is_known_to_other_programs = false;
-};
-
-/// Reports that a store cannot be opened. The first line of the message names the store and the
-/// cause, and the second line suggests what to do.
-class StoreError : public std::runtime_error {
-public:
-    using std::runtime_error::runtime_error;
 };
 
 /// Queries the fields that grains expose with `@index` and `@column`.

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "store/store_engine.hpp"
+#include "values/passwords.hpp"
 
 namespace janus::detail {
 
@@ -29,9 +30,5 @@ bool is_remote_store(std::string_view address);
 /// Returns `address` without its passwords, so that the result still names the same store. Returns
 /// nothing if `address` is invalid and may contain a password, whose extent is then unknown.
 std::optional<std::string> store_without_passwords(std::string const& address);
-
-/// Returns whether `text` may contain a URL or a connection string with a password, or a piece of
-/// one. A message must not quote such text.
-bool may_contain_password(std::string_view text);
 
 } // namespace janus::detail

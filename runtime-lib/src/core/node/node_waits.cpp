@@ -1,9 +1,10 @@
+// Implements the functions of the `cluster` module that need only this node.
+
 #include <janus/cluster.hpp>
 
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/spawn.hpp>
 
-#include "grain/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "supervision/actor_tree.hpp"
 
@@ -53,18 +54,6 @@ bool Running::is_ready(Waiter const& waiter) noexcept
 String cluster::tree()
 {
     return String(detail::describe_actors(detail::current_runtime()));
-}
-
-void cluster::sweep(Timestamp now)
-{
-    detail::Runtime& runtime = detail::current_runtime();
-    std::int64_t const wall = runtime.clock().wall_nanoseconds() / 1'000'000;
-    detail::host_of(runtime).sweep(runtime.elapsed_milliseconds() + now.millis() - wall);
-}
-
-void cluster::sweep(std::int64_t now_ms)
-{
-    sweep(Timestamp::from_milliseconds(now_ms));
 }
 
 } // namespace janus
