@@ -32,7 +32,9 @@ public:
         Runtime& runtime = node_.runtime();
         bool const is_member = runtime.find<ClusterMember>() != nullptr;
         bool const is_service = is_member || !node_.options().admin.empty();
-        if (stage == NodeStage::monitoring && is_service && !node_.is_simulated()) {
+        if (stage == NodeStage::objects) {
+            runtime.slots.emplace<ExportMetrics>(runtime.metrics.registry());
+        } else if (stage == NodeStage::monitoring && is_service && !node_.is_simulated()) {
             open_port();
         }
         // The spans of a member carry its name, which it has only when it has joined.

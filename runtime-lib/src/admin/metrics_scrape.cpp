@@ -8,6 +8,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
+#include "grain/grain_metrics.hpp"
 #include "message/inbox_level.hpp"
 #include "message/runtime.hpp"
 #include "observe/exposition.hpp"
@@ -108,7 +109,7 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
 
 MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
 {
-    runtime.metrics.oldest_post.update(nanoseconds(runtime.clock().wall_nanoseconds()));
+    runtime.get<GrainMetrics>().oldest_post.update(nanoseconds(runtime.clock().wall_nanoseconds()));
     std::vector<MetricValues> all = runtime.metrics.values();
     append_mailbox_metrics(all, runtime);
     append_process_metrics(all, runtime);

@@ -8,6 +8,7 @@
 
 #include "admin/grain_json.hpp"
 #include "admin/tree_json.hpp"
+#include "grain/grain_metrics.hpp"
 #include "group/group_survey.hpp"
 #include "group/groups.hpp"
 #include "observe/metric_values.hpp"
@@ -29,7 +30,7 @@ double with_four_decimals(double value)
 // Returns the numbers of each grain type, by the type's name.
 json::object counts_by_type(ObservedNode const& node)
 {
-    Metrics& metrics = node.runtime.metrics;
+    GrainMetrics& metrics = node.runtime.get<GrainMetrics>();
     std::map<std::string, json::object> types;
     for (SeriesValues const& series : metrics.grain_turns.values().series) {
         char const* const field = series.labels.at(1) == "ok" ? "handled" : "crashed";
@@ -94,8 +95,8 @@ void NodeReporter::enable_turn_metrics()
         names.push_back(type->name);
     }
     LockGuard const guard(lock_);
-    node_.runtime.metrics.grain_turns.enable(names);
-    node_.runtime.metrics.grain_turn_duration.enable(names);
+    node_.runtime.get<GrainMetrics>().grain_turns.enable(names);
+    node_.runtime.get<GrainMetrics>().grain_turn_duration.enable(names);
 }
 
 json::object NodeReporter::counts()
@@ -108,7 +109,7 @@ json::object NodeReporter::counts()
             {"memory_bytes", platform::resident_bytes().value_or(0)},
             {"is_store_away", node_.grains.outage().is_away(StoreAccess::write)},
             {"latency_bounds_seconds",
-             json::value_from(runtime.metrics.grain_turn_duration.values().bounds)},
+             json::value_from(runtime.get<GrainMetrics>().grain_turn_duration.values().bounds)},
             {"types", counts_by_type(node_)}};
 }
 

@@ -41,7 +41,7 @@ OtlpSettings with_resource_of(Node& node, OtlpSettings settings)
 SpanExport::SpanExport(Node& observed, OtlpSettings settings)
     : observed_(observed.runtime()),
       exporter_(with_resource_of(observed, std::move(settings)), *observed_.spans,
-                observed_.metrics, observed_.log()),
+                observed_.metrics, observed_.get<ExportMetrics>(), observed_.log()),
       node_(private_node_options(), Seams{.log = &observed_.log()})
 {
     hide_from_debugger(node_.runtime());

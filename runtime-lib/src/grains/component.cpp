@@ -1,6 +1,7 @@
 #include <array>
 
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/reminder_scan.hpp"
 #include "grain/shutdown.hpp"
 #include "grain/type_names.hpp"
@@ -48,6 +49,7 @@ private:
     void attach_host()
     {
         Runtime& runtime = node_.runtime();
+        runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         host_->state_observer = node_.seams().state_observer;

@@ -1,4 +1,5 @@
 #include "node/component.hpp"
+#include "net/net_metrics.hpp"
 #include "net/node_network.hpp"
 #include "node/node.hpp"
 
@@ -14,6 +15,7 @@ public:
     {
         if (stage == NodeStage::objects) {
             Runtime& runtime = node_.runtime();
+            runtime.slots.emplace<NetMetrics>(runtime.metrics.registry());
             runtime.slots.emplace<NodeNetwork>(runtime, node_.options());
         }
     }

@@ -7,6 +7,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/posts/stored_posts.hpp"
 #include "message/program_types.hpp"
 #include "post_workload.hpp"
@@ -66,7 +67,8 @@ TEST_CASE("grains that have used posts hibernate, and keep their record of them"
 TEST_CASE("a metric shows the age of the oldest post that is being retried", "[cluster]")
 {
     Wallets wallets;
-    janus::detail::AgeMetric& metric = wallets.runtime().metrics.oldest_post;
+    janus::detail::AgeMetric& metric =
+        wallets.runtime().get<janus::detail::GrainMetrics>().oldest_post;
     metric.enable({});
     auto const age_after = [&](janus::Duration time) {
         wallets.pass(time);

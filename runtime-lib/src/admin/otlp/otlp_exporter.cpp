@@ -97,8 +97,9 @@ std::string describe_refusal(HttpResponse const& response)
 
 // Receivers refuse a charset in the content type, and the content encoding `identity`.
 OtlpExporter::OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
-                           Log& log)
-    : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics), log_(log)
+                           ExportMetrics& export_metrics, Log& log)
+    : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics),
+      export_metrics_(export_metrics), log_(log)
 {
     bool const is_json = settings_.encoding == OtlpEncoding::json;
     settings_.headers.set("content-type", is_json ? "application/json" : "application/x-protobuf");
@@ -180,7 +181,7 @@ void OtlpExporter::account_for(Attempt const& attempt, std::int64_t span_count)
     PartialSuccess const partial =
         is_json ? response_from_json(attempt->body) : response_from_protobuf(attempt->body);
     std::int64_t const rejected = std::clamp<std::int64_t>(partial.rejected_spans, 0, span_count);
-    metrics_.spans_exported.add(static_cast<double>(span_count - rejected));
+    export_metrics_.spans_exported.add(static_cast<double>(span_count - rejected));
     if (rejected != 0) {
         report_loss("rejected", rejected, quoted_response(partial.message));
     }

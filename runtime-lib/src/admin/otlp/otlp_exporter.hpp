@@ -6,6 +6,7 @@
 
 #include <janus/http.hpp>
 
+#include "otlp/export_metrics.hpp"
 #include "otlp/otlp_settings.hpp"
 
 namespace janus::detail {
@@ -13,7 +14,8 @@ namespace janus::detail {
 class OtlpExporter {
 public:
     /// The references must outlive the exporter.
-    OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics, Log& log);
+    OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
+                 ExportMetrics& export_metrics, Log& log);
 
     /// Exports batches until the recorder is closed and empty.
     Task<> run();
@@ -31,6 +33,7 @@ private:
     OtlpSettings settings_;
     SpanRecorder& recorder_;
     Metrics& metrics_;
+    ExportMetrics& export_metrics_;
     Log& log_;
     std::string shown_url_; // without the credentials and the query
     std::atomic<std::size_t> in_flight_{0};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/grain_description.hpp"
+#include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
 
@@ -92,7 +93,7 @@ void Gateway::on_link_event(Peer& peer)
     bool const is_connected = peer.link().is_connected();
     if (std::exchange(client.is_connected, is_connected) != is_connected) {
         connected_count_ = is_connected ? connected_count_ + 1 : connected_count_ - 1;
-        peers_.runtime().metrics.clients.set(static_cast<double>(connected_count_));
+        peers_.runtime().get<ClusterMetrics>().clients.set(static_cast<double>(connected_count_));
     }
     if (!peer.is_member()) {
         clients_.erase(id);

@@ -234,7 +234,7 @@ void Membership::tick()
     poll();
     is_cut_off_from_store_ = table_.time_since_contact() > Heartbeats::overdue_after &&
                              detector_->does_peer_reach_store();
-    if (Metrics& metrics = context_.metrics(); metrics.lease_grants_missing.is_enabled()) {
+    if (ClusterMetrics& metrics = context_.metrics(); metrics.lease_grants_missing.is_enabled()) {
         Duration const age = table_.has_read() ? table_.time_since_contact() : Duration();
         metrics.store_contact_age.set(static_cast<double>(age.millis()) / 1e3);
         metrics.lease_grants_missing.set(static_cast<double>(detector_->missing_grants().len()));

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "membership/boot_time.hpp"
+#include "peer/cluster_metrics.hpp"
 #include "peer/peers.hpp"
 #include "store/recovering_store.hpp"
 
@@ -19,7 +20,7 @@ public:
     BootTime now() const noexcept { return BootTime::now(clock_); }
     // Returns the milliseconds since 1970. They are only displayed, and decide nothing.
     std::int64_t wall_time() const noexcept { return clock_.wall_nanoseconds() / 1'000'000; }
-    Metrics& metrics() const noexcept { return peers.runtime().metrics; }
+    ClusterMetrics& metrics() const noexcept { return peers.runtime().get<ClusterMetrics>(); }
     bool should_inject(PlantedBug bug) const noexcept { return peers.runtime().should_inject(bug); }
 
     // Logs the line, unless it repeats the previous one.

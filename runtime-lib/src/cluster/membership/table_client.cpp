@@ -1,5 +1,6 @@
 #include "membership/table_client.hpp"
 
+#include "grain/grain_metrics.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -78,7 +79,7 @@ TableClient::Outcome::Kind TableClient::on_result(TableResult result, NodeId sel
 void TableClient::on_failure(std::string const& failure)
 {
     has_failed_ = true;
-    context_.metrics().store_errors.increment("members");
+    context_.peers.runtime().get<GrainMetrics>().store_errors.increment("members");
     context_.log_once(LogLevel::error, "no heartbeat: " + failure);
 }
 

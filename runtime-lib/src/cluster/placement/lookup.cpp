@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "grain/admission.hpp"
+#include "grain/grain_metrics.hpp"
 
 namespace janus::detail {
 
@@ -210,7 +211,7 @@ void Lookup::refuse(LoadResult const& result)
         }
         context_.refuse_all(AskError{AskError::ActiveElsewhere{result.owner_process}});
     } else {
-        context_.runtime().metrics.store_errors.increment("lookup");
+        context_.runtime().get<GrainMetrics>().store_errors.increment("lookup");
         host.outage().report_permanent(context_.grain.text(), result.failure);
         context_.refuse_all(AskError{AskError::StorageFailed{false}});
     }

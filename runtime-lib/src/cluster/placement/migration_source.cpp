@@ -5,6 +5,7 @@
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
 #include "observe/recent_events.hpp"
+#include "peer/cluster_metrics.hpp"
 
 namespace janus::detail {
 
@@ -170,9 +171,9 @@ Location MigrationSource::abort(std::string_view outcome)
 void MigrationSource::finish(std::string_view outcome, NodeId host)
 {
     Runtime& runtime = context_.runtime();
-    runtime.metrics.migrations.increment(metric_label(migration_->reason), outcome);
+    runtime.get<ClusterMetrics>().migrations.increment(metric_label(migration_->reason), outcome);
     Duration const frozen = nanoseconds(runtime.elapsed_nanoseconds()) - started_;
-    runtime.metrics.migration_frozen.observe(frozen);
+    runtime.get<ClusterMetrics>().migration_frozen.observe(frozen);
     if (RecentEvents* const events = runtime.recent_events.load(std::memory_order_acquire)) {
         events->migrations.add({address_of(context_.cell()).generation, offer_.node,
                                 metric_label(migration_->reason), outcome, frozen});

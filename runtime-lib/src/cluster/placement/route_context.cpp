@@ -5,6 +5,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "grain/admission.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/store_reply.hpp"
 
 namespace janus::detail {
@@ -136,7 +137,7 @@ PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
 
 PolledTask<> RouteContext::back_off(StoreRetry& retry, StoreFailure const& failure)
 {
-    runtime().metrics.store_errors.increment("lookup");
+    runtime().get<GrainMetrics>().store_errors.increment("lookup");
     retry.back_off(failure);
     co_await poll_until([&] {
         if (placement.host.outage().is_away(StoreAccess::read)) {

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "peer/cluster_metrics.hpp"
+
 namespace janus::detail {
 
 Duration LoadMeter::now() const
@@ -26,7 +28,7 @@ void LoadMeter::update()
     } else {
         restart();
     }
-    runtime.metrics.load.set(history_.load());
+    runtime.get<ClusterMetrics>().load.set(history_.load());
 }
 
 void LoadMeter::restart()

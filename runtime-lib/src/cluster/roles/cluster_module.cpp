@@ -10,6 +10,7 @@
 #include "grain/shutdown.hpp"
 #include "group/groups.hpp"
 #include "node/node.hpp"
+#include "peer/cluster_metrics.hpp"
 #include "query/backfill.hpp"
 #include "roles/cluster_client.hpp"
 #include "roles/cluster_member.hpp"
@@ -238,6 +239,7 @@ void ClusterModule::start(NodeStage stage)
 {
     if (stage == NodeStage::objects) {
         Runtime& runtime = node_.runtime();
+        runtime.slots.emplace<ClusterMetrics>(runtime.metrics.registry());
         groups_ = std::make_unique<Groups>(runtime);
         runtime.slots.set(groups_.get());
         runtime.slots.set(this);

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "peer/cluster_metrics.hpp"
+
 namespace janus::detail {
 
 String MembershipLog::own_name()
@@ -36,10 +38,10 @@ void MembershipLog::on_view_changed(ViewChange const& change)
     for (Member const& member : change.changed_members()) {
         announce(member, change);
     }
-    runtime_.metrics.view_version.set(static_cast<double>(change.after.view));
+    runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
     for (std::string_view const status : {"joining", "active", "draining"}) {
         auto const count = std::ranges::count(change.after.members, status, &Member::status_text);
-        runtime_.metrics.members.set(static_cast<double>(count), status);
+        runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
     }
 }
 
@@ -53,7 +55,7 @@ void MembershipLog::announce(Member const& member, ViewChange const& change)
                                                 member.name.view(), what));
     };
     if (member.status == Member::dead) {
-        runtime_.metrics.evictions.increment(member.reason.view());
+        runtime_.get<ClusterMetrics>().evictions.increment(member.reason.view());
         log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason.view()));
     } else if (member.status == Member::left) {
         log(routine_level_, member.has_failed_to_join() ? "could not join" : "has left");

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "grain/grain_metrics.hpp"
 #include "message/simulation_observer.hpp"
 
 namespace janus::detail {
@@ -163,7 +164,7 @@ PolledTask<bool> SessionPrimary::take_copies_over()
     bool const is_written = co_await writing;
     if (is_written && !bytes) {
         Runtime& runtime = context_.runtime();
-        runtime.metrics.sessions_lost.increment("copies_lost");
+        runtime.get<GrainMetrics>().sessions_lost.increment("copies_lost");
         context_.placement.host.report_once(
             LogLevel::warning,
             fmt::format("cluster: a session of {} starts from its defaults, because every node "

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "grain/grain_metrics.hpp"
 #include "grain/schemas.hpp"
 #include "grain/store_retry.hpp"
 #include "session/session_service.hpp"
@@ -53,7 +54,7 @@ PolledTask<Result> SessionRow::call_with_retries(Request request)
         if (result.status == StoreStatus::done || result.status == StoreStatus::conflict) {
             co_return result;
         }
-        context_.runtime().metrics.store_errors.increment("session");
+        context_.runtime().get<GrainMetrics>().store_errors.increment("session");
         if (!is_transient(result)) {
             context_.placement.host.outage().report_permanent("a session", result.failure);
             co_return result;

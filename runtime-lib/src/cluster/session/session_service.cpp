@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "peer/cluster_metrics.hpp"
 #include "peer/pacing.hpp"
 
 namespace janus::detail {
@@ -261,7 +262,7 @@ void SessionService::inspect(SessionKey const& key)
 void SessionService::finish_scan()
 {
     Scan const scan = *std::exchange(scan_, std::nullopt);
-    Metrics& metrics = context_.runtime().metrics;
+    ClusterMetrics& metrics = context_.runtime().get<ClusterMetrics>();
     metrics.sessions.set(static_cast<double>(scan.primaries), "primary");
     metrics.sessions.set(static_cast<double>(scan.backups), "backup");
     metrics.sessions_single_copy.set(static_cast<double>(scan.single_copies));

@@ -4,6 +4,7 @@
 
 #include "grain/admission.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/write_retry.hpp"
 #include "message/runtime.hpp"
 
@@ -130,7 +131,8 @@ void CommitQueue::begin(Commit commit)
 void CommitQueue::write_row()
 {
     in_flight_.row->expect_etag = etag_;
-    if (Runtime& runtime = grain_.runtime(); runtime.metrics.commit_duration.is_enabled()) {
+    if (Runtime& runtime = grain_.runtime();
+        runtime.get<GrainMetrics>().commit_duration.is_enabled()) {
         sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());
     }
     request_number_ = grain_.host().store_gate().load().begin_request();
@@ -203,8 +205,8 @@ void CommitQueue::on_row_written()
 {
     if (sent_at_) {
         Runtime& runtime = grain_.host().runtime(); // The cell is seldom in this thread's cache.
-        runtime.metrics.commit_duration.observe(nanoseconds(runtime.elapsed_nanoseconds()) -
-                                                *sent_at_);
+        runtime.get<GrainMetrics>().commit_duration.observe(
+            nanoseconds(runtime.elapsed_nanoseconds()) - *sent_at_);
     }
     grain_.host().outage().note_success(StoreAccess::write);
     ++etag_;

@@ -11,6 +11,7 @@
 #include "actor/lifecycle.hpp"
 #include "grain/admission.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/posts/crashed_posts.hpp"
 #include "grain/posts/grain_posts.hpp"
@@ -174,7 +175,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     begin_activation_span(cell());
     cell().phase.store(Phase::starting, std::memory_order_relaxed);
     current().effects = effects();
-    runtime().metrics.grains.add(1, type().name);
+    runtime().get<GrainMetrics>().grains.add(1, type().name);
     if (SimulationObserver* const sim_observer = runtime().sim_observer()) {
         sim_observer->wakes(*this);
     }
@@ -330,10 +331,10 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         incarnation_->end(phase, reason);
         former_commits_ = incarnation_->committer().queue();
         incarnation_.reset();
-        runtime().metrics.grains.add(-1, type().name);
+        runtime().get<GrainMetrics>().grains.add(-1, type().name);
     }
     if (phase == Phase::starting) {
-        runtime().metrics.activations.increment(type().name, "failed");
+        runtime().get<GrainMetrics>().activations.increment(type().name, "failed");
         refuse_messages(error);
     }
     cell().phase.store(Phase::inactive, std::memory_order_relaxed);

@@ -8,6 +8,7 @@
 
 #include "actor/cold_state.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/posts/grain_posts.hpp"
 #include "grain/posts/post_alarm.hpp"
@@ -92,7 +93,8 @@ void Grain::restore()
 
 void Grain::finish_activation()
 {
-    activation_->runtime().metrics.activations.increment(activation_->type().name, "ok");
+    activation_->runtime().get<GrainMetrics>().activations.increment(activation_->type().name,
+                                                                     "ok");
     activation_->incarnation().finish_activation();
     activation_->post_alarm.reset();
     activation_->listeners.notify(ActivationListeners::Event::activated);

@@ -10,6 +10,7 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/hibernation.hpp"
 #include "grain/incarnation.hpp"
 #include "grain/posts/grain_posts.hpp"
@@ -379,7 +380,7 @@ void GrainHost::forget_former_member()
         }
         for (NameRecord* const name : names) {
             if (name->state_as<Hibernation>() != nullptr) {
-                runtime_.metrics.grains.add(-1, name->type->name);
+                runtime_.get<GrainMetrics>().grains.add(-1, name->type->name);
             } else {
                 --counts_.cached_locations;
             }

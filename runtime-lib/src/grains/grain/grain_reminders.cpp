@@ -11,6 +11,7 @@
 #include "grain/committer.hpp"
 #include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 
@@ -152,7 +153,7 @@ Behaviour GrainReminders::fire(GrainState& state)
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
         sim_observer->reminds(activation_of(grain_.cell()), reminder.due);
     }
-    grain_.runtime().metrics.reminder_delay.observe(
+    grain_.runtime().get<GrainMetrics>().reminder_delay.observe(
         milliseconds(wall_milliseconds(grain_.cell()) - reminder.due));
     // Without its zone the reminder could not be advanced, and the hook would run again and again.
     if (reminder.rule) {

@@ -6,6 +6,7 @@
 #include <janus/error.hpp>
 
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/store_reply.hpp"
 #include "message/simulation_observer.hpp"
 
@@ -83,7 +84,7 @@ void GrainSession::restore(Grain& object)
     }
     StateReader undoing{std::string_view(defaults)};
     object.decode_session(undoing);
-    grain_.runtime().metrics.sessions_lost.increment("unreadable");
+    grain_.runtime().get<GrainMetrics>().sessions_lost.increment("unreadable");
     grain_.host().report_once(
         LogLevel::error,
         fmt::format("a session of {} cannot be read, and starts from its defaults: {}. Check an "

@@ -11,6 +11,7 @@
 #include "grain/admission.hpp"
 #include "grain/expiry.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/posts/grain_posts.hpp"
 #include "grain/posts/post_alarm.hpp"
 #include "grain/state_observer.hpp"
@@ -240,7 +241,7 @@ bool Incarnation::check_lease()
     }
     bool const has_lapsed = permit == GrainRoute::Permit::lapsed;
     if (!std::exchange(is_waiting_for_lease_, has_lapsed) && has_lapsed) {
-        grain_.runtime().metrics.held_turns.increment();
+        grain_.runtime().get<GrainMetrics>().held_turns.increment();
     }
     return !has_lapsed;
 }

@@ -7,6 +7,7 @@
 #include "actor/failure.hpp"
 #include "grain/dropped_fields.hpp"
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/store_reply.hpp"
 #include "grain/store_retry.hpp"
 
@@ -27,7 +28,7 @@ PolledTask<Result> read_with_retries(GrainContext const& grain, Request request)
             grain.host().outage().note_success(StoreAccess::read);
             co_return result;
         }
-        grain.runtime().metrics.store_errors.increment("load");
+        grain.runtime().get<GrainMetrics>().store_errors.increment("load");
         retry.back_off(result.failure);
         co_await until([&] { return retry.is_due(); });
         if (grain.host().is_stopping() && !has_message(grain.cell())) {

@@ -7,6 +7,7 @@
 
 #include "actor/cold_state.hpp"
 #include "grain/grain_context.hpp"
+#include "grain/grain_metrics.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -17,7 +18,7 @@ public:
     void begin(GrainContext const& grain) noexcept
     {
         // A dashboard may be enabling the two metrics at this moment.
-        Metrics const& metrics = grain.runtime().metrics;
+        GrainMetrics const& metrics = grain.runtime().get<GrainMetrics>();
         if (metrics.grain_turns.is_enabled() && metrics.grain_turn_duration.is_enabled() &&
             begun_ns_ == no_turn) {
             begun_ns_ = grain.runtime().elapsed_nanoseconds();
@@ -45,7 +46,7 @@ public:
     /// Counts a message that was handled inside another turn, whose duration includes its time.
     static void count_interleaved(GrainContext const& grain)
     {
-        grain.runtime().metrics.grain_turns.increment(grain.type().name, "ok");
+        grain.runtime().get<GrainMetrics>().grain_turns.increment(grain.type().name, "ok");
     }
 
 private:
@@ -58,13 +59,13 @@ private:
         std::int64_t const taken_ns =
             runtime.elapsed_nanoseconds() - std::exchange(begun_ns_, no_turn);
         if (durations_ == nullptr) {
-            durations_ = &runtime.metrics.grain_turn_duration.series(grain.type().name);
-            ok_turns_ = &runtime.metrics.grain_turns.series(grain.type().name, "ok");
+            durations_ = &runtime.get<GrainMetrics>().grain_turn_duration.series(grain.type().name);
+            ok_turns_ = &runtime.get<GrainMetrics>().grain_turns.series(grain.type().name, "ok");
         }
         if (outcome == Outcome::ok) {
             ok_turns_->add(1);
         } else {
-            runtime.metrics.grain_turns.increment(grain.type().name, "error");
+            runtime.get<GrainMetrics>().grain_turns.increment(grain.type().name, "error");
         }
         durations_->observe(nanoseconds(taken_ns));
     }

@@ -1,6 +1,7 @@
 #include "grain/write_retry.hpp"
 
 #include "grain/grain_host.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/store_reply.hpp"
 #include "grain/store_retry.hpp"
 
@@ -32,7 +33,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
                 result.failure = found.failure;
             }
         }
-        grain.runtime().metrics.store_errors.increment("commit");
+        grain.runtime().get<GrainMetrics>().store_errors.increment("commit");
         if (is_permanent) {
             result.status = may_be_stored ? StoreStatus::unknown : StoreStatus::unavailable;
             co_return result;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "net/net_metrics.hpp"
 #include "net/waiting.hpp"
 
 namespace janus::detail {
@@ -19,7 +20,7 @@ public:
     {
         if (is_enabled()) {
             request_ = Request{method_label(method), runtime_.elapsed_nanoseconds()};
-            runtime_.metrics.http_in_flight.add(1);
+            runtime_.get<NetMetrics>().http_in_flight.add(1);
         }
     }
 
@@ -32,7 +33,7 @@ public:
         Series const& series = series_for(request_ ? request_->method : other_method, status);
         series.responses->add(1);
         if (request_) {
-            runtime_.metrics.http_in_flight.add(-1);
+            runtime_.get<NetMetrics>().http_in_flight.add(-1);
             series.durations->observe(
                 nanoseconds(runtime_.elapsed_nanoseconds() - request_->begun_ns));
             request_.reset();
@@ -54,13 +55,16 @@ private:
 
     // `Metrics::enable` turns the metrics on in the order of their declarations. `http_in_flight`
     // follows the other two that this class uses, so all three are enabled once it is.
-    bool is_enabled() const noexcept { return runtime_.metrics.http_in_flight.is_enabled(); }
+    bool is_enabled() const noexcept
+    {
+        return runtime_.get<NetMetrics>().http_in_flight.is_enabled();
+    }
 
     // Most responses on a connection have the same method and status as the previous one.
     Series const& series_for(std::string_view method, std::int64_t status)
     {
         if (method != latest_.method || status != latest_.status) {
-            Metrics& metrics = runtime_.metrics;
+            NetMetrics& metrics = runtime_.get<NetMetrics>();
             latest_ = {method, status,
                        &metrics.http_requests.series(method, std::to_string(status)),
                        &metrics.http_duration.series(method)};

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "actor/pledge.hpp"
+#include "net/net_metrics.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
 
@@ -88,7 +89,7 @@ bool Acceptor::evict_idle()
         }
         one->idle_since = no_deadline;
         one->stream().abort();
-        network_.runtime.metrics.connections_evicted.increment("connection_limit");
+        network_.runtime.get<NetMetrics>().connections_evicted.increment("connection_limit");
     }
     return !idle.empty();
 }

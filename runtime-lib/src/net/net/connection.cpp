@@ -1,5 +1,7 @@
 #include "net/connection.hpp"
 
+#include "net/net_metrics.hpp"
+
 namespace janus::detail {
 
 std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
@@ -8,11 +10,11 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
 {
     auto const made = std::make_shared<Connection>();
     std::string_view const side_label = side == Side::server ? "server" : "client";
-    runtime.metrics.connections_opened.increment(side_label);
-    made->open_count_ = runtime.metrics.connections.handle(side_label);
+    runtime.get<NetMetrics>().connections_opened.increment(side_label);
+    made->open_count_ = runtime.get<NetMetrics>().connections.handle(side_label);
     made->open_count_.add(1);
-    made->received_bytes_ = runtime.metrics.connection_bytes.handle("received");
-    made->sent_bytes_ = runtime.metrics.connection_bytes.handle("sent");
+    made->received_bytes_ = runtime.get<NetMetrics>().connection_bytes.handle("received");
+    made->sent_bytes_ = runtime.get<NetMetrics>().connection_bytes.handle("sent");
     made->net_ = std::move(net);
     made->address_ = stream->other_address();
     made->stream_ = std::move(stream);

@@ -1,6 +1,7 @@
 #include "net/outbox.hpp"
 
 #include "message/backpressure.hpp"
+#include "net/net_metrics.hpp"
 
 namespace janus::detail {
 
@@ -13,7 +14,7 @@ void Outbox::send(Outgoing const& message)
     if (!is_open_) {
         return;
     }
-    cell_.cell->runtime->metrics.socket_messages.increment("sent");
+    cell_.cell->runtime->get<NetMetrics>().socket_messages.increment("sent");
     std::size_t const before = bytes_.size();
     message.is_framed ? void(bytes_ += message.data) : framing->write(bytes_, message);
     if (settings.slow == NetSlow::drop_oldest) {
@@ -69,7 +70,7 @@ void Outbox::on_full()
     // `wait` needs a hard limit.
     constexpr std::size_t max_excess = std::size_t{64} << 20;
     auto const limit = static_cast<std::size_t>(std::max<std::int64_t>(settings.outbox, 0));
-    Metrics& metrics = cell_.cell->runtime->metrics;
+    NetMetrics& metrics = cell_.cell->runtime->get<NetMetrics>();
     if (connection_->stream().unsent() == 0) {
         write_out(); // The peer is keeping up, and only the flush is late.
     } else if (settings.slow == NetSlow::drop_oldest) {

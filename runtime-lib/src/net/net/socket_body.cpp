@@ -6,6 +6,7 @@
 #include "actor/signal_body.hpp"
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
+#include "net/net_metrics.hpp"
 #include "net/network.hpp"
 
 janus::WireMessage const janus::type_info<janus::NetEvent>::wire = wire_message<NetEvent>();
@@ -82,7 +83,7 @@ public:
         cell.kind.store(&socket_kind, std::memory_order_relaxed);
         connection_->set_reader(&cell);
         network_.add_socket(address_of(cell));
-        network_.runtime.metrics.sockets.add(1);
+        network_.runtime.get<NetMetrics>().sockets.add(1);
     }
     ~SocketBody() override
     {
@@ -92,7 +93,7 @@ public:
         connection_->set_reader(nullptr);
         outbox_->detach();
         network_.remove_socket(address_of(cell()));
-        network_.runtime.metrics.sockets.add(-1);
+        network_.runtime.get<NetMetrics>().sockets.add(-1);
     }
 
     // `owner` is the null address if the accept function has failed.
@@ -245,7 +246,7 @@ private:
         }
         for (Address const oldest :
              network_.unfinished.hold(unfinished_, address_of(cell()), bytes)) {
-            cell().runtime->metrics.connections_evicted.increment("memory");
+            cell().runtime->get<NetMetrics>().connections_evicted.increment("memory");
             post_call(oldest, make_call([](Cell& socket) {
                           static_cast<SocketBody&>(*socket.body)
                               .deliver_closed({"too many unfinished messages", try_again_later});
@@ -272,7 +273,7 @@ private:
             deliver_closed({"closed", normal_closure});
         } else {
             if (!is_at_end_) {
-                cell().runtime->metrics.socket_messages.increment("received");
+                cell().runtime->get<NetMetrics>().socket_messages.increment("received");
             }
             deliver_event(std::move(event));
         }

@@ -12,6 +12,7 @@
 #include "actor/turn_timer.hpp"
 #include "message/runtime.hpp"
 #include "observe/metrics.hpp"
+#include "peer/cluster_metrics.hpp"
 
 namespace metrics_test {
 
@@ -45,8 +46,10 @@ janus::Task<> pass(janus::Duration time)
 
 TEST_CASE("every series exists with the value 0 before its first event", "[metrics]")
 {
-    janus::detail::Metrics metrics;
-    metrics.evictions.increment("votes"); // is dropped, because the metrics are not enabled yet
+    janus::ActorSystem system;
+    janus::detail::Metrics& metrics = system.runtime().metrics;
+    // This update is dropped, because the metrics are not enabled yet.
+    system.runtime().get<janus::detail::ClusterMetrics>().evictions.increment("votes");
     metrics.enable(std::array<std::string_view, 2>{"main.Cart", "a\"b\\"});
     for (std::string const series :
          {R"(janus_evictions_total{reason="votes"})", "janus_lease_waits_total",
@@ -60,7 +63,8 @@ TEST_CASE("every series exists with the value 0 before its first event", "[metri
 
 TEST_CASE("no metric of the runtime has a label that Prometheus would rename", "[metrics]")
 {
-    for (janus::detail::MetricValues const& metric : janus::detail::Metrics().values()) {
+    janus::ActorSystem system;
+    for (janus::detail::MetricValues const& metric : system.runtime().metrics.values()) {
         CHECK(std::ranges::count(metric.label_names, "instance") == 0);
         CHECK(std::ranges::count(metric.label_names, "job") == 0);
         CHECK(metric.name.ends_with("_total") == (metric.type == MetricType::counter));

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "grain/grain_activation.hpp"
+#include "grain/grain_metrics.hpp"
 #include "grain/posts/crashed_posts.hpp"
 #include "grain/posts/early_effects.hpp"
 #include "grain/posts/stored_message.hpp"
@@ -112,7 +113,8 @@ String PostReceiver::id_of_turn() const
 
 void PostReceiver::finish_turn(Option<AskError> refusal)
 {
-    grain_.runtime().metrics.posts.increment(refusal.is_some() ? "returned" : "handled");
+    grain_.runtime().get<GrainMetrics>().posts.increment(refusal.is_some() ? "returned"
+                                                                           : "handled");
     state_.set_mark(deliveries_.front().origin, {chosen_->number, std::move(refusal)});
     if (crashed_posts()) {
         crashed_posts()->remove(deliveries_.front().origin);
@@ -126,7 +128,7 @@ std::unique_ptr<CrashedPosts>& PostReceiver::crashed_posts() const
 
 void PostReceiver::report_crash()
 {
-    grain_.runtime().metrics.posts.increment("crashed");
+    grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
     if (!crashed_posts()) {
         crashed_posts() = std::make_unique<CrashedPosts>();
     }

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "grain/grain_metrics.hpp"
 #include "grain/posts/runtime_ask.hpp"
 #include "grain/posts/stored_message.hpp"
 
@@ -147,7 +148,7 @@ void PostSequence::report_delay()
 {
     delayed_post_.reset();
     if (backoff_ != Duration() || oldest().crashes != 0) {
-        delayed_post_.emplace(grain_.runtime().metrics.oldest_post,
+        delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post,
                               milliseconds(pending_.front() / 1'000));
     }
 }
@@ -167,7 +168,7 @@ void PostSequence::count_crash(PostNumber number)
 Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
 {
     Runtime& runtime = grain_.runtime();
-    runtime.metrics.posts.increment("delayed");
+    runtime.get<GrainMetrics>().posts.increment("delayed");
     if (backoff_ == Duration()) {
         log_at_ = grain_.now() + min_logged_delay;
     }

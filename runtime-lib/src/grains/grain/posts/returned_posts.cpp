@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "grain/grain_metrics.hpp"
 #include "grain/posts/grain_ids.hpp"
 #include "grain/posts/stored_message.hpp"
 #include "message/request_trace.hpp"
@@ -52,7 +53,7 @@ void ReturnedPosts::try_to_choose(PostNumber number)
         loaded = load_message(grain_.runtime(), post.message, type.returned_protocols());
     }
     if (loaded.envelope == nullptr) {
-        grain_.runtime().metrics.posts.increment("dead");
+        grain_.runtime().get<GrainMetrics>().posts.increment("dead");
         grain_.runtime().warn(fmt::format(
             "dead letter: {} has returned the post {} to {} with {}, and `on_returned` cannot take "
             "it, because {}. The post stays stored; see `janusc state dead ls`",

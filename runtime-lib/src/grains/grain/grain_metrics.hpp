@@ -1,0 +1,25 @@
+#pragma once
+// The metrics of grains and their store. Any thread may use them.
+
+#include "observe/age_metric.hpp"
+#include "observe/metrics.hpp"
+
+namespace janus::detail {
+
+struct GrainMetrics {
+    explicit GrainMetrics(MetricFamily::Registry& registry);
+
+    CounterMetric<2> grain_turns;                   ///< by type and outcome
+    LabelledHistogramMetric<1> grain_turn_duration; ///< by type
+    CounterMetric<0> held_turns;
+    CounterMetric<1> store_errors; ///< by kind
+    HistogramMetric commit_duration;
+    GaugeMetric<1> grains;        ///< by type
+    CounterMetric<2> activations; ///< by type and outcome
+    HistogramMetric reminder_delay;
+    CounterMetric<1> posts;         ///< by event
+    AgeMetric oldest_post;          ///< by the wall clock
+    CounterMetric<1> sessions_lost; ///< by reason
+};
+
+} // namespace janus::detail
