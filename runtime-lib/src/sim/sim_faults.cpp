@@ -131,28 +131,7 @@ bool SimFaults::should_inject(Site site) noexcept
 
 bool SimFaults::should_inject(PlantedBug bug) noexcept
 {
-    switch (bug) {
-    case PlantedBug::hides_full_mailbox: // always injected, or a retry would hide the bug
-    case PlantedBug::keeps_orphaned_child:
-    case PlantedBug::drains_without_mailbox:
-    case PlantedBug::sends_no_heartbeats:
-    case PlantedBug::serves_alone:
-    case PlantedBug::votes_during_lease_grant:
-    case PlantedBug::trusts_server_clock:
-    case PlantedBug::adopts_timeline_early:
-    case PlantedBug::counts_old_votes:
-    case PlantedBug::leaves_early:
-    case PlantedBug::stalls_migration:
-    case PlantedBug::forgets_reminder:
-    case PlantedBug::ignores_pending_subscriber:
-    case PlantedBug::misses_end_of_activation:
-    case PlantedBug::overtakes_itself:
-    case PlantedBug::ignores_load_of_target:
-    case PlantedBug::blocks_oldest_post:
-        return kinds_.planted == bug;
-    default:
-        return kinds_.planted == bug && chance(4);
-    }
+    return kinds_.planted == bug && (bug.frequency == PlantedBug::always || chance(4));
 }
 
 void SimFaults::later(std::function<void()> call)

@@ -5,6 +5,8 @@
 
 #include <janus/supervisor.hpp>
 
+#include "grain/grain_bugs.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "sample_grains.hpp"
 
 namespace world_test {
@@ -48,6 +50,7 @@ namespace world_test {
 
 namespace {
 
+namespace bugs = janus::detail::bugs;
 using janus::detail::PlantedBug;
 using Planted = std::optional<PlantedBug>;
 
@@ -77,18 +80,18 @@ void must_find(PlantedBug bug, std::string const& complaint,
 TEST_CASE("planted bugs of grains are found without the help of the program", "[cluster]")
 {
     auto const workload = [](std::uint64_t seed, Planted bug) { return run_workload(seed, bug); };
-    must_find(PlantedBug::sends_before_commit, "before its state was stored", workload);
-    must_find(PlantedBug::drops_failed_write, "is lost although", workload);
-    must_find(PlantedBug::delivers_twice, "has arrived twice", workload);
-    must_find(PlantedBug::stalls_migration, "its messages wait too long", workload);
-    must_find(PlantedBug::reminds_early, "has come early", workload);
+    must_find(bugs::sends_before_commit, "before its state was stored", workload);
+    must_find(bugs::drops_failed_write, "is lost although", workload);
+    must_find(bugs::delivers_twice, "has arrived twice", workload);
+    must_find(bugs::stalls_migration, "its messages wait too long", workload);
+    must_find(bugs::reminds_early, "has come early", workload);
 }
 #endif
 
 // The workload finds the next three bugs too, but needs dozens of seeds for each.
 TEST_CASE("the checks detect a reply from a superseded activation", "[cluster]")
 {
-    must_find(PlantedBug::replies_without_lease, "a later activation has started",
+    must_find(bugs::replies_without_lease, "a later activation has started",
               [](std::uint64_t seed, Planted bug) {
                   Grains sim(seed, 3, "none", bug);
                   REQUIRE(sim.move(1, "node-2") == "");
@@ -108,7 +111,7 @@ TEST_CASE("the checks detect a reply from a superseded activation", "[cluster]")
 
 TEST_CASE("the checks detect a migration that ignores a message in flight", "[cluster]")
 {
-    must_find(PlantedBug::leaves_early, "was overtaken", [](std::uint64_t seed, Planted bug) {
+    must_find(bugs::leaves_early, "was overtaken", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 3, "none", bug);
         REQUIRE(sim.move(1, "node-2") == "");
         REQUIRE(sim.ask(1, 1, 2) == "1");
@@ -124,24 +127,23 @@ TEST_CASE("the checks detect a migration that ignores a message in flight", "[cl
 
 TEST_CASE("the checks detect a node that writes nothing back after a failover", "[cluster]")
 {
-    must_find(PlantedBug::writes_nothing_back, "is overwritten",
-              [](std::uint64_t seed, Planted bug) {
-                  Grains sim(seed, 2, "none", bug);
-                  REQUIRE(sim.ask(1, 1) == "1");
-                  sim.pass(janus::seconds(2));
-                  auto const fail_over = sim.world.store().copy_to_standby();
-                  REQUIRE(sim.ask(1, 2) == "2");
-                  fail_over();
-                  sim.pass(janus::seconds(5));
-                  sim.ask(1, 3); // conflicts if the second write is missing, which reloads the row
-                  sim.ask(1, 4);
-                  return sim.finish();
-              });
+    must_find(bugs::writes_nothing_back, "is overwritten", [](std::uint64_t seed, Planted bug) {
+        Grains sim(seed, 2, "none", bug);
+        REQUIRE(sim.ask(1, 1) == "1");
+        sim.pass(janus::seconds(2));
+        auto const fail_over = sim.world.store().copy_to_standby();
+        REQUIRE(sim.ask(1, 2) == "2");
+        fail_over();
+        sim.pass(janus::seconds(5));
+        sim.ask(1, 3); // conflicts if the second write is missing, which reloads the row
+        sim.ask(1, 4);
+        return sim.finish();
+    });
 }
 
 TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]")
 {
-    must_find(PlantedBug::forgets_reminder, "is not reminded", [](std::uint64_t seed, Planted bug) {
+    must_find(bugs::forgets_reminder, "is not reminded", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 3, "none", bug);
         REQUIRE(sim.move(1, "node-2") == "");
         sim.ask(1, Tally::set_reminder);
@@ -153,7 +155,7 @@ TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]"
 
 TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
 {
-    must_find(PlantedBug::hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
+    must_find(bugs::hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 2, "none", bug);
         auto const grain = sim.world.node(0).grain<Bottleneck>(1);
         for (int i = 0; i < 100; ++i) {
@@ -166,7 +168,7 @@ TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
 
 TEST_CASE("the checks detect an unreachable grain even if no node has called it", "[cluster]")
 {
-    must_find(PlantedBug::ignores_pending_subscriber, "does not answer",
+    must_find(bugs::ignores_pending_subscriber, "does not answer",
               [](std::uint64_t seed, Planted bug) {
                   Grains sim(seed, 2, "none", bug);
                   sim.ask(1, 1);
@@ -187,13 +189,12 @@ TEST_CASE("a grain that is busy for long breaks no invariant", "[cluster]")
 TEST_CASE("the checks detect a supervisor that violates its strategy, even on one node",
           "[cluster]")
 {
-    must_find(PlantedBug::restarts_wrongly, "breaks its rules",
-              [](std::uint64_t seed, Planted bug) {
-                  Cluster sim(seed, 1, "none", bug);
-                  sim.world.node(0).start<Harbour>().child<PortMsg>("east").kill();
-                  sim.pass(janus::seconds(1));
-                  return sim.finish();
-              });
+    must_find(bugs::restarts_wrongly, "breaks its rules", [](std::uint64_t seed, Planted bug) {
+        Cluster sim(seed, 1, "none", bug);
+        sim.world.node(0).start<Harbour>().child<PortMsg>("east").kill();
+        sim.pass(janus::seconds(1));
+        return sim.finish();
+    });
 }
 
 } // namespace world_test

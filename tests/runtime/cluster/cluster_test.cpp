@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "sample_grains.hpp"
 
 namespace world_test {
@@ -18,13 +19,14 @@ TEST_CASE("under all faults callers see one grain, and their messages in order",
 #if JANUS_PLANTED_BUGS && !JANUS_SANITIZED
 TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")
 {
+    namespace bugs = janus::detail::bugs;
     using janus::detail::PlantedBug;
-    for (PlantedBug const bug : {PlantedBug::serves_alone, PlantedBug::takes_from_living}) {
+    for (PlantedBug const bug : {bugs::serves_alone, bugs::takes_from_living}) {
         std::uint64_t seed = 1;
         while (run_workload(seed, bug).empty()) {
             REQUIRE(++seed <= 200);
         }
-        CAPTURE(bug, seed);
+        CAPTURE(bug.name, seed);
         CHECK(run_workload(seed) == "");
     }
 }

@@ -11,6 +11,7 @@
 #include "group/groups.hpp"
 #include "group_members.hpp"
 #include "group_workload.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "roles/cluster_member.hpp"
 
@@ -18,6 +19,7 @@ namespace group_test {
 
 namespace {
 
+namespace bugs = janus::detail::bugs;
 using janus::detail::PlantedBug;
 using Serials = std::vector<std::int64_t>;
 
@@ -141,8 +143,8 @@ TEST_CASE("planted bugs of groups are found", "[world]")
         }
         return false;
     };
-    CHECK(is_found(PlantedBug::hides_gap, "has left its home's sequence without a gap"));
-    CHECK(is_found(PlantedBug::keeps_lost_members, "differs from the living members"));
+    CHECK(is_found(bugs::hides_gap, "has left its home's sequence without a gap"));
+    CHECK(is_found(bugs::keeps_lost_members, "differs from the living members"));
 }
 #endif
 

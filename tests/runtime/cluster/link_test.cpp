@@ -5,6 +5,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "sample_grains.hpp"
 #include "wire/message_types.hpp"
@@ -228,7 +229,7 @@ TEST_CASE("a link heals although its close was lost and the dialling node has no
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
         CAPTURE(seed);
         CHECK(heals(seed, {}));
-        is_seen = is_seen || !heals(seed, PlantedBug::sends_no_heartbeats);
+        is_seen = is_seen || !heals(seed, janus::detail::bugs::sends_no_heartbeats);
     }
     CHECK(is_seen == has_planted_bugs);
 }

@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "sample_grains.hpp"
 
@@ -82,8 +83,7 @@ TEST_CASE("a migrated grain waits for a slow link of its former node", "[cluster
         return sim.ask(0, 0);
     };
     CHECK(heard({}) == "3");
-    CHECK((heard(janus::detail::PlantedBug::overtakes_itself) != "3") ==
-          janus::detail::has_planted_bugs);
+    CHECK((heard(janus::detail::bugs::overtakes_itself) != "3") == janus::detail::has_planted_bugs);
 }
 
 TEST_CASE("a grain that sends to itself migrates twice in a row without a long pause", "[cluster]")

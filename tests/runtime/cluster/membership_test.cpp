@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "store_cluster.hpp"
 
 namespace world_test {
@@ -42,7 +43,7 @@ void separate(World& world, std::size_t one, std::size_t other)
 
 TEST_CASE("a node that is cut off from its peers stops before they evict it", "[cluster]")
 {
-    check_needs_rule(PlantedBug::serves_alone, [](auto bug) {
+    check_needs_rule(janus::detail::bugs::serves_alone, [](auto bug) {
         StoreCluster sim(3, Replication::none, bug);
         sim.world.store().cut(1);
         separate(sim.world, 0, 1);
@@ -53,7 +54,7 @@ TEST_CASE("a node that is cut off from its peers stops before they evict it", "[
 
 TEST_CASE("a node behind a firewall that rejects is evicted only after its lease", "[cluster]")
 {
-    check_needs_rule(PlantedBug::votes_during_lease_grant, [](auto bug) {
+    check_needs_rule(janus::detail::bugs::votes_during_lease_grant, [](auto bug) {
         StoreCluster sim(3, Replication::none, bug);
         sim.world.store().cut(1);
         for (std::size_t const other : {0U, 2U}) {
@@ -66,7 +67,7 @@ TEST_CASE("a node behind a firewall that rejects is evicted only after its lease
 
 TEST_CASE("a step of the server's clock evicts no node that is still serving", "[cluster]")
 {
-    check_needs_rule(PlantedBug::trusts_server_clock, [](auto bug) {
+    check_needs_rule(janus::detail::bugs::trusts_server_clock, [](auto bug) {
         StoreCluster sim(3, Replication::none, bug);
         for (std::size_t const node : {1U, 2U}) {
             sim.world.store().cut(node);
@@ -80,7 +81,7 @@ TEST_CASE("a step of the server's clock evicts no node that is still serving", "
 
 TEST_CASE("no second cluster is founded beside members that a failover forgot", "[cluster]")
 {
-    check_needs_rule(PlantedBug::adopts_timeline_early, [](auto bug) {
+    check_needs_rule(janus::detail::bugs::adopts_timeline_early, [](auto bug) {
         StoreCluster sim(2, Replication::asynchronous, bug);
         sim.world.store().cut(0);
         sim.world.store().cut(1);
@@ -95,7 +96,7 @@ TEST_CASE("no second cluster is founded beside members that a failover forgot", 
 
 TEST_CASE("a vote whose retraction a failover has lost does not count", "[cluster]")
 {
-    check_needs_rule(PlantedBug::counts_old_votes, [](auto bug) {
+    check_needs_rule(janus::detail::bugs::counts_old_votes, [](auto bug) {
         StoreCluster sim(3, Replication::asynchronous, bug);
         sim.world.cut(2, 1);
         sim.world.run_for(janus::seconds(5));

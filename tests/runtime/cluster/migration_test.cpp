@@ -3,6 +3,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "sample_grains.hpp"
 
 namespace world_test {
@@ -79,7 +80,7 @@ TEST_CASE("a monitor fires for an activation that ended before its node found th
         return std::vector(notes);
     };
     CHECK(notifications({}) == std::vector<std::string>{"down normal"});
-    CHECK(notifications(janus::detail::PlantedBug::misses_end_of_activation).empty() ==
+    CHECK(notifications(janus::detail::bugs::misses_end_of_activation).empty() ==
           janus::detail::has_planted_bugs);
 }
 

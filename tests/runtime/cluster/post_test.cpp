@@ -6,6 +6,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "../sim/sample_cluster.hpp"
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_metrics.hpp"
 #include "grain/posts/stored_posts.hpp"
@@ -99,6 +100,7 @@ TEST_CASE("a cycle of full outboxes drains quickly", "[cluster]")
 
 TEST_CASE("planted bugs of posts are found", "[cluster]")
 {
+    namespace bugs = janus::detail::bugs;
     using janus::detail::PlantedBug;
     if (!janus::detail::has_planted_bugs) {
         WARN("skipped: this build has no planted bugs");
@@ -110,18 +112,18 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
         std::uint64_t first_seed; // is known to find the bug, which saves the search
     };
     for (Planted const& planted :
-         {Planted{PlantedBug::ignores_call_key, "keys have committed", 2},
-          Planted{PlantedBug::ignores_post_mark, "credited twice", 2},
-          Planted{PlantedBug::ignores_post_floor, "credited twice", 2},
-          Planted{PlantedBug::prunes_needed_mark, "credited twice", 10},
-          Planted{PlantedBug::delivers_unstored_clock, "credited twice", 38},
-          Planted{PlantedBug::skips_post, "money is not conserved", 2},
-          Planted{PlantedBug::blocks_oldest_post, "an outbox is stuck", 2},
-          Planted{PlantedBug::delivers_post_early, "money is not conserved", 2},
-          Planted{PlantedBug::acknowledges_post_early, "money is not conserved", 2},
-          Planted{PlantedBug::reports_outbox_early, "money is not conserved", 38},
-          Planted{PlantedBug::keeps_refused_turn, "money is not conserved", 2}}) {
-        CAPTURE(planted.bug, planted.complaint);
+         {Planted{bugs::ignores_call_key, "keys have committed", 2},
+          Planted{bugs::ignores_post_mark, "credited twice", 2},
+          Planted{bugs::ignores_post_floor, "credited twice", 2},
+          Planted{bugs::prunes_needed_mark, "credited twice", 10},
+          Planted{bugs::delivers_unstored_clock, "credited twice", 38},
+          Planted{bugs::skips_post, "money is not conserved", 2},
+          Planted{bugs::blocks_oldest_post, "an outbox is stuck", 2},
+          Planted{bugs::delivers_post_early, "money is not conserved", 2},
+          Planted{bugs::acknowledges_post_early, "money is not conserved", 2},
+          Planted{bugs::reports_outbox_early, "money is not conserved", 38},
+          Planted{bugs::keeps_refused_turn, "money is not conserved", 2}}) {
+        CAPTURE(planted.bug.name, planted.complaint);
         std::uint64_t seed = planted.first_seed;
         while (run_posts(seed, planted.bug).find(planted.complaint) == std::string::npos) {
             REQUIRE(++seed <= 200);

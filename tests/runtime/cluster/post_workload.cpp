@@ -8,6 +8,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
+#include "grain/grain_bugs.hpp"
 #include "grain/posts/post_messages.hpp"
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
@@ -292,8 +293,7 @@ private:
         }
         auto const& [number, post] = *oldest;
         PostDelivery delivery{origin_of(sender), sender.posts.clock};
-        if (world_.settings().faults.planted ==
-            janus::detail::PlantedBug::delivers_unstored_clock) {
+        if (world_.settings().faults.planted == janus::detail::bugs::delivers_unstored_clock) {
             delivery.clock = sim_.clock.wall_nanoseconds() / 1'000;
         }
         delivery.posts.push({number, post.crashes, post.message});

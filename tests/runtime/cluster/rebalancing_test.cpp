@@ -4,6 +4,7 @@
 #include <catch2.hpp>
 
 #include "message/program_types.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "rooms.hpp"
 #include "sample_grains.hpp"
 
@@ -173,10 +174,10 @@ TEST_CASE("rooms gather on one node each, spread evenly, and then stay", "[clust
 #if JANUS_PLANTED_BUGS && !JANUS_SANITIZED
 TEST_CASE("planted bugs of rebalancing are found", "[cluster]")
 {
-    using janus::detail::PlantedBug;
-    CHECK_THAT(run_rooms(1, PlantedBug::drops_transferred_state),
+    namespace bugs = janus::detail::bugs;
+    CHECK_THAT(run_rooms(1, bugs::drops_transferred_state),
                Catch::Matchers::ContainsSubstring("lost its state"));
-    CHECK_THAT(run_rooms(1, PlantedBug::ignores_load_of_target),
+    CHECK_THAT(run_rooms(1, bugs::ignores_load_of_target),
                Catch::Matchers::ContainsSubstring("keep migrating"));
 }
 #endif

@@ -6,6 +6,7 @@
 #include <catch2.hpp>
 
 #include "message/program_types.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "remote_workers.hpp"
 
 namespace remote_test {
@@ -382,7 +383,7 @@ TEST_CASE("remote actors: a child that outlives its supervisor's node is found",
         WARN("skipped: this build has no planted bugs");
         return;
     }
-    Site site(Site::settings(3, "none", janus::detail::PlantedBug::keeps_orphaned_child));
+    Site site(Site::settings(3, "none", janus::detail::bugs::keeps_orphaned_child));
     site.start({worker_on(NodeChoice::other(), "a")});
     site.world.crash(0);
     site.world.run_for(seconds(20));
@@ -396,7 +397,7 @@ TEST_CASE("remote actors: a drain that loses a child's messages is found", "[clu
         return;
     }
     std::uint64_t seed = 1;
-    while (run_remote_children(seed, janus::detail::PlantedBug::drains_without_mailbox) !=
+    while (run_remote_children(seed, janus::detail::bugs::drains_without_mailbox) !=
            "a message to a child was lost") {
         REQUIRE(++seed <= 200);
     }

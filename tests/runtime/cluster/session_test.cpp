@@ -5,6 +5,7 @@
 
 #include <janus/grain.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
 #include "session_workload.hpp"
@@ -13,7 +14,7 @@ namespace world_test {
 
 namespace {
 
-using janus::detail::PlantedBug;
+namespace bugs = janus::detail::bugs;
 using Nodes = std::vector<std::size_t>;
 
 // A cluster in which one basket lives on `node-2` and has counted to 1. The first node only calls.
@@ -357,8 +358,8 @@ TEST_CASE("planted bugs of sessions are found", "[cluster]")
         return;
     }
     for (auto const& [bug, complaint] :
-         {std::pair{PlantedBug::replies_before_backup, "before both copies had its session"},
-          std::pair{PlantedBug::drops_session_copy_early, "a member should have a copy"}}) {
+         {std::pair{bugs::replies_before_backup, "before both copies had its session"},
+          std::pair{bugs::drops_session_copy_early, "a member should have a copy"}}) {
         CAPTURE(complaint);
         std::uint64_t seed = 1;
         while (run_sessions(seed, bug).find(complaint) == std::string::npos) {

@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "sample_cluster.hpp"
 
@@ -163,9 +164,9 @@ TEST_CASE("whatever happens to the nodes, the invariants hold and nothing leaks"
 #if JANUS_PLANTED_BUGS
 TEST_CASE("planted bugs are found within 100 seeds", "[world]")
 {
-    using janus::detail::PlantedBug;
-    CHECK(first_violation(PlantedBug::replies_twice) == "node 1: an ask was answered twice");
-    CHECK(first_violation(PlantedBug::forgets_monitor) ==
+    namespace bugs = janus::detail::bugs;
+    CHECK(first_violation(bugs::replies_twice) == "node 1: an ask was answered twice");
+    CHECK(first_violation(bugs::forgets_monitor) ==
           "node 1: a monitor of an actor on another node can never fire");
 }
 #endif

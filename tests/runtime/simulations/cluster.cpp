@@ -91,13 +91,10 @@ int main(int argc, char** argv)
     CLI::App app("Callers and grains on 2 to 6 simulated nodes, with all faults.");
     janus::detail::add_number(app, "--first,--seed", first, "the first seed");
     janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
-    std::optional<janus::detail::PlantedBug> planted;
-    auto const plant = [&](std::uint64_t index) {
-        planted = static_cast<janus::detail::PlantedBug>(index);
-    };
-    janus::detail::add_number(app, "--plant", {0, 255}, plant)
-        ->description("plant the bug with this position in PlantedBug, counted from 0");
+    std::string bug;
+    app.add_option("--plant", bug, "plant the bug with this name, such as serves_alone");
     CLI11_PARSE(app, argc, argv);
+    auto const planted = bug.empty() ? std::nullopt : std::optional(janus::detail::PlantedBug{bug});
     int failed = 0;
     std::vector<std::string> log;
     for (std::uint64_t seed = first; seed < first + seeds; ++seed) {

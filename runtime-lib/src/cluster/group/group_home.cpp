@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "message/simulation_observer.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -98,7 +99,7 @@ void GroupHome::remove_relay(NodeId node)
 
 void GroupHome::remove_node(NodeId node)
 {
-    if (!sender_.runtime().should_inject(PlantedBug::keeps_lost_members)) {
+    if (!sender_.runtime().should_inject(bugs::keeps_lost_members)) {
         remove_relay(node);
     }
     bool const has_published = publishers_.erase(node) != 0;

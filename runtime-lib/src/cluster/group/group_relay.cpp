@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "group/group_codec.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -77,8 +78,7 @@ void GroupRelay::on_frame(NodeId from, GroupAck const& frame)
         return;
     }
     bool const has_registered = std::exchange(registration_, std::nullopt).has_value();
-    if ((has_registered || frame.has_gap) &&
-        !sender_.runtime().should_inject(PlantedBug::hides_gap)) {
+    if ((has_registered || frame.has_gap) && !sender_.runtime().should_inject(bugs::hides_gap)) {
         has_gap_ = true;
     }
     while (!joins_.empty() && joins_.front().version <= frame.version) {

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "peer/cluster_bugs.hpp"
+
 namespace janus::detail {
 
 Failover::Failover(MembershipContext& context, TableClient const& table,
@@ -16,7 +18,7 @@ void Failover::begin_timeline(Duration wait, NodeId writer)
     std::uint64_t const timeline = table_.state().timeline;
     bool const is_first = seen_timelines_.empty();
     is_timeline_reused_ = has_stale_adoption_ = !seen_timelines_.insert(timeline).second;
-    if (context_.should_inject(PlantedBug::adopts_timeline_early)) {
+    if (context_.should_inject(bugs::adopts_timeline_early)) {
         wait = Duration();
     }
     may_adopt_at_ = context_.now() + wait;
@@ -36,7 +38,7 @@ void Failover::begin_timeline(Duration wait, NodeId writer)
     MembershipView const& stored = table_.view();
     bool const is_too_late =
         stored.find(writer) != nullptr ? !stored.is_live(writer) : is_adopted();
-    if (is_too_late || context_.should_inject(PlantedBug::writes_nothing_back)) {
+    if (is_too_late || context_.should_inject(bugs::writes_nothing_back)) {
         context_.store.forget();
     }
     recovered_timeline_ = 0;

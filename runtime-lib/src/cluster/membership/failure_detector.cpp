@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "peer/cluster_bugs.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -200,7 +202,7 @@ void FailureDetector::on_lost(NodeId member)
     if (contact == nullptr || now() - contact->heard_at > grant_duration) {
         return;
     }
-    if (context_.should_inject(PlantedBug::votes_during_lease_grant)) {
+    if (context_.should_inject(bugs::votes_during_lease_grant)) {
         contact->heard_at = contact->watched_since = contact->given_grant_until = BootTime::never();
     }
     owner_.on_connection_lost();

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "peer/cluster_bugs.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -263,7 +265,7 @@ void Membership::update_lease()
         return;
     }
     JANUS_ASSERT(view_.is_active(self_.id()) && lease_.holder() == self_.id());
-    BootTime const granted_until = context_.should_inject(PlantedBug::serves_alone)
+    BootTime const granted_until = context_.should_inject(bugs::serves_alone)
                                        ? BootTime::forever()
                                        : detector_->lease_granted_until();
     lease_.last_until(std::min(granted_until, table_.state().contact + grace_period_.for_lease()));

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "peer/cluster_bugs.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -27,7 +29,7 @@ bool Proposal::adopt_timeline()
     }
     next_.settings.timeline = table_.state().timeline;
     for (Member& member : next_.members) {
-        if (!context_.should_inject(PlantedBug::counts_old_votes)) {
+        if (!context_.should_inject(bugs::counts_old_votes)) {
             member.votes = {};
         }
     }
@@ -59,8 +61,7 @@ bool Proposal::is_silent(Member const& member) const
     if (member.status == Member::joining && failover_.has_reported(member.id)) {
         return silence > max_silence_while_joining;
     }
-    if (silence > Heartbeats::overdue_after &&
-        context_.should_inject(PlantedBug::trusts_server_clock)) {
+    if (silence > Heartbeats::overdue_after && context_.should_inject(bugs::trusts_server_clock)) {
         silence = table_.heartbeats().age_on_server(member.id);
     }
     return silence > Heartbeats::time_to_outlast(member.grace_period);

@@ -8,6 +8,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/inbox_level.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "peer/peers.hpp"
 #include "wire/actor_types.hpp"
 
@@ -189,7 +190,7 @@ void HostedActors::report_draining()
 void HostedActors::on_node_lost()
 {
     for (auto const& [number, child] : std::exchange(children_, {})) {
-        if (!context_.runtime.should_inject(PlantedBug::keeps_orphaned_child)) {
+        if (!context_.runtime.should_inject(bugs::keeps_orphaned_child)) {
             discard(child);
         }
     }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 #include "wire/message_types.hpp"
@@ -307,7 +308,7 @@ void Link::on_bytes(std::uint64_t number, std::string_view piece)
 void Link::on_heartbeat_due()
 {
     JANUS_ASSERT(is_open());
-    if (context_.runtime.should_inject(PlantedBug::sends_no_heartbeats)) {
+    if (context_.runtime.should_inject(bugs::sends_no_heartbeats)) {
         return;
     }
     if (Stream* const working = stream()) {

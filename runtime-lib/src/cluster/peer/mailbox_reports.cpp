@@ -5,6 +5,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/backpressure.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -12,7 +13,7 @@ void MailboxReports::report_if_full(Address receiver, ActorName const& name, boo
 {
     MailboxPolicy const policy = receiver.cell->kind.load(std::memory_order_relaxed)->limits.policy;
     if (has_capacity(receiver) || policy == MailboxPolicy::drop_oldest ||
-        context_.runtime.should_inject(PlantedBug::hides_full_mailbox)) {
+        context_.runtime.should_inject(bugs::hides_full_mailbox)) {
         return;
     }
     bool const pauses_senders = was_overfilled && policy == MailboxPolicy::suspend;

@@ -9,6 +9,7 @@
 #include "message/request_trace.hpp"
 #include "message/simulation_observer.hpp"
 #include "message/turn_sample.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"
 
@@ -105,7 +106,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
         options.is_transferred == last_.head.is_transferred &&
         options.is_admitted == last_.head.is_admitted) {
         queue_.reliable().send_message({}, message.bytes);
-        if (request == nullptr && context_.runtime.should_inject(PlantedBug::delivers_twice)) {
+        if (request == nullptr && context_.runtime.should_inject(bugs::delivers_twice)) {
             queue_.reliable().send_message({}, message.bytes);
         }
     } else {

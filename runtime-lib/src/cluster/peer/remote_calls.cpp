@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "peer/cluster_bugs.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
@@ -57,7 +58,7 @@ void RemoteCalls::send_reply(std::uint64_t call, EncodedReply reply)
     incoming_.close(call);
     ReplyFrame const frame{call, Bytes(reply.bytes)};
     queue_.send_reply(to_frame(frame));
-    if (context_.runtime.should_inject(PlantedBug::replies_twice)) {
+    if (context_.runtime.should_inject(bugs::replies_twice)) {
         queue_.send(frame);
     }
 }

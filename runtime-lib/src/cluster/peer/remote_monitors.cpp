@@ -1,5 +1,6 @@
 #include "peer/remote_monitors.hpp"
 
+#include "peer/cluster_bugs.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -160,7 +161,7 @@ void RemoteMonitors::refuse(Signal& signal)
 void RemoteMonitors::on_node_lost()
 {
     for (auto const& [number, monitor] : std::exchange(watching_, {})) {
-        if (!context_.runtime.should_inject(PlantedBug::forgets_monitor)) {
+        if (!context_.runtime.should_inject(bugs::forgets_monitor)) {
             post_signal_about(monitor.watcher, Signal::Kind::down, monitor.target, number,
                               node_lost());
         }

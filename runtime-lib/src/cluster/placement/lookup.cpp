@@ -4,6 +4,7 @@
 
 #include "grain/admission.hpp"
 #include "grain/grain_metrics.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -100,7 +101,7 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner()
         bool const knows_all_members = has_lease && membership->is_active(context_.self);
         Member const* const owner = membership->find(result.row.owner);
         if (owner != nullptr && owner->is_live() && membership->is_active(context_.self) &&
-            !context_.runtime().should_inject(PlantedBug::takes_from_living)) {
+            !context_.runtime().should_inject(bugs::takes_from_living)) {
             // An owner that lacks the type holds this row as the former name of a renamed grain.
             if (owner->id != context_.self && owner->revision_of(type.name) == 0) {
                 result = {StoreStatus::elsewhere, {}};

@@ -5,6 +5,7 @@
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
 #include "observe/recent_events.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"
 
 namespace janus::detail {
@@ -58,14 +59,14 @@ PolledTask<Location> MigrationSource::run()
                            .activates = migration_->was_active || context_.is_activation_wanted ||
                                         context_.state != nullptr,
                            .is_requested = migration_->reason == PlacementReason::requested});
-    bool const skips_releases = runtime.should_inject(PlantedBug::leaves_early);
+    bool const skips_releases = runtime.should_inject(bugs::leaves_early);
     auto const are_released = [&] { return skips_releases || !hosting_->has_subscribers(); };
     co_await context_.poll_until([&] { return has_target_replied() && are_released(); },
                                  silence_timeout);
     if (!has_target_agreed() || !are_released()) {
         co_return abort("busy");
     }
-    co_await until([&] { return !runtime.should_inject(PlantedBug::stalls_migration); });
+    co_await until([&] { return !runtime.should_inject(bugs::stalls_migration); });
 
     // All messages from other nodes are in the mailbox now. Later ones come from this node, and are
     // forwarded like any other once the grain has its new host.
@@ -83,7 +84,7 @@ PolledTask<Location> MigrationSource::run()
     // The migration does not wait for these tokens, because the receivers may be migrating too and
     // be waiting for this grain.
     std::vector<Address> const receivers = context_.receivers.take();
-    if (!runtime.should_inject(PlantedBug::overtakes_itself)) {
+    if (!runtime.should_inject(bugs::overtakes_itself)) {
         Barrier::follow_messages(barrier, receivers);
     }
 

@@ -2,6 +2,7 @@
 
 #include "grain/admission.hpp"
 #include "message/inbox_level.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -75,7 +76,7 @@ void MigrationTarget::on_control(GrainControl const& control)
 {
     if (control.kind == GrainControl::proceed) {
         may_proceed_ = true;
-    } else if (!context_.runtime().should_inject(PlantedBug::drops_transferred_state)) {
+    } else if (!context_.runtime().should_inject(bugs::drops_transferred_state)) {
         if (!state_) {
             state_ = std::make_unique<TransferredState>();
         }

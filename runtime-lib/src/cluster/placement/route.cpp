@@ -7,6 +7,7 @@
 #include "actor/lifecycle.hpp"
 #include "grain/admission.hpp"
 #include "message/signal.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -183,8 +184,7 @@ GrainRoute::Permit Route::permit()
         return Permit::lost;
     }
     serve(active_hosting());
-    if (context_.has_lease() ||
-        context_.runtime().should_inject(PlantedBug::replies_without_lease)) {
+    if (context_.has_lease() || context_.runtime().should_inject(bugs::replies_without_lease)) {
         return Permit::held;
     }
     context_.wake_within(RouteContext::poll_interval);
@@ -234,7 +234,7 @@ void Route::admit_waiters(Hosting& hosting)
         *host = context_.self;
     }
     if (context_.placement.is_leaving ||
-        context_.runtime().should_inject(PlantedBug::ignores_pending_subscriber)) {
+        context_.runtime().should_inject(bugs::ignores_pending_subscriber)) {
         return;
     }
     for (PendingSubscriber const subscriber : std::exchange(context_.pending().subscribers, {})) {

@@ -7,6 +7,7 @@
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
 #include "message/turn_sample.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -137,7 +138,7 @@ void resume_watching(RouteContext& context, std::uint64_t epoch,
     }
     bool const has_missed_a_host = epoch > *pending->unwatched_since + 1;
     pending->unwatched_since.reset();
-    if (context.runtime().should_inject(PlantedBug::misses_end_of_activation)) {
+    if (context.runtime().should_inject(bugs::misses_end_of_activation)) {
         return;
     }
     if (recent_end) {

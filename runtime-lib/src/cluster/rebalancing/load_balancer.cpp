@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
 #include "rebalancing/conditions.hpp"
@@ -187,7 +188,7 @@ std::vector<Address> LoadBalancer::plan(ExchangeFrame const& acceptance)
     }
     NodeLoad target{acceptance.load_microcores / microcores_per_core,
                     static_cast<double>(std::max(acceptance.cores, 1U))};
-    if (placement_.host.runtime().should_inject(PlantedBug::ignores_load_of_target)) {
+    if (placement_.host.runtime().should_inject(bugs::ignores_load_of_target)) {
         target.load = 0;
     }
     MigrationPlan const planned = plan_migrations(estimate.graph, meter_.node_load(), target);

@@ -9,6 +9,7 @@
 #include "actor/failure.hpp"
 #include "message/backpressure.hpp"
 #include "message/delivery.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "remote/node_chooser.hpp"
 #include "remote/remote_start.hpp"
 
@@ -132,7 +133,7 @@ public:
         // On a draining host the actor handles what it has been sent. Later messages wait here for
         // its next incarnation.
         if (!progress().has_ended() && !is_halting()) {
-            bool const halts = cell_.runtime->should_inject(PlantedBug::drains_without_mailbox);
+            bool const halts = cell_.runtime->should_inject(bugs::drains_without_mailbox);
             start_->command(halts ? ChildCommandFrame::halt : ChildCommandFrame::stop,
                             ExitReason{ExitReason::migrated{}});
             ConditionWait leaving(cell_, plain_wait,

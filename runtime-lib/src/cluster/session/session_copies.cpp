@@ -1,5 +1,7 @@
 #include "session/session_copies.hpp"
 
+#include "peer/cluster_bugs.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -46,7 +48,7 @@ PolledTask<bool> SessionCopies::ask_backup(NodeId backup, SessionFrame frame)
     begin_request();
     bool const is_update = frame.operation == SessionFrame::update;
     send(backup, std::move(frame));
-    if (is_update && context_.runtime().should_inject(PlantedBug::replies_before_backup)) {
+    if (is_update && context_.runtime().should_inject(bugs::replies_before_backup)) {
         co_return true;
     }
     co_await until(
@@ -66,7 +68,7 @@ PolledTask<bool> SessionCopies::update(Bytes bytes)
 PolledTask<bool> SessionCopies::replace(Bytes bytes)
 {
     CopyLocation const former = row_.location();
-    if (context_.runtime().should_inject(PlantedBug::drops_session_copy_early)) {
+    if (context_.runtime().should_inject(bugs::drops_session_copy_early)) {
         drop(former);
     }
     for (;;) {

@@ -222,7 +222,7 @@ void SupervisorBody::plan_restart(ChildRecord& child)
         child.in_group = false;
     }
     if (strategy_ != Strategy::one_for_one && !child.is_member &&
-        !cell().runtime->should_inject(PlantedBug::restarts_wrongly)) {
+        !cell().runtime->should_inject(bugs::restarts_wrongly)) {
         plan_group(child);
     }
     for (auto const& other : children_) {

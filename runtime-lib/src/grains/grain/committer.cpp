@@ -7,6 +7,7 @@
 
 #include "actor/failure.hpp"
 #include "grain/expiry.hpp"
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_reminders.hpp"
 #include "grain/state_observer.hpp"
@@ -126,7 +127,7 @@ void Committer::end_message(Moment moment)
     is_save_requested_ = false;
     handling_ = Handling::nothing;
     has_committed_mid_turn_ = has_committed_mid_turn_ && moment == Moment::mid_turn;
-    if (queue_ && !grain_.runtime().should_inject(PlantedBug::sends_before_commit)) {
+    if (queue_ && !grain_.runtime().should_inject(bugs::sends_before_commit)) {
         queue_->add(effects_);
     } else {
         effects_.release();

@@ -5,6 +5,7 @@
 
 #include <janus/mailbox.hpp>
 
+#include "grain/grain_bugs.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -60,7 +61,7 @@ std::optional<Reminder> ReminderAlarm::next_to_fire(Reminders const& reminders)
         }
         round_time_ = wall_milliseconds(cell_);
     }
-    if (time > round_time_ && !cell_.runtime->should_inject(PlantedBug::reminds_early)) {
+    if (time > round_time_ && !cell_.runtime->should_inject(bugs::reminds_early)) {
         return std::nullopt;
     }
     return reminder;

@@ -7,6 +7,7 @@
 
 #include "actor/lifecycle.hpp"
 #include "grain/expiry.hpp"
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/reminder_alarm.hpp"
 #include "grain/scan_cursor.hpp"
@@ -77,7 +78,7 @@ private:
         std::erase_if(types, [this](GrainType const* type) {
             return host_.routes != nullptr && !host_.routes->scans_reminders_of(*type);
         });
-        if (types.empty() || host_.runtime().should_inject(PlantedBug::forgets_reminder)) {
+        if (types.empty() || host_.runtime().should_inject(bugs::forgets_reminder)) {
             co_return;
         }
         std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();

@@ -1,5 +1,6 @@
 #include "grain/write_retry.hpp"
 
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_metrics.hpp"
 #include "grain/store_reply.hpp"
@@ -16,7 +17,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
     bool may_be_stored = false;
     while (result.status != StoreStatus::done) {
         bool is_permanent =
-            !is_transient(result) || grain.runtime().should_inject(PlantedBug::drops_failed_write);
+            !is_transient(result) || grain.runtime().should_inject(bugs::drops_failed_write);
         may_be_stored = may_be_stored || result.status == StoreStatus::unknown;
         // A conflict may be a conflict with an earlier copy of this very write.
         if (result.status == StoreStatus::unknown || (may_be_stored && is_permanent)) {

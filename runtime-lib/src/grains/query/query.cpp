@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "grain/grain_bugs.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "query/row_columns.hpp"
@@ -108,7 +109,7 @@ Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage 
     auto selecting = call_view(host.store(), {type.exposed->view, page});
     ViewResult result = co_await selecting;
     if (result.refusal == ViewResult::Refusal::not_ready &&
-        host.runtime().should_inject(PlantedBug::ignores_incomplete_index)) {
+        host.runtime().should_inject(bugs::ignores_incomplete_index)) {
         result.status = StoreStatus::done;
     }
     if (host.routes != nullptr && !host.routes->holds_lease()) {

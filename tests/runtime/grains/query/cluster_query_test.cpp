@@ -5,6 +5,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "../../sim/sample_cluster.hpp"
+#include "grain/grain_bugs.hpp"
 #include "player.hpp"
 #include "query_workload.hpp"
 
@@ -29,7 +30,7 @@ TEST_CASE("a query that ignores an incomplete index is found", "[query][cluster]
         return;
     }
     std::uint64_t seed = 1;
-    while (run_queries(seed, janus::detail::PlantedBug::ignores_incomplete_index)
+    while (run_queries(seed, janus::detail::bugs::ignores_incomplete_index)
                .find("misses an acknowledged write") == std::string::npos) {
         REQUIRE(++seed <= 20);
     }

@@ -7,6 +7,7 @@
 
 #include "actor/activation.hpp"
 #include "grain/admission.hpp"
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/posts/early_effects.hpp"
 #include "grain/posts/mark_pruning.hpp"
@@ -71,7 +72,7 @@ void GrainPosts::before_commit(bool is_between_handlers)
     bool const is_running = grain_.phase() == Phase::running;
     // The deliveries of a node that is ending wait in the store for the next start.
     if (is_running && grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
-        EarlyEffects const planted(grain_.runtime(), PlantedBug::delivers_post_early);
+        EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
         sender_.poll();
         // A post that has been chosen was checked against the marks as they are now.
         if (!receiver_.has_turn()) {
@@ -84,7 +85,7 @@ void GrainPosts::before_commit(bool is_between_handlers)
     take_requests_from_mailbox();
     for (OutboxQuery& query : std::exchange(queries_, {})) {
         if (grain_.type().persist == Persist::turn) {
-            EarlyEffects const planted(grain_.runtime(), PlantedBug::reports_outbox_early);
+            EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
             query.reply.send(sender_.report_for(query));
         }
     }
@@ -185,7 +186,7 @@ void GrainPosts::finish_turn()
 // A returned post must change nothing else. A deposit could otherwise be credited and refunded.
 void GrainPosts::finish_post(Option<AskError> refusal)
 {
-    if (refusal.is_some() && !grain_.runtime().should_inject(PlantedBug::keeps_refused_turn)) {
+    if (refusal.is_some() && !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
         if (!state_.is_untouched) {
             state_.reload();
         }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "grain/grain_bugs.hpp"
 #include "grain/posts/post_timing.hpp"
 #include "grain/posts/stored_message.hpp"
 #include "store/checksum.hpp"
@@ -61,7 +62,7 @@ void KeyedCalls::examine(KeyedCall& call)
         return call.reply.send(rejection("KeyTooLong"));
     }
     if (Option<StoredReply> const known = state_.stored().replies.get(call.key);
-        known.is_some() && !grain_.runtime().should_inject(PlantedBug::ignores_call_key)) {
+        known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
         bool const is_repetition = known->message_hash == hash_of_message(call.message);
         return call.reply.send(is_repetition ? known->reply : rejection("KeyReused"));
     }

@@ -5,6 +5,7 @@
 
 #include <janus/codec.hpp>
 
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/runtime_ask.hpp"
@@ -82,7 +83,7 @@ bool try_to_prune(GrainContext const& grain, PostState& state, PostOrigin const&
                   OutboxReport const& report)
 {
     if (state.stored().marks.at(origin).number >= report.oldest &&
-        !grain.runtime().should_inject(PlantedBug::prunes_needed_mark)) {
+        !grain.runtime().should_inject(bugs::prunes_needed_mark)) {
         return false;
     }
     state.prune_mark(origin, report.clock);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "grain/grain_activation.hpp"
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_metrics.hpp"
 #include "grain/posts/crashed_posts.hpp"
 #include "grain/posts/early_effects.hpp"
@@ -41,10 +42,10 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     }
     Option<PostMark> mark = state_.stored().marks.get(delivery.origin);
     if (mark.is_none() && delivery.clock <= state_.stored().floor &&
-        !runtime.should_inject(PlantedBug::ignores_post_floor)) {
+        !runtime.should_inject(bugs::ignores_post_floor)) {
         return PostReceipt{PostReceipt::stale, state_.stored().floor};
     }
-    if (mark.is_none() || (!busy_since_ && runtime.should_inject(PlantedBug::ignores_post_mark))) {
+    if (mark.is_none() || (!busy_since_ && runtime.should_inject(bugs::ignores_post_mark))) {
         mark = PostMark{};
     }
     auto const next =
@@ -80,7 +81,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     // outboxes cannot deadlock.
     if (state_.is_full(grain_.type()) &&
         (post.number > std::get<0>(*state_.stored().outbox.begin()) ||
-         grain_.runtime().should_inject(PlantedBug::blocks_oldest_post))) {
+         grain_.runtime().should_inject(bugs::blocks_oldest_post))) {
         return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
     }
     LoadedMessage loaded =
@@ -96,7 +97,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
 void PostReceiver::send_receipt(PostReceipt receipt)
 {
     {
-        EarlyEffects const planted(grain_.runtime(), PlantedBug::acknowledges_post_early);
+        EarlyEffects const planted(grain_.runtime(), bugs::acknowledges_post_early);
         deliveries_.front().reply.send(std::move(receipt));
     }
     deliveries_.pop_front();

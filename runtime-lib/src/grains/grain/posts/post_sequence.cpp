@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "grain/grain_bugs.hpp"
 #include "grain/grain_metrics.hpp"
 #include "grain/posts/runtime_ask.hpp"
 #include "grain/posts/stored_message.hpp"
@@ -74,7 +75,7 @@ PostDelivery PostSequence::next_delivery() const
     StoredPosts const& stored = state_.stored();
     GrainId const sender{stored.sender_type, Bytes(std::string_view(grain_.key()))};
     PostDelivery delivery{{sender, oldest().receiver.type}, stored.clock};
-    if (grain_.runtime().should_inject(PlantedBug::delivers_unstored_clock)) {
+    if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
         delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
     }
     bool const is_alone = backoff_ != Duration() || oldest().crashes != 0;
@@ -90,7 +91,7 @@ PostDelivery PostSequence::next_delivery() const
         }
         delivery.posts.push({number, post.crashes, post.message});
     }
-    if (delivery.posts.len() > 1 && grain_.runtime().should_inject(PlantedBug::skips_post)) {
+    if (delivery.posts.len() > 1 && grain_.runtime().should_inject(bugs::skips_post)) {
         delivery.posts.remove(0);
     }
     return delivery;

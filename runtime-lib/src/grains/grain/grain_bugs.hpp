@@ -1,0 +1,30 @@
+#pragma once
+// The planted bugs of the component `grains`.
+
+#include "seams/planted_bugs.hpp"
+
+namespace janus::detail::bugs {
+
+// -- grain
+inline constexpr PlantedBug sends_before_commit{"sends_before_commit"};
+inline constexpr PlantedBug drops_failed_write{"drops_failed_write"};
+inline constexpr PlantedBug reminds_early{"reminds_early"};
+inline constexpr PlantedBug forgets_reminder{"forgets_reminder", PlantedBug::always};
+
+// -- posts
+inline constexpr PlantedBug ignores_post_mark{"ignores_post_mark"};
+inline constexpr PlantedBug ignores_post_floor{"ignores_post_floor"};
+inline constexpr PlantedBug prunes_needed_mark{"prunes_needed_mark"};
+inline constexpr PlantedBug delivers_unstored_clock{"delivers_unstored_clock"};
+inline constexpr PlantedBug skips_post{"skips_post"};
+inline constexpr PlantedBug blocks_oldest_post{"blocks_oldest_post", PlantedBug::always};
+inline constexpr PlantedBug delivers_post_early{"delivers_post_early"};
+inline constexpr PlantedBug acknowledges_post_early{"acknowledges_post_early"};
+inline constexpr PlantedBug reports_outbox_early{"reports_outbox_early"};
+inline constexpr PlantedBug keeps_refused_turn{"keeps_refused_turn"};
+inline constexpr PlantedBug ignores_call_key{"ignores_call_key"};
+
+// -- queries
+inline constexpr PlantedBug ignores_incomplete_index{"ignores_incomplete_index"};
+
+} // namespace janus::detail::bugs
