@@ -46,6 +46,8 @@ add_custom_command(
   COMMENT "Embedding the dashboard"
   VERBATIM)
 target_sources(janus_runtime PRIVATE "${embedded_dashboard}")
+include(JanusOptionOwners)
+janus_add_option_owners(janus_runtime)
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.
 set(debugger "${CMAKE_CURRENT_SOURCE_DIR}/src/core/message/debugger.cpp")

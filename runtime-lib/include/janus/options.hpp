@@ -3,6 +3,7 @@
 // else from the environment (`JANUS_WORKERS=2`), else from janus.toml (`workers = 2`). The runtime
 // reads arguments up to the first positional argument or `--`; the rest belong to the program.
 
+#include <stdexcept>
 #include <string>
 
 #include <janus/list.hpp>
@@ -12,6 +13,13 @@
 #include <janus/values/time_values.hpp>
 
 namespace janus {
+
+/// Reports that an option needs a component of the runtime with which the program is not linked.
+/// The first line of the message names both, and the second says how to add the component.
+class ComponentError : public std::runtime_error {
+public:
+    using std::runtime_error::runtime_error;
+};
 
 /// Configures a node as a member of a cluster. See docs/guides/cluster.md.
 struct ClusterOptions {

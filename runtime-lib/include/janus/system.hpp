@@ -32,6 +32,7 @@ public:
     /// a member. Throws `ClusterError` if the node cannot join or cannot listen on `options.admin`,
     /// and `StoreError` if a member cannot open its store or two grain types have one name. With
     /// `options.cluster.connect`, the system is a client; see `Client`.
+    /// Throws `ComponentError` if `options` asks for a component that is not linked.
     explicit ActorSystem(Options options = {}, Seams seams = {});
     /// Calls `stop` and releases the system's resources.
     ~ActorSystem();

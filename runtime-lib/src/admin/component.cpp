@@ -1,4 +1,8 @@
+#include <algorithm>
+#include <cctype>
 #include <optional>
+
+#include <fmt/format.h>
 
 #include "admin/admin_server.hpp"
 #include "admin/inspector.hpp"
@@ -7,6 +11,7 @@
 #include "node/node.hpp"
 #include "observe/process_output.hpp"
 #include "roles/cluster_client.hpp"
+#include "transport/address_option.hpp"
 
 namespace janus::detail {
 
@@ -73,11 +78,48 @@ private:
     std::unique_ptr<SpanExport> span_export_;
 };
 
+// The token must fit into a header and the fragment of a URL as it is (`token68` of RFC 9110).
+std::string admin_token_problem(std::string const& token)
+{
+    constexpr std::size_t min_length = 16; // too many possibilities to try them over a network
+    bool const is_token68 = std::ranges::all_of(token, [](unsigned char letter) {
+        return std::isalnum(letter) != 0 ||
+               std::string_view("-._~+/=").find(static_cast<char>(letter)) !=
+                   std::string_view::npos;
+    });
+    return is_token68 && token.size() >= min_length
+               ? std::string()
+               : fmt::format("needs at least {} letters, digits or characters of -._~+/=; "
+                             "`uuidgen` makes a good token",
+                             min_length);
+}
+
+std::vector<OptionSpec> admin_options(Options& options)
+{
+    return {
+        {.position = 40,
+         .name = "--admin",
+         .value_name = "HOST:PORT",
+         .help = "serve the dashboard, /livez, /readyz and /metrics here",
+         .target = &options.admin,
+         .problem_with = &address_problem},
+        {.position = 40,
+         .name = "--admin-token",
+         .value_name = "SECRET",
+         .help = "unlocks state and actions in the dashboard",
+         .target = &options.admin_token,
+         .problem_with = &admin_token_problem},
+    };
+}
+
 } // namespace
 
 JANUS_COMPONENT(admin)
 {
-    add_component({.name = "admin", .level = 4, .make_module = &construct_module<AdminModule>});
+    add_component({.name = "admin",
+                   .level = 4,
+                   .make_module = &construct_module<AdminModule>,
+                   .describe_options = &admin_options});
 }
 
 } // namespace janus::detail

@@ -9,6 +9,7 @@
 #include "node/component.hpp"
 #include "node/node.hpp"
 #include "query/backfill.hpp"
+#include "store/store_address.hpp"
 
 namespace janus::detail {
 
@@ -89,6 +90,38 @@ void check_type_names()
     }
 }
 
+// A single node uses --drain as the limit of its wait for the store.
+std::vector<OptionSpec> grain_options(Options& options)
+{
+    return {
+        {.position = 20,
+         .name = "--store",
+         .value_name = "PATH",
+         .help = "grain store: a file, postgresql://..., or 'memory'",
+         .target = &options.store},
+        {.position = 70,
+         .name = "--drain",
+         .help = "time limit at shutdown for migrations and the store",
+         .target = &options.cluster.drain,
+         .group = "Cluster"},
+    };
+}
+
+// An empty value would make the program use a different file than the intended one.
+void finish_grain_options(Options& options, SourceOfOption const& source_of)
+{
+    if (source_of("--store") != OptionSource::not_given && options.store.empty()) {
+        throw OptionError{"--store", "is empty; name a store, or leave the option out"};
+    }
+}
+
+std::string hide_store_passwords(std::string const& option, std::string const& value)
+{
+    bool const is_store = option == "--store" || value.starts_with("postgres");
+    // An invalid store must be refused when it is read back, and not be taken for a file.
+    return is_store ? store_without_passwords(value).value_or("invalid://") : value;
+}
+
 } // namespace
 
 JANUS_COMPONENT(grains)
@@ -96,7 +129,10 @@ JANUS_COMPONENT(grains)
     add_component({.name = "grains",
                    .level = 2,
                    .make_module = &construct_module<GrainsModule>,
-                   .check_program = &check_type_names});
+                   .check_program = &check_type_names,
+                   .describe_options = &grain_options,
+                   .finish_options = &finish_grain_options,
+                   .hide_passwords = &hide_store_passwords});
 }
 
 } // namespace janus::detail

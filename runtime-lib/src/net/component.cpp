@@ -1,7 +1,10 @@
-#include "node/component.hpp"
+#include <fmt/format.h>
+
 #include "net/net_metrics.hpp"
 #include "net/node_network.hpp"
+#include "node/component.hpp"
 #include "node/node.hpp"
+#include "transport/ip_address.hpp"
 
 namespace janus::detail {
 
@@ -35,11 +38,46 @@ private:
     Node& node_;
 };
 
+std::string ip_range_problem(std::string const& text)
+{
+    return IpRange::parse(String(text))
+               ? std::string()
+               : fmt::format("'{}' is not an IP address or a CIDR range; write, for example, "
+                             "10.0.0.5, 10.0.0.0/8 or fd00::/8",
+                             text);
+}
+
+std::vector<OptionSpec> net_options(Options& options)
+{
+    TextTarget const set_headers = [&options](std::string const& text) {
+        options.uses_forwarded_header = text == "forwarded";
+    };
+    return {
+        {.position = 50,
+         .name = "--trusted-proxies",
+         .value_name = "LIST",
+         .help = "comma-separated addresses or CIDR ranges of proxies",
+         .target = &options.trusted_proxies,
+         .problem_with = &ip_range_problem,
+         .trims_spaces = true},
+        {.position = 50,
+         .name = "--proxy-headers",
+         .value_name = "KIND",
+         .help = "headers that proxies set: x-forwarded or forwarded",
+         .target = set_headers,
+         .choices = {"x-forwarded", "forwarded"},
+         .default_text = "x-forwarded"},
+    };
+}
+
 } // namespace
 
 JANUS_COMPONENT(net)
 {
-    add_component({.name = "net", .level = 2, .make_module = &construct_module<NetModule>});
+    add_component({.name = "net",
+                   .level = 2,
+                   .make_module = &construct_module<NetModule>,
+                   .describe_options = &net_options});
 }
 
 } // namespace janus::detail

@@ -11,7 +11,7 @@
 #include <toml_library.hpp>
 
 #include "program/nearest_option.hpp"
-#include "store/store_address.hpp"
+#include "values/passwords.hpp"
 
 namespace janus::detail {
 
@@ -56,7 +56,7 @@ bool is_too_large_for_toml(std::string const& text)
 std::optional<std::vector<std::string>> values_of(toml::node const& node, ConfigType type)
 {
     using Values = std::vector<std::string>;
-    if (node.is_boolean() && type == ConfigType::boolean) {
+    if (node.is_boolean() && (type == ConfigType::boolean || type == ConfigType::any)) {
         return Values{node.as_boolean()->get() ? "true" : "false"};
     }
     bool const is_numeric = type == ConfigType::integer || type == ConfigType::number;
@@ -69,6 +69,9 @@ std::optional<std::vector<std::string>> values_of(toml::node const& node, Config
     if (node.is_string() && type != ConfigType::boolean &&
         (!is_numeric || is_too_large_for_toml(node.as_string()->get()))) {
         return Values{node.as_string()->get()};
+    }
+    if (type == ConfigType::any) {
+        return Values(node.is_array() && node.as_array()->empty() ? 0 : 1);
     }
     if (!node.is_array() || type != ConfigType::list) {
         return std::nullopt;
@@ -118,6 +121,7 @@ std::string_view description_of(ConfigType type)
         return "a duration, such as \"30s\"";
     case ConfigType::list:
         return "an array of strings, such as [\"a\", \"b\"]";
+    case ConfigType::any:
     case ConfigType::string:
         break;
     }

@@ -16,6 +16,7 @@ enum class ConfigType {
     string,
     duration, ///< A string, or an integer number of milliseconds.
     list,     ///< An array of strings, or one string with commas.
+    any,      ///< Any value. Only a boolean or a string keeps its text.
 };
 
 struct ConfigKey {

@@ -10,18 +10,23 @@
 
 #include "observe/log_line.hpp"
 #include "program/number_option.hpp"
-#include "store/store_address.hpp"
+#include "values/passwords.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-std::string key_of(CLI::Option const& option)
+std::string key_of(std::string_view name)
 {
-    std::string key = option.get_name().substr(2);
+    std::string key(name.substr(2));
     std::ranges::replace(key, '-', '_');
     return key;
+}
+
+std::string key_of(CLI::Option const& option)
+{
+    return key_of(option.get_name());
 }
 
 ConfigType config_type_of(CLI::Option const& option)
@@ -79,10 +84,12 @@ std::string toml_value(CLI::Option const& option, bool& omits_password)
     }
     std::vector<std::string> strings;
     for (std::string const& value : option.results()) {
-        bool const is_store = key_of(option) == "store" || value.starts_with("postgres");
-        // An invalid store must be refused when it is read back, and not be taken for a file.
-        std::string const shown =
-            is_store ? store_without_passwords(value).value_or("invalid://") : value;
+        std::string shown = value;
+        for (Component const& component : linked_components()) {
+            if (component.hide_passwords != nullptr) {
+                shown = component.hide_passwords(option.get_name(), shown);
+            }
+        }
         if (!is_utf8(shown)) {
             throw ConfigError(fmt::format("{}: the value is not UTF-8, so TOML cannot express it",
                                           option.get_name()));
@@ -180,8 +187,18 @@ void OptionSources::complete()
     for (CLI::Option const* const option : options_) {
         add_key(*option, {config_type_of(*option)});
     }
+    std::vector<OwnedOption> absent;
+    for (OwnedOption const& option : absent_options()) {
+        if (!option.field.empty() &&
+            keys_.emplace(key_of(option.name), ConfigKey{ConfigType::any}).second) {
+            absent.push_back(option);
+        }
+    }
     if (std::optional<std::string> const path = config_path()) {
         in_file_ = read_config_file(*path, keys_, unknown_keys_);
+    }
+    for (OwnedOption const& option : absent) {
+        refuse_if_given(option);
     }
     for (CLI::Option* const option : options_) {
         if (option->count() != 0) {
@@ -194,6 +211,33 @@ void OptionSources::complete()
             set(*option, {*store}, {"JANUS_DEFAULT_STORE"}); // `janusc run` sets this variable
         }
     }
+}
+
+void OptionSources::refuse_if_given(OwnedOption const& absent) const
+{
+    std::string const key = key_of(absent.name);
+    std::optional<Found> const found = find_in_environment_or_file(key);
+    if (!found || found->values.empty() ||
+        (!absent.neutral_value.empty() && found->values.front() == absent.neutral_value)) {
+        return;
+    }
+    std::string const problem = absent_component_message(absent.component);
+    auto const& [name, line] = found->origin;
+    if (line != 0) {
+        throw ConfigError(fmt::format("{}:{}: '{}' {}", name, line, key, problem));
+    }
+    if (!absent.ignores_variable) {
+        throw ConfigError(fmt::format("{} {}", name, problem));
+    }
+}
+
+OptionSource OptionSources::kind_of_source(CLI::Option const& option) const
+{
+    if (option.count() == 0) {
+        return OptionSource::not_given;
+    }
+    return origins_.contains(option.get_name()) ? OptionSource::environment_or_file
+                                                : OptionSource::command_line;
 }
 
 std::optional<std::vector<std::string>> OptionSources::find_values(CLI::Option const& option)

@@ -10,6 +10,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "node/absent_options.hpp"
 #include "program/config_file.hpp"
 
 namespace janus::detail {
@@ -46,6 +47,7 @@ public:
     void print_if_asked(std::string const& more_lines) const;
     /// Returns where the value of the option comes from, for a comment in TOML.
     std::string source_of(CLI::Option const& option) const;
+    OptionSource kind_of_source(CLI::Option const& option) const;
     /// Adds the variable, or the file and the line, to a message about the option called `flag`.
     std::string with_origin(std::string const& flag, std::string const& message) const;
     /// Returns the message of `error` without any password. If it is about an option whose value is
@@ -65,6 +67,7 @@ private:
 
     std::optional<std::string> config_path() const;
     std::optional<Found> find_in_environment_or_file(std::string const& key) const;
+    void refuse_if_given(OwnedOption const& absent) const;
     void set(CLI::Option& option, std::vector<std::string> const& values, Origin origin);
     std::string printed_line(CLI::Option const& option) const;
 

@@ -1,7 +1,6 @@
 #include <janus/options.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <cstdlib>
 #include <iostream>
 #include <map>
@@ -12,20 +11,16 @@
 #include <fmt/format.h>
 #include <janus/version.hpp>
 
+#include "node/absent_options.hpp"
 #include "program/command_line.hpp"
-#include "program/duration_option.hpp"
+#include "program/declared_options.hpp"
 #include "program/nearest_option.hpp"
-#include "program/number_option.hpp"
 #include "program/option_sources.hpp"
-#include "store/store_address.hpp"
-#include "transport/ip_address.hpp"
-#include "transport/tcp_net.hpp"
+#include "values/passwords.hpp"
 
 namespace janus {
 
 namespace {
-
-using detail::add_duration;
 
 std::optional<LogLevel> read_level(std::string const& text)
 {
@@ -38,154 +33,78 @@ std::optional<LogLevel> read_level(std::string const& text)
     return found == levels.end() ? std::nullopt : std::optional(found->second);
 }
 
-// Adds an option whose values are separated by commas, or are an array in janus.toml.
-CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& target,
-                      std::string const& help)
+std::string level_problem(std::string const& text)
 {
-    auto const assign = [&target](std::vector<std::string> const& values) {
-        for (std::string const& value : values) {
-            target.push(value);
-        }
-    };
-    return app.add_option_function<std::vector<std::string>>(name, assign, help)
-        ->delimiter(',')
-        ->allow_extra_args(false);
-}
-
-std::string address_problem(std::string const& text)
-{
-    return detail::split_address(text).second.empty()
-               ? fmt::format("'{}' is not a valid address; write, for example, 10.0.0.5:7470 "
-                             "or [::]:7470",
-                             text)
-               : std::string();
-}
-
-void add_address(CLI::App& app, char const* name, std::string& target, char const* help)
-{
-    app.add_option(name, target, help)->type_name("HOST:PORT")->check(&address_problem);
-}
-
-// The token must fit into a header and the fragment of a URL as it is (`token68` of RFC 9110).
-std::string admin_token_problem(std::string const& token)
-{
-    constexpr std::size_t min_length = 16; // too many possibilities to try them over a network
-    bool const is_token68 = std::ranges::all_of(token, [](unsigned char letter) {
-        return std::isalnum(letter) != 0 ||
-               std::string_view("-._~+/=").find(static_cast<char>(letter)) !=
-                   std::string_view::npos;
-    });
-    return is_token68 && token.size() >= min_length
+    return read_level(text)
                ? std::string()
-               : fmt::format("needs at least {} letters, digits or characters of -._~+/=; "
-                             "`uuidgen` makes a good token",
-                             min_length);
+               : fmt::format("'{}' is not a log level; write debug, info, warn, error or off",
+                             text);
+}
+
+std::vector<detail::OptionSpec> core_options(Options& options)
+{
+    auto const set_workers = [&options](std::uint64_t count) {
+        options.workers = static_cast<unsigned>(count);
+    };
+    detail::TextTarget const set_level = [&options](std::string const& text) {
+        options.log_level = *read_level(text);
+    };
+    detail::TextTarget const set_format = [&options](std::string const& text) {
+        options.logs_json = text == "json";
+    };
+    return {
+        {.position = 10,
+         .name = "--workers",
+         .help = "number of threads that run actors",
+         .target = detail::NumberTarget{1, 1024, set_workers}},
+        {.position = 30,
+         .name = "--log-level",
+         .value_name = "LEVEL",
+         .help = "debug, info, warn, error or off",
+         .target = set_level,
+         .problem_with = &level_problem,
+         .default_text = "info"},
+        {.position = 30,
+         .name = "--log-format",
+         .value_name = "FORM",
+         .help = "text or json",
+         .target = set_format,
+         .choices = {"text", "json"},
+         .default_text = "text"},
+        {.position = 30,
+         .name = "--observe",
+         .help = "collect per-actor counters; SIGUSR1 prints them",
+         .target = &options.observe},
+        {.position = 30,
+         .name = "--stuck-after",
+         .help = "replace a worker after this time without progress",
+         .target = &options.stuck_after},
+        {.position = 30,
+         .name = "--shutdown",
+         .help = "how long an actor may take to stop",
+         .target = &options.shutdown},
+    };
 }
 
 void describe(CLI::App& app, Options& options)
 {
     app.set_version_flag("--version", fmt::format("{} (Janus {})", options.program, version));
-    detail::add_number(app, "--workers", {1, 1024}, [&options](std::uint64_t count) {
-        options.workers = static_cast<unsigned>(count);
-    })->description("number of threads that run actors");
-    app.add_option("--store", options.store, "grain store: a file, postgresql://..., or 'memory'")
-        ->type_name("PATH");
-    app.add_option_function<std::string>(
-           "--log-level",
-           [&options](std::string const& text) { options.log_level = *read_level(text); },
-           "debug, info, warn, error or off")
-        ->check([](std::string const& text) {
-            return read_level(text)
-                       ? std::string()
-                       : fmt::format(
-                             "'{}' is not a log level; write debug, info, warn, error or off",
-                             text);
-        })
-        ->type_name("LEVEL")
-        ->default_str("info");
-    app.add_option_function<std::string>(
-           "--log-format",
-           [&options](std::string const& text) { options.logs_json = text == "json"; },
-           "text or json")
-        ->check(CLI::IsMember({"text", "json"}).description(""))
-        ->type_name("FORM")
-        ->default_str("text");
-    app.add_flag("--observe", options.observe, "collect per-actor counters; SIGUSR1 prints them");
-    add_duration(app, "--stuck-after", options.stuck_after,
-                 "replace a worker after this time without progress");
-    add_duration(app, "--shutdown", options.shutdown, "how long an actor may take to stop");
-    add_address(app, "--admin", options.admin,
-                "serve the dashboard, /livez, /readyz and /metrics here");
-    app.add_option("--admin-token", options.admin_token,
-                   "unlocks state and actions in the dashboard")
-        ->type_name("SECRET")
-        ->check(admin_token_problem);
+    std::vector<detail::OptionSpec> specs = core_options(options);
+    for (detail::Component const& component : detail::linked_components()) {
+        if (component.describe_options != nullptr) {
+            for (detail::OptionSpec& spec : component.describe_options(options)) {
+                specs.push_back(std::move(spec));
+            }
+        }
+    }
+    detail::add_options(app, specs);
     app.footer("Options end at the first other argument or at '--'; what follows belongs to the\n"
                "program. Each option has an environment form, such as JANUS_LOG_LEVEL, and\n"
                "a key in janus.toml, such as log_level.");
 }
 
-void describe_proxies(CLI::App& app, Options& options)
-{
-    add_list(app, "--trusted-proxies", options.trusted_proxies,
-             "comma-separated addresses or CIDR ranges of proxies")
-        ->transform([](std::string const& text) {
-            String const range = String(text).trim_ascii();
-            if (!detail::IpRange::parse(range)) {
-                throw CLI::ValidationError(
-                    fmt::format("'{}' is not an IP address or a CIDR range; write, for example, "
-                                "10.0.0.5, 10.0.0.0/8 or fd00::/8",
-                                range.view()));
-            }
-            return range.to_std();
-        })
-        ->type_name("LIST");
-    app.add_option_function<std::string>(
-           "--proxy-headers",
-           [&options](std::string const& text) {
-               options.uses_forwarded_header = text == "forwarded";
-           },
-           "headers that proxies set: x-forwarded or forwarded")
-        ->check(CLI::IsMember({"x-forwarded", "forwarded"}).description(""))
-        ->type_name("KIND")
-        ->default_str("x-forwarded");
-}
-
-void describe_cluster(CLI::App& app, ClusterOptions& cluster)
-{
-    app.option_defaults()->group("Cluster");
-    app.add_option("--cluster", cluster.name, "join the cluster with this name through the store")
-        ->type_name("NAME");
-    add_list(app, "--connect", cluster.connect, "host nothing, and be a client of these nodes")
-        ->type_name("HOST:PORT,...")
-        ->check(&address_problem);
-    app.add_flag("--serve", cluster.serve, "host grains, and do not run main");
-    app.add_option("--node", cluster.node, "node name (default: the host name and a number)")
-        ->type_name("NAME");
-    app.add_option("--zone", cluster.zone, "zone label, shown by `janusc cluster nodes`")
-        ->type_name("NAME");
-    add_address(app, "--listen", cluster.listen,
-                "cluster address (127.0.0.1:0; PostgreSQL: [::]:7470)");
-    add_address(app, "--advertise", cluster.advertise,
-                "address at which other nodes reach this node");
-    app.add_option("--tls", cluster.tls,
-                   "holds ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key")
-        ->type_name("FOLDER");
-    app.add_flag("--insecure", cluster.insecure, "allow other machines to connect without TLS");
-    add_list(app, "--offers", cluster.offers, "comma-separated capabilities for @requires")
-        ->type_name("NAMES");
-    add_duration(app, "--drain", cluster.drain,
-                 "time limit at shutdown for migrations and the store");
-    add_duration(app, "--drain-delay", cluster.drain_delay,
-                 "how long to keep serving after /readyz starts to fail");
-    add_duration(app, "--store-grace-period", cluster.store_grace_period,
-                 "how long to serve without the store (60s with asynchronous standbys)")
-        ->default_str("10s");
-    app.option_defaults()->group("Options");
-}
-
 // Refuses values that would make the program use a different file than the intended one.
-void check_values(CLI::App const& app, Options const& options)
+void check_values(CLI::App const& app)
 {
     for (CLI::Option const* const option : app.get_options()) {
         for (std::string const& value : option->results()) {
@@ -194,46 +113,19 @@ void check_values(CLI::App const& app, Options const& options)
             }
         }
     }
-    if (app.count("--store") != 0 && options.store.empty()) {
-        throw CLI::ValidationError("--store", "is empty; name a store, or leave the option out");
-    }
 }
 
-// A single node uses --drain as the limit of its wait for the store. A client ignores the options
-// of nodes, so that it can share their janus.toml.
-bool works_without_cluster(std::string const& option, ClusterOptions const& cluster)
-{
-    bool const is_for_clients =
-        option == "--listen" || option == "--serve" || option == "--tls" || option == "--insecure";
-    return option == "--drain" || !cluster.connect.is_empty() ||
-           (is_for_clients && !cluster.listen.empty());
-}
-
-void check_together(CLI::App const& app, ClusterOptions const& cluster)
-{
-    for (CLI::Option const* const option : app.get_options()) {
-        if (cluster.name.empty() && option->get_group() == "Cluster" && option->count() != 0 &&
-            !works_without_cluster(option->get_name(), cluster)) {
-            std::string const& name = option->get_name();
-            throw CLI::ValidationError(name, name == "--tls" || name == "--insecure"
-                                                 ? "needs --cluster NAME, --connect or --listen"
-                                                 : "needs --cluster NAME");
+void finish_options(CLI::App const& app, detail::OptionSources const& sources, Options& options)
+try {
+    for (detail::Component const& component : detail::linked_components()) {
+        if (component.finish_options != nullptr) {
+            component.finish_options(options, [&](std::string const& name) {
+                return sources.kind_of_source(*app.get_option(name));
+            });
         }
     }
-    if (cluster.serve && !cluster.connect.is_empty()) {
-        throw CLI::ValidationError("--connect",
-                                   "contradicts --serve, because a client hosts nothing");
-    }
-    if (cluster.insecure && !cluster.tls.empty()) {
-        throw CLI::ValidationError("--insecure", "contradicts --tls; give one of them");
-    }
-    if (cluster.drain_delay > cluster.drain) {
-        throw CLI::ValidationError("--drain-delay", "is part of --drain, and must be shorter");
-    }
-    if (app.count("--store-grace-period") != 0 && cluster.store_grace_period < seconds(5)) {
-        throw CLI::ValidationError("--store-grace-period",
-                                   "must be at least 5s, because heartbeats are one second apart");
-    }
+} catch (detail::OptionError const& error) {
+    throw CLI::ValidationError(error.option, error.problem);
 }
 
 bool takes_value(CLI::App const& app, std::string const& argument)
@@ -297,6 +189,11 @@ std::string unknown_option_message(CLI::App const& app, std::string const& argum
         known.push_back(option->get_name());
     }
     std::string const name = argument.substr(0, argument.find('='));
+    for (detail::OwnedOption const& absent : detail::absent_options()) {
+        if (absent.name == name) {
+            return fmt::format("{} {}", name, detail::absent_component_message(absent.component));
+        }
+    }
     return fmt::format("unknown option{} (the program's own arguments follow '--'){}",
                        detail::may_contain_password(name) ? "" : fmt::format(" '{}'", name),
                        detail::suggest_option(name, known));
@@ -337,8 +234,6 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
     CLI::App app("A Janus program.", options.program);
     app.get_formatter()->column_width(26);
     describe(app, options);
-    describe_proxies(app, options);
-    describe_cluster(app, options.cluster);
     detail::OptionSources sources(app);
     describe_more(app);
 
@@ -351,13 +246,11 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
             options.arguments.push(String(all[i]));
         }
         app.parse(words_to_parse(app, std::span(all).first(end)));
-        bool const overrides_serve = app.count("--connect") != 0 && app.count("--serve") == 0;
         sources.complete();
-        options.cluster.serve = options.cluster.serve && !overrides_serve;
         settings.read(sources);
         sources.print_if_asked(settings.printed_lines(sources));
-        check_values(app, options);
-        check_together(app, options.cluster);
+        check_values(app);
+        finish_options(app, sources, options);
         options.settings = settings.values();
     } catch (CLI::Success const& request) { // --help or --version
         std::exit(app.exit(request, std::cout, std::cerr));

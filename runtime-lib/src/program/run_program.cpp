@@ -7,17 +7,16 @@
 
 #include <janus/cluster.hpp>
 #include <janus/log.hpp>
-#include <janus/store.hpp>
 #include <janus/values/panic.hpp>
 #include <janus/values/print.hpp>
 
 #include "actor/backtrace.hpp"
-#include "grain/type_names.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
 #include "observe/process_output.hpp"
 #include "program/command_line.hpp"
-#include "sim/simulate.hpp"
+#include "program/declared_options.hpp"
+#include "program/job_runner.hpp"
 #include "values/assertion.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -100,25 +99,36 @@ void fail_before_main() noexcept
     std::_Exit(1);
 }
 
+bool verify_program(Options const& options)
+try {
+    check_linked_program();
+    return true;
+} catch (StoreError const& error) {
+    eprintln(options.program, ": ", error.what());
+    return false;
+}
+
 int run_main(int argc, char const* const* argv, std::string_view name,
              std::function<std::int64_t(ActorSystem&)> const& run)
 {
     // Many programs start in a module called `main`, so the executable's name identifies them
     // better.
     bool const named = !name.empty() && name != "main";
-    SimSettings simulation;
+    std::unique_ptr<JobRunner> const runner = make_job_runner();
     SettingOptions settings(SettingOptions::Use::whole_program);
     Options options =
         read_command_line(argc, argv, named ? std::string(name) : program_name(argc, argv),
-                          settings, [&](CLI::App& app) { describe_simulation(app, simulation); });
+                          settings, [&](CLI::App& app) {
+                              if (runner != nullptr) {
+                                  add_options(app, runner->describe_options());
+                              }
+                          });
     log::set_level(options.log_level);
-    if (!type_name_clash().empty()) {
-        eprintln(options.program, ": ", type_name_clash());
+    if (!verify_program(options)) {
         return 2;
     }
-    if (simulation.on) {
-        simulation.setting_flags = settings.given_flags();
-        return simulate(simulation, options, {main_job(run)});
+    if (runner != nullptr && runner->is_selected()) {
+        return runner->run({{main_job(run)}, "", settings.given_flags()}, options);
     }
     flush_before_terminating();
     for (Component const& component : linked_components()) {

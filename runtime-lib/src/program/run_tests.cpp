@@ -13,12 +13,11 @@
 #include <janus/process.hpp>
 #include <janus/values/print.hpp>
 
-#include "grain/type_names.hpp"
 #include "message/runtime.hpp"
 #include "program/command_line.hpp"
+#include "program/declared_options.hpp"
+#include "program/job_runner.hpp"
 #include "program/test_run.hpp"
-#include "sim/checks/state_check.hpp"
-#include "sim/simulate.hpp"
 #include "task/task_failures.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -73,9 +72,9 @@ int run_all(std::vector<TestCase> const& tests, Options const& options, std::siz
 }
 
 // Returns a job for each test, and one for `main` unless it is empty.
-std::vector<SimJob> jobs_of(std::vector<TestCase> const& tests, MainFunction const& main)
+std::vector<ProgramJob> jobs_of(std::vector<TestCase> const& tests, MainFunction const& main)
 {
-    std::vector<SimJob> jobs;
+    std::vector<ProgramJob> jobs;
     for (TestCase const& test : tests) {
         std::string const place = fmt::format("{}:{}", test.file, test.line);
         jobs.push_back({std::string(test.title), place, test.body, test.change_settings});
@@ -125,10 +124,12 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
     std::string const start = fmt::format("{}:{}", test.file, test.line);
     std::optional<FailureText> lost_panic;
     std::optional<TestFailure> lost_state;
-    StateCheck states([&](std::string const& violation) {
+    auto const on_violation = [&](std::string const& violation) {
         lost_state = TestFailure{violation + "; this is a bug in Janus, please report it", start};
-    });
-    seams.state_observer = &states;
+    };
+    std::unique_ptr<JobRunner> const runner = make_job_runner();
+    std::shared_ptr<void> const checks =
+        runner != nullptr ? runner->add_checks(seams, on_violation) : nullptr;
     std::optional<TestFailure> const failure = failure_of(
         [&] {
             Options own = options;
@@ -150,17 +151,18 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
 int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main)
 {
     std::string filter;
-    SimSettings simulation;
+    std::unique_ptr<JobRunner> const runner = make_job_runner();
     SettingOptions settings(SettingOptions::Use::part_of_program);
     Options const options =
         read_command_line(argc, argv, std::string(name), settings, [&](CLI::App& app) {
             app.add_option("--filter", filter, "run only the tests whose name contains TEXT")
                 ->type_name("TEXT");
-            describe_simulation(app, simulation);
+            if (runner != nullptr) {
+                add_options(app, runner->describe_options());
+            }
         });
     log::set_level(options.log_level);
-    if (!type_name_clash().empty()) {
-        eprintln(options.program, ": ", type_name_clash());
+    if (!verify_program(options)) {
         return 2;
     }
     std::vector<TestCase> tests = registered_tests();
@@ -174,10 +176,9 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
                         options.program, filter));
         return 1;
     }
-    if (simulation.on) {
-        simulation.filter = filter;
-        simulation.setting_flags = settings.given_flags();
-        return simulate(simulation, options, jobs_of(tests, all == 0 ? main : nullptr));
+    if (runner != nullptr && runner->is_selected()) {
+        return runner->run(
+            {jobs_of(tests, all == 0 ? main : nullptr), filter, settings.given_flags()}, options);
     }
     return run_all(tests, options, all - tests.size());
 }

@@ -127,7 +127,7 @@ private:
 // Runs one job in a world of its own.
 class JobRun {
 public:
-    JobRun(SimRun const& run, SimJob const& job, FaultPlan plan, SimRun::Detail detail)
+    JobRun(SimRun const& run, ProgramJob const& job, FaultPlan plan, SimRun::Detail detail)
         : settings_(*run.settings), job_(job), plan_(std::move(plan)), recorder_(clock_, detail),
           world_(run.seed, world_settings(*run.options), recorder_, recorder_, recorder_.events,
                  clock_),
@@ -231,7 +231,7 @@ private:
     }
 
     SimSettings const& settings_;
-    SimJob const& job_;
+    ProgramJob const& job_;
     FaultPlan const plan_;
     ManualClock clock_;
     SimRecorder recorder_;
@@ -267,7 +267,7 @@ SimOutcome decode_outcome(std::string const& text)
 
 } // namespace
 
-FaultPlan plan_for_job(SimRun const& run, SimJob const& job, FaultKinds const& armed,
+FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds const& armed,
                        std::uint64_t schedule_seed)
 {
     FaultPlan const unscheduled{armed, {}};
@@ -291,7 +291,7 @@ SimOutcome run_in_this_process(SimRun const& run)
     FaultKinds const armed = FaultKinds::named(run.settings->faults).chosen_by(run.seed);
     SimOutcome outcome;
     for (std::size_t index = 0; index < run.jobs.size(); ++index) {
-        SimJob const& job = run.jobs[index];
+        ProgramJob const& job = run.jobs[index];
         FaultPlan const plan = run.plan ? *run.plan : plan_for_job(run, job, armed, run.seed);
         auto job_run = std::make_unique<JobRun>(run, job, plan, run.detail);
         std::optional<TestFailure> const failure = job_run->run_and_check();

@@ -21,7 +21,7 @@ struct SimRun {
 
     SimSettings const* settings = nullptr;
     Options const* options = nullptr;
-    std::vector<SimJob> jobs;
+    std::vector<ProgramJob> jobs;
     std::uint64_t seed = 0;
     std::optional<FaultPlan> plan; ///< if empty, the seed chooses from `settings->faults`
     Detail detail = Detail::none;
@@ -52,7 +52,7 @@ SimOutcome run_in_child_process(SimRun const& run);
 
 /// Plans the faults of the `armed` kinds for one job. The job is rehearsed without scheduled faults
 /// in a child process, so that most faults can be placed where the program is busy.
-FaultPlan plan_for_job(SimRun const& run, SimJob const& job, FaultKinds const& armed,
+FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds const& armed,
                        std::uint64_t schedule_seed);
 
 } // namespace janus::detail

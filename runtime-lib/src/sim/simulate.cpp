@@ -5,36 +5,15 @@
 #include <cstdlib>
 #include <optional>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <janus/error.hpp>
-#include <janus/program.hpp>
 #include <janus/values/print.hpp>
 
 #include "program/duration_option.hpp"
-#include "program/number_option.hpp"
 #include "seams/thread_stack.hpp"
 #include "sim/sim_run.hpp"
 
-namespace janus {
-
-namespace {
-
-std::vector<std::string_view>& functions_not_simulable()
-{
-    static std::vector<std::string_view> names;
-    return names;
-}
-
-} // namespace
-
-NotSimulable::NotSimulable(std::initializer_list<std::string_view> functions)
-{
-    functions_not_simulable().insert(functions_not_simulable().end(), functions);
-}
-
-namespace detail {
+namespace janus::detail {
 
 namespace {
 
@@ -138,8 +117,9 @@ void report_failure(SimRun failed, SimOutcome const& outcome)
     SimRun shrunk = failed;
     shrunk.plan = shrink_failure(failed, outcome);
     shrunk.detail = SimRun::Detail::history;
-    std::erase_if(shrunk.jobs,
-                  [&](SimJob const& job) { return job.title.find(filter) == std::string::npos; });
+    std::erase_if(shrunk.jobs, [&](ProgramJob const& job) {
+        return job.title.find(filter) == std::string::npos;
+    });
     SimOutcome const repeated = run_in_child_process(shrunk);
     if (signature_of(shrunk, repeated) == signature_of(failed, outcome)) {
         print_failure(shrunk, *repeated.failure);
@@ -188,71 +168,10 @@ int run_all_seeds(SimRun run)
     return 0;
 }
 
-std::string problem_with_plan(std::string const& text)
-{
-    return FaultPlan::parse(text)
-               ? std::string()
-               : fmt::format("'{}' is not a list of faults; copy the list from the report of a "
-                             "failure, or choose kinds of faults with --faults",
-                             text);
-}
-
 } // namespace
 
-SimJob main_job(std::function<std::int64_t(ActorSystem&)> main)
-{
-    return {"main", "main", [main = std::move(main)](ActorSystem& system) {
-                std::int64_t const code = main(system);
-                if (code != 0) {
-                    throw EscapedError(Error(String("exit_code_" + std::to_string(code))));
-                }
-            }};
-}
-
-void describe_simulation(CLI::App& app, SimSettings& settings)
-{
-    std::string const group = "Simulation";
-    app.add_flag("--sim", settings.on, "run in virtual time, once per seed")->group(group);
-    auto const set_seeds = [&settings](std::uint64_t count) { settings.seeds = count; };
-    auto const set_nodes = [&settings](std::uint64_t count) { settings.nodes = count; };
-    auto const set_seed = [&settings](std::uint64_t seed) {
-        settings.first_seed = seed;
-        settings.one_seed = true;
-    };
-    add_number(app, "--seeds", {.min = 1}, set_seeds)
-        ->description("number of seeds to run (default: 100)")
-        ->group(group);
-    add_number(app, "--seed", {}, set_seed)
-        ->description("run only this seed, and show the program's output")
-        ->type_name("SEED")
-        ->group(group);
-    add_number(app, "--nodes", {1, 64}, set_nodes)
-        ->description("number of nodes (default: 1); the first runs the program")
-        ->group(group);
-    app.add_option("--faults", settings.faults,
-                   "faults to inject: none (default), mild, all, or a list such as mild,crash")
-        ->type_name("KINDS")
-        ->check([](std::string const& text) { return FaultKinds::problem_with(text); })
-        ->group(group);
-    app.add_option("--inject", settings.inject,
-                   "inject exactly these faults, as the report of a failure lists them")
-        ->type_name("FAULTS")
-        ->check(problem_with_plan)
-        ->excludes("--faults")
-        ->group(group);
-    add_duration(app, "--time", settings.time, "limit of virtual time for each test")
-        ->check([](std::string const& text) {
-            // A cluster needs some of this time to form.
-            return read_duration(text).value_or(seconds(5)) < seconds(5)
-                       ? "the limit must be at least 5s"
-                       : "";
-        })
-        ->group(group);
-    auto const repeat_as = [&settings](std::string const& files) { settings.repeat_as = files; };
-    app.add_option_function<std::string>("--repeat-as", repeat_as)->group("");
-}
-
-int simulate(SimSettings const& settings, Options const& options, std::vector<SimJob> const& jobs)
+int simulate(SimSettings const& settings, Options const& options,
+             std::vector<ProgramJob> const& jobs)
 {
     if (!functions_not_simulable().empty()) {
         eprintln(options.program,
@@ -270,6 +189,4 @@ int simulate(SimSettings const& settings, Options const& options, std::vector<Si
     return code;
 }
 
-} // namespace detail
-
-} // namespace janus
+} // namespace janus::detail

@@ -12,9 +12,7 @@
 #include <janus/options.hpp>
 #include <janus/system.hpp>
 
-namespace CLI {
-class App;
-}
+#include "program/job_runner.hpp"
 
 namespace janus::detail {
 
@@ -36,21 +34,9 @@ struct SimSettings {
     std::vector<std::string> setting_flags; // the program's settings, for that command too
 };
 
-// A test or a main function that is run for each seed. `run` throws if the job fails.
-struct SimJob {
-    std::string title;
-    std::string place;
-    std::function<void(ActorSystem&)> run;
-    std::function<void(SettingValues&)> change_settings = {}; // may be empty
-};
-
-// Wraps a main function as a job that fails if the exit code is not 0.
-SimJob main_job(std::function<std::int64_t(ActorSystem&)> main);
-
-void describe_simulation(CLI::App& app, SimSettings& settings);
-
 // Returns the exit code: 0 if all seeds passed, 1 if one failed, and 2 if the program calls
 // functions that cannot be simulated.
-int simulate(SimSettings const& settings, Options const& options, std::vector<SimJob> const& jobs);
+int simulate(SimSettings const& settings, Options const& options,
+             std::vector<ProgramJob> const& jobs);
 
 } // namespace janus::detail

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 namespace janus::detail {
 
 namespace {
@@ -35,6 +37,14 @@ void check_linked_program()
             component.check_program();
         }
     }
+}
+
+std::string absent_component_message(std::string_view component)
+{
+    return fmt::format("needs the component '{0}', which this program was built without\n"
+                       "Add \"{0}\" to `components = [...]` under [project] in janus.toml. With "
+                       "CMake, add {0} to COMPONENTS of janus_add_sources(), or link janus::{0}.",
+                       component);
 }
 
 } // namespace janus::detail

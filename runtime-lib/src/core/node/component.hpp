@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "node/option_spec.hpp"
+
 namespace janus::detail {
 
 class Node;
@@ -21,6 +23,14 @@ struct Component {
     std::unique_ptr<NodeModule> (*make_module)(Node& node) = nullptr;
     /// Throws StoreError if the types that are linked into the program cannot work together.
     void (*check_program)() = nullptr;
+    /// Returns the component's options, whose targets are in `options`. Its `options.def` must list
+    /// them too.
+    std::vector<OptionSpec> (*describe_options)(Options& options) = nullptr;
+    /// Checks the options together once all have been read, and may adjust them. Throws
+    /// OptionError.
+    void (*finish_options)(Options& options, SourceOfOption const& source_of) = nullptr;
+    /// Returns the value of any option without the passwords that this component recognises.
+    std::string (*hide_passwords)(std::string const& option, std::string const& value) = nullptr;
     /// Changes settings of the whole process. Only `run_program` calls it, before any thread
     /// starts.
     void (*prepare_process)() = nullptr;
@@ -41,6 +51,9 @@ std::span<Component const> linked_components();
 
 /// Calls `Component::check_program` of each linked component.
 void check_linked_program();
+
+/// Returns the end of an error message, from "needs the component" on, which says how to add it.
+std::string absent_component_message(std::string_view component);
 
 } // namespace janus::detail
 

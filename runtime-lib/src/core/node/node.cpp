@@ -6,6 +6,7 @@
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
+#include "node/absent_options.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
@@ -59,6 +60,11 @@ Node::Node(Options options, Seams seams, Environment environment,
 {
     if (seams_.log == nullptr) {
         seams_.log = log_.get();
+    }
+    std::vector<OwnedOption> const absent = absent_options(components);
+    refuse_absent_fields(absent, options_);
+    if (reads_environment()) {
+        warn_about_absent_variables(absent, *seams_.log);
     }
     Runtime::Settings settings = settings_from(options_, seams_);
     for (Component const& component : components) {

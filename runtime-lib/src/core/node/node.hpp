@@ -29,6 +29,7 @@ public:
     enum class Environment : std::uint8_t { ignored, read };
 
     /// Makes a node that can run actors, with a module for each of `components` that offers one.
+    /// Throws ComponentError if the options need another component.
     Node(Options options, Seams seams, Environment environment = Environment::ignored,
          std::span<Component const> components = linked_components());
     /// Calls `stop` first.

@@ -11,7 +11,7 @@
 #include "program/option_sources.hpp"
 #include "program/settings/declared_settings.hpp"
 #include "program/settings/setting_text.hpp"
-#include "store/store_address.hpp"
+#include "values/passwords.hpp"
 
 namespace janus::detail {
 
