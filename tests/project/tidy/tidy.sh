@@ -176,38 +176,36 @@ encoding: values scheduler message
 json: values encoding
 calendar: values
 wire: values seams codec observe memory scheduler message actor task json
-peer: values codec seams scheduler message actor task wire
+peer: values codec seams observe scheduler message actor task wire
 store: values platform seams codec memory
 sqlite: values platform seams memory store
 postgresql: values platform seams store
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
-grain: spans
+grain: spans node
 query: values seams scheduler message actor task store grain
 transport: platform seams
-membership: values codec seams message task store peer
+membership: values codec seams message task store grain peer
 placement: values seams observe message actor task grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
 session: values seams message actor task store grain peer membership placement
 client: values codec seams message actor task wire grain schema peer placement
-supervision: values seams message actor grain
+supervision: values seams message actor
 files: values platform seams scheduler message actor task
-net: values seams scheduler message actor task transport wire
+net: values seams observe scheduler message actor task transport wire node
 http: values json encoding seams actor task transport net
 http: spans message
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
-sim: codec wire session roles program
-node: values seams observe scheduler message actor task grain supervision peer transport
-node: platform membership placement rebalancing group session client http otlp wire query
-node: roles admin
+sim: codec task wire session roles program
+node: values platform seams observe scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
-roles: placement rebalancing group session client store
+roles: placement rebalancing group session client store query
 admin: values platform codec seams observe message actor encoding json store schema grain
 admin: supervision transport http peer membership rebalancing group client node roles otlp
 remote: values message actor wire supervision peer node roles
-program: values seams observe scheduler message actor task store grain transport sim node sqlite'
+program: values seams observe scheduler message actor task node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
 public_headers='
@@ -236,6 +234,10 @@ remote: remote
 sim: sim
 program: program settings testing
 everybody: actor core precompiled'
+
+# These public headers have always provided another one, and programs rely on that. Only code that
+# uses the other header's declarations needs its component.
+reexports='system.hpp:grain.hpp cluster.hpp:group.hpp child_spec.hpp:detail/grain/grain_body.hpp'
 
 check_layers_of() { # FOLDER LAYERS
     own_files "$1" -- .cpp .hpp | xargs -r awk -v root="$1" -v layers="$2" '
@@ -275,7 +277,8 @@ check_layers_of() { # FOLDER LAYERS
 # the group `everybody` may include anything, but no layer may include them.
 check_runtime_layers() {
     own_files runtime-lib/src runtime-lib/include -- .cpp .hpp |
-        xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" '
+        xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" \
+            -v reexports=" $reexports " '
         function layer_of(path, parts) { # below janus/
             split(path, parts, "/")
             if (parts[1] == "detail") return parts[2]
@@ -310,6 +313,8 @@ check_runtime_layers() {
         /^ *# *include *(<janus\/|")/ {
             split($0, quoted, /[<">]/)
             used = quoted[2]
+            name = parts[split(FILENAME, parts, "/")]
+            if (index(reexports, " " name ":" substr(used, length("janus/") + 1) " ")) next
             if (sub(/^janus\//, "", used)) used = layer_of(used)
             else if (!sub(/\/.*/, "", used)) {
                 print FILENAME ":" FNR ": write the folder: \"" layer "/" quoted[2] "\""
