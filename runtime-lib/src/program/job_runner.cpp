@@ -9,7 +9,7 @@ namespace janus::detail {
 
 namespace {
 
-constinit std::unique_ptr<JobRunner> (*job_runner_factory)() = nullptr;
+std::unique_ptr<JobRunner> (*job_runner_factory)() = nullptr;
 
 } // namespace
 
