@@ -39,6 +39,7 @@ add_subdirectory(transpiler)
 include(JanusAddSources)
 include(JanusInstall)
 include(JanusPackage)
+include(JanusSharedHeaders)
 
 if(JANUS_BUILD_EXAMPLES)
   add_subdirectory(examples)

@@ -28,7 +28,7 @@ function(_janus_add_program_batch label harness number)
   configure_file("${PROJECT_SOURCE_DIR}/tests/harness/batch.cpp.in" "${target}.cpp" @ONLY)
   add_executable(${target} "${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp")
   janus_own_target(${target})
-  set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+  janus_share_program_header(${target})
   # g++ treats the included files as headers, and warns that other files could see their lambdas.
   # The second option is the one that janus_add_sources() sets for the included files.
   target_compile_options(${target} PRIVATE

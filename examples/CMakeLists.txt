@@ -6,7 +6,7 @@ if(NOT TARGET janus::janusc OR NOT TARGET janus::runtime)
   return()
 endif()
 
-# Precompiled headers would not pay off, because each example is small and is built only once.
+# A precompiled header for each example would not pay off, because the examples are small.
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}"
@@ -24,5 +24,9 @@ foreach(folder IN LISTS folders)
       MODULE_ROOT "${path}"
       SOURCES ${folder}/main.jan ${sources}
       PROGRAM)
+    # The shared header would link every component into our example of a small program.
+    if(NOT folder STREQUAL "counter")
+      janus_share_program_header(${folder})
+    endif()
   endif()
 endforeach()

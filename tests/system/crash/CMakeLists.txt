@@ -1,7 +1,7 @@
 # Kills real processes under load. These tests are short runs of `./dev crash`.
 
 add_executable(crash_ledgers)
-set_target_properties(crash_ledgers PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_share_program_header(crash_ledgers)
 janus_add_sources(crash_ledgers SOURCES ledgers.jan)
 
 find_package(Threads REQUIRED)

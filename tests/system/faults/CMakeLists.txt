@@ -1,7 +1,7 @@
 # The fault lab. `./dev faults` runs all of its scenarios, and these tests run a few short ones.
 
 add_executable(faults_service)
-set_target_properties(faults_service PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+janus_share_program_header(faults_service)
 janus_add_sources(faults_service SOURCES service.jan accounts.jan listeners.jan load.jan)
 
 set(python python3 -B)

@@ -1,10 +1,10 @@
 # Tests the metrics of a running program, and the alerts and the dashboard in monitoring/, with
 # promtool and with Prometheus itself. A test is skipped if its tools are not installed.
 
-set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 add_executable(monitoring_service)
 janus_own_target(monitoring_service)
 janus_add_sources(monitoring_service SOURCES service.jan PROGRAM)
+janus_share_program_header(monitoring_service)
 
 set(names metrics)
 if(JANUS_TEST_ALL)

@@ -2,7 +2,6 @@
 # third-party tools (Node, ws, Python, curl, wrk, ab, Chromium, nginx, HAProxy, promtool). A test is
 # skipped if its tools are not installed.
 
-set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 add_executable(net_site)
 janus_own_target(net_site)
 janus_add_sources(net_site SOURCES site.jan PROGRAM)
@@ -12,6 +11,7 @@ janus_add_sources(net_marked_fields SOURCES marked_fields.jan PROGRAM)
 add_executable(net_traced)
 janus_own_target(net_traced)
 janus_add_sources(net_traced SOURCES traced.jan PROGRAM)
+janus_share_program_header(net_site net_marked_fields net_traced)
 
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 foreach(name sockets http)
