@@ -18,7 +18,11 @@ endif()
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden names ui run conformance scenarios seed oracle fuzz examples docs
-    driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors)
+    driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors
+    gcc_syntax)
+  if(NOT JANUS_SANITIZE)
+    list(APPEND folders cluster)
+  endif()
 endif()
 
 # Asking for 2.13 would refuse Catch2 3, because the package accepts only its own major version.
@@ -40,55 +44,39 @@ endif()
 target_include_directories(janus_test_main PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/harness")
 target_link_libraries(janus_test_main PUBLIC Catch2::Catch2)
 
-# janus_add_test_folder(<path> <header> <library>...): builds one executable from all sources of
-# tests/<path>, with <header> precompiled. Each test case becomes a separate CTest test.
-function(janus_add_test_folder path header)
-  cmake_path(GET path FILENAME folder)
-  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${path}")
-  list(FILTER sources EXCLUDE REGEX "/runtime/(simulations|soak)/[^/]*$")
+# janus_add_test_program(<target> <label> <source>...): builds an executable with Catch2. Each test
+# case becomes a separate CTest test.
+function(janus_add_test_program target label)
+  set(sources ${ARGN})
   janus_choose_platform(sources)
-  if(NOT folder IN_LIST folders OR NOT sources)
-    return()
-  endif()
-  add_executable(${folder}_tests ${sources})
-  janus_own_target(${folder}_tests)
-  janus_precompile(${folder}_tests <catch2.hpp> <chrono> ${header})
-  janus_compile_together(${folder}_tests ${sources})
-  target_compile_definitions(${folder}_tests PRIVATE JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-  target_link_libraries(${folder}_tests PRIVATE janus_test_main ${ARGN})
+  add_executable(${target} ${sources})
+  janus_own_target(${target})
+  janus_compile_together(${target} ${sources})
+  target_compile_definitions(${target} PRIVATE JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  target_link_libraries(${target} PRIVATE janus_test_main)
   set(timeout 120)
   if(CMAKE_CROSSCOMPILING_EMULATOR)
     set(timeout 1800)
   endif()
-  catch_discover_tests(${folder}_tests
+  catch_discover_tests(${target}
     TEST_SPEC "${JANUS_TEST_SPEC}"
-    TEST_PREFIX "${JANUS_TEST_PREFIX}${folder}/"
-    PROPERTIES LABELS ${folder} TIMEOUT ${timeout} SKIP_REGULAR_EXPRESSION "skipped:")
+    TEST_PREFIX "${JANUS_TEST_PREFIX}${label}/"
+    PROPERTIES LABELS ${label} TIMEOUT ${timeout} SKIP_REGULAR_EXPRESSION "skipped:")
 endfunction()
 
-if(TARGET janus_compiler)
-  janus_add_test_folder(compiler/unit <semantics/analyze.hpp>
-    janus_compiler fmt::fmt taocpp::pegtl)
+if(TARGET janus_compiler AND unit IN_LIST folders)
+  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/compiler/unit")
+  janus_add_test_program(unit_tests unit ${sources})
+  janus_precompile(unit_tests <catch2.hpp> <chrono> <semantics/analyze.hpp>)
+  target_link_libraries(unit_tests PRIVATE janus_compiler fmt::fmt taocpp::pegtl)
 endif()
 if(TARGET unit_tests AND JANUS_TEST_ALL AND NOT JANUS_SANITIZE_TRANSPILER)
   add_test(NAME "${JANUS_TEST_PREFIX}unit/all_edits" COMMAND unit_tests "workspace: random*")
   set_tests_properties("${JANUS_TEST_PREFIX}unit/all_edits" PROPERTIES LABELS unit TIMEOUT 1800
     ENVIRONMENT JANUS_EDITS=10000)
 endif()
-if(TARGET janus_runtime)
-  janus_add_test_folder(runtime <janus/actor.hpp> janus_runtime fmt::fmt SQLite3::SQLite3
-    OpenSSL::SSL absl::time_zone)
-endif()
-if(TARGET runtime_tests)
-  janus_compile_as_one(actors runtime/core/actor runtime/core/message runtime/core/scheduler
-    runtime/core/task runtime/core/supervision runtime/core/observe)
-  janus_compile_as_one(values runtime/core/values runtime/core/codec runtime/stdlib)
-  janus_compile_as_one(grains runtime/grains runtime/core/node runtime/admin runtime/program)
-  janus_compile_as_one(cluster runtime/cluster runtime/sim runtime/core/wire runtime/net)
-  janus_compile_as_one(queries runtime/grains/query)
-  janus_compile_as_one(asio runtime/net/asio)
-  janus_compile_as_one(rebalancing runtime/cluster/rebalancing)
-  target_link_libraries(runtime_tests PRIVATE janus_private_headers)
+if(TARGET janus_runtime AND runtime IN_LIST folders)
+  add_subdirectory(runtime)
 endif()
 
 # The other folders have their own CMakeLists.txt.

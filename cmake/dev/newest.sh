@@ -67,7 +67,7 @@ prepare_newest() {
     configure_newest newest -DCMAKE_CXX_COMPILER="$tools/libraries/bin/g++" \
         -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON -DJANUS_GCC="$system_gcc" \
         -DJANUS_QUICK_COMPILER="$tools/libraries/bin/clang++" \
-        -DJANUS_TEST_PREFIX=newest/ -DJANUS_TEST_OPTIMISED='runtime_tests|run_[0-9]+' &&
+        -DJANUS_TEST_PREFIX=newest/ -DJANUS_TEST_OPTIMISED='runtime_.*|.*_tests|run_[0-9]+' &&
         configure_newest newest-clang -DCMAKE_CXX_COMPILER="$tools/libraries/bin/clang++" \
             -DCMAKE_CXX_FLAGS_RELEASE=-O0
 }
