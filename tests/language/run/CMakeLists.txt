@@ -15,6 +15,18 @@ foreach(name IN ITEMS statements_only imports impls_in_other_files)
 endforeach()
 janus_add_program_batches(run ${programs})
 
+# The quick build by clang also compiles a sample with g++, because `janusc build` uses g++.
+if(JANUS_PRECOMPILES_CODE AND NOT JANUS_SANITIZE)
+  set(sample auction channels closures cpp_words errors functions_that_wait generic_actor_tasks
+    grain_hooks grain_state_changes impls_with_effects json_round_trip language_tour
+    library_adapters_waiting library_http nursery patterns places_are_looked_up_last reentrant
+    select_value supervised_grain trait_objects waiting_defer)
+  list(TRANSFORM sample APPEND .jan)
+  janus_add_program_batches(run_with_gcc ${sample})
+  set_target_properties(run_with_gcc_1 PROPERTIES
+    CXX_COMPILER_LAUNCHER "bash;${PROJECT_SOURCE_DIR}/tests/harness/with_gcc.sh")
+endif()
+
 file(GLOB mains CONFIGURE_DEPENDS "${folder}/*/main.jan")
 foreach(main IN LISTS mains)
   cmake_path(GET main PARENT_PATH program)
