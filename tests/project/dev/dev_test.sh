@@ -46,7 +46,7 @@ expect 2 "usage: ./dev"
 expect 2 "unknown command 'nonsense'" nonsense
 
 line="apt-get install --yes --no-remove --no-install-recommends g++ cmake ninja-build"
-for command in demo test janusc build package bench; do
+for command in demo test janusc install build package bench; do
     expect 2 "$line" "$command"
 done
 expect 2 "libboost1.81-dev" janusc
