@@ -55,7 +55,7 @@ configure_cross() {
 # files of that layer are compiled again for the second run. The long tests are left out, because
 # they would take ten times as long here.
 test_arm() { # CTEST-ARGUMENT...
-    local folder="$root/build/arm" status=0 fallback
+    local folder="$root/build/arm" status=0 fallback lists=()
     # qemu turns vfork into fork, so posix_spawn cannot report that a program is missing.
     local needs_vfork='a program that does not exist has failed to start'
     packages+=(g++-aarch64-linux-gnu qemu-user)
@@ -66,8 +66,9 @@ test_arm() { # CTEST-ARGUMENT...
         configure_cross arm -DJANUS_TEST_FOLDERS=runtime -DJANUS_PRECOMPILE=ON \
             -DJANUS_POSIX_FALLBACK="$fallback" || return 1
         run_ninja "$folder" runtime_tests demo || return 1
-        ctest --test-dir "$folder" --output-on-failure --no-tests=error -j "$jobs" \
-            --exclude-regex "$needs_vfork|$(tests_in long_tests.txt)" "$@" || status=1
+        echo "runtime/$needs_vfork" >"$folder/not_in_qemu.txt"
+        (($# > 0)) || lists=("${only_short[@]}" --without "$folder/not_in_qemu.txt")
+        run_tests run "$folder" ${lists[@]+"${lists[@]}"} --ctest -j "$jobs" "$@" || status=1
         bash "$root/tests/project/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
     done
     return "$status"

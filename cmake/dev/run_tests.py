@@ -1,0 +1,129 @@
+"""Chooses the programs to build and the tests to run for `./dev test`, and reports the results.
+
+A list, such as tests/long_tests.txt, has one regular expression for a whole test name on each line.
+A line that begins with `program ` matches BUILD/NAME of executables that only those tests need.
+"""
+
+import argparse
+import re
+import subprocess
+import sys
+from collections import Counter, defaultdict
+from pathlib import Path
+from xml.etree import ElementTree
+
+
+class NameList:
+    """The names that any of the given lists matches."""
+
+    def __init__(self, files):
+        lines = [line for file in files for line in Path(file).read_text().splitlines()]
+        self.patterns = [re.compile(line) for line in lines if line and not line.startswith("#")]
+
+    def __contains__(self, name):
+        return any(pattern.fullmatch(name) for pattern in self.patterns)
+
+
+def output_of(*command):
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def print_targets(options):
+    excluded = NameList(options.without)
+    targets = output_of("ninja", "-C", options.folder, "-t", "targets", "all")
+    for name in re.findall(r"^bin/([^:/]+): ", targets, re.MULTILINE):
+        if f"program {options.folder.name}/{name}" not in excluded:
+            print("janus_installed" if name == "janusc" else f"bin/{name}")
+    return 0
+
+
+def choose_tests(options):
+    """Returns the numbers of the tests to run, and the names of those that a list excludes."""
+    excluded = NameList(options.without)
+    done = {name for report in options.after for name, _ in read_report(report)}
+    listing = output_of("ctest", "--test-dir", options.folder, "--show-only")
+    numbers, left_out = [], []
+    for number, name in re.findall(r"^ *Test +#(\d+): (.*)$", listing, re.MULTILINE):
+        # Catch2 registers one placeholder for the tests of a program that was not built.
+        program, is_placeholder, _ = name.partition("_NOT_BUILT")
+        if is_placeholder or name in excluded:
+            left_out.append(program)
+        elif name not in done:
+            numbers.append(number)
+    return numbers, left_out
+
+
+def read_report(file):
+    """Returns the name and the XML element of each test in a JUnit report, if the file exists."""
+    cases = ElementTree.parse(file).iter("testcase") if file.exists() else []
+    return [(case.get("name"), case) for case in cases]
+
+
+def reason_for_skip(case):
+    """Returns why a test has skipped all or a part of its checks, or None if it has not."""
+    if case.get("status") == "fail":
+        return None
+    if reason := re.search(r"^ *skipped: (.*)", case.findtext("system-out", ""), re.MULTILINE):
+        return reason[1]
+    return None if case.get("status") == "run" else "no reason was given"
+
+
+def count_by_folder(names):
+    folders = Counter(re.split("[/:]", name)[0] for name in names)
+    return ", ".join(f"{folder} {count}" for folder, count in folders.most_common())
+
+
+def report_skips(results, allowed_list):
+    """Prints the tests that skipped themselves. Returns false if one of them was not allowed to."""
+    reasons = {name: reason for name, case in results if (reason := reason_for_skip(case))}
+    names_by_reason = defaultdict(list)
+    for name, reason in reasons.items():
+        names_by_reason[reason].append(name)
+    for reason, names in names_by_reason.items():
+        print(f"Skipped ({reason}): {names[0] if len(names) == 1 else count_by_folder(names)}")
+    if not allowed_list:
+        return True
+    allowed = NameList([allowed_list])
+    unexpected = [name for name in reasons if name not in allowed]
+    for name in unexpected:
+        print(f"error: '{name}' was skipped ({reasons[name]}), but is not in {allowed_list}")
+    return not unexpected
+
+
+def run_tests(options):
+    report = options.folder.resolve() / "report.xml"
+    report.unlink(missing_ok=True)
+    command = ["ctest", "--test-dir", options.folder, "--output-on-failure", "--no-tests=error",
+               "--output-junit", report, "--test-output-size-passed", "65536", *options.ctest]
+    left_out = []
+    if options.without:
+        # CTest's own regular expressions are too limited for the lists, so tests go by number.
+        numbers, left_out = choose_tests(options)
+        command += ["--tests-information", ",".join(["0,0,1", *numbers])]
+    status = subprocess.run(command).returncode
+    results = read_report(report)
+    print("\nThe slowest tests:")
+    for name, case in sorted(results, key=lambda result: -float(result[1].get("time")))[:10]:
+        print(f"{float(case.get('time')):7.1f} s  {name}")
+    print()
+    if left_out:
+        print(f"Skipped to save time: {count_by_folder(left_out)}")
+    return 0 if report_skips(results, options.allowed_skips) and status == 0 else 1
+
+
+def main():
+    actions = {"targets": print_targets, "run": run_tests}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("action", choices=actions)
+    parser.add_argument("folder", type=Path)
+    parser.add_argument("--without", action="append", default=[], help="a list to leave out")
+    parser.add_argument("--after", action="append", default=[], type=Path,
+                        help="with --without, also leave out the tests in this earlier report")
+    parser.add_argument("--allowed-skips", help="fail if a test outside this list skips itself")
+    parser.add_argument("--ctest", nargs=argparse.REMAINDER, default=[], help="CTest's arguments")
+    options = parser.parse_args()
+    return actions[options.action](options)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,141 @@
+# Implements `./dev test`. docs/internals/testing.md describes its forms. Sourced by `dev`.
+
+not_in_ci=(--without "$root/tests/not_in_ci.txt")
+only_short=("${not_in_ci[@]}" --without "$root/tests/long_tests.txt")
+skip_policy=()
+step_times=()
+
+run_tests() { python3 "$root/cmake/dev/run_tests.py" "$@"; }
+
+# Adds the servers, clients and tools that tests use, so that an unexpected skip can be an error. A
+# plain `./dev test` does not install them, because Debian would start the servers.
+require_test_tools() {
+    packages+=(postgresql pgbouncer nginx haproxy prometheus sqlite3
+        nodejs node-ws python3-websockets "chromium|chromium-browser" wrk apache2-utils
+        dpkg-dev file "clang-format-19|clang-format" "${fault_lab_packages[@]}" neovim)
+    # Other builds of Node include npm, and conflict with Debian's package of it.
+    command -v npm >/dev/null || packages+=(npm)
+    skip_policy=(--allowed-skips "$root/tests/allowed_skips.txt")
+}
+
+# Builds the programs of a preset, except those that the lists name.
+build_tests() { # PRESET [--without LIST]...
+    local targets
+    build "$1" build.ninja && targets="$(run_tests targets "$root/build/$1" "${@:2}")" &&
+        build "$1" $targets
+}
+
+# Runs a single CTest over several builds, which keeps all cores busy and gives one summary. There
+# are more tests at a time than cores, because many tests wait for a server or a timeout.
+run_ctest() { # NAME PRESETS ARGUMENT-OF-RUN-TESTS...
+    local folder="$root/build/test/$1" preset
+    mkdir -p "$folder"
+    for preset in $2; do
+        echo "subdirs(\"$root/build/$preset\")"
+    done >"$folder/CTestTestfile.cmake"
+    CTEST_PARALLEL_LEVEL=$((jobs + 1)) \
+        run_tests run "$folder" ${skip_policy[@]+"${skip_policy[@]}"} "${@:3}"
+}
+
+# Runs a command, and adds its wall time, its CPU time and its result to `step_times`.
+step() { # TITLE COMMAND...
+    local TIMEFORMAT='%0R %0U %0S' file="$root/build/step-time" result=ok wall user system
+    mkdir -p "$root/build"
+    { time "${@:2}" 2>&3 3>&-; } 3>&2 2>"$file" || result=FAILED
+    read -r wall user system <"$file"
+    step_times+=("$(printf '%-28s %5d s wall %5d s CPU  %s' \
+        "$1" "$wall" $((user + system)) "$result")")
+    say "${step_times[-1]}"
+    [[ "$result" == ok ]]
+}
+
+test_short() {
+    step "build the short tests" build_tests dev "${only_short[@]}" || return 1
+    local status=0
+    step "run the short tests" run_ctest short dev "${only_short[@]}" || status=1
+    cat <<'TEXT'
+To run what was skipped:
+  ./dev test dev        adds the long tests (tests/long_tests.txt and tests/not_in_ci.txt)
+  ./dev test --all dev  also installs the servers and tools that some tests need
+  ./dev test --all      also tests with sanitizers, with g++ and for other platforms
+TEXT
+    return "$status"
+}
+
+test_ci() {
+    local status=0 built="" preset
+    require_test_tools
+    step "install packages" set_up_for address thread || return 1
+    cmake_arguments+=(-DJANUS_WERROR=ON)
+    step "build the demo" build dev demo || return 1
+    rm -rf "$root/build/test/short"
+    test_short || status=1
+    for preset in dev address thread; do
+        if step "build more in build/$preset" build_tests "$preset" "${not_in_ci[@]}"; then
+            built+=" $preset"
+        else
+            status=1
+        fi
+    done
+    step "run the other tests" run_ctest ci "$built" "${not_in_ci[@]}" \
+        --after "$root/build/test/short/report.xml" || status=1
+    echo "./dev test --all runs what was skipped."
+    printf '%s\n' "" "${step_times[@]}"
+    return "$status"
+}
+
+test_builds() { # PRESETS CTEST-ARGUMENT...
+    local status=0 built="" preset targets
+    set_up_for $1
+    for preset in $1; do
+        targets=all
+        [[ "$preset" != thread ]] || targets="runtime_tests soak"
+        if build "$preset" $targets; then
+            built+=" $preset"
+        else
+            status=1
+        fi
+    done
+    [[ -n "$built" ]] || fail "nothing could be built"
+    run_ctest builds "$built" --ctest "${@:2}" || status=1
+    return "$status"
+}
+
+command_test() {
+    local presets="" others="" all="" status=0 name
+    packages+=(python3)
+    case "$*" in
+    "")
+        set_up
+        test_short || fail "there were failures"
+        return
+        ;;
+    --ci)
+        test_ci || fail "there were failures ($SECONDS s in total)"
+        say "all steps passed ($SECONDS s in total)"
+        return
+        ;;
+    esac
+    while (($# > 0)); do
+        case "$1" in
+        --all) all=yes ;;
+        --ci) fail "test: --ci takes no other arguments" 2 ;;
+        dev | address | gcc | thread | clang | full) presets+=" $1" ;;
+        newest | arm | macos | editors) others+=" $1" ;;
+        --) shift && break ;;
+        *) fail "test: unknown argument '$1' (see ./dev --help)" 2 ;;
+        esac
+        shift
+    done
+    if [[ -z "$presets$others" ]]; then
+        presets=dev
+        [[ -z "$all" ]] ||
+            presets+=" address gcc thread clang full" others="newest arm macos editors"
+    fi
+    for name in $others; do
+        (set_up && "test_$name" "$@") || status=1
+    done
+    [[ -z "$all" ]] || require_test_tools
+    [[ -z "$presets" ]] || test_builds "$presets" "$@" || status=1
+    ((status == 0)) || fail "there were failures"
+}
