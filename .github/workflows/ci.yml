@@ -8,14 +8,52 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 jobs:
+  # The job `ci` gives the first result. The others together are `./dev test --all`.
   test:
+    name: ${{ matrix.build }}
+    strategy:
+      fail-fast: false
+      matrix:
+        build: [ci, dev, address, thread, gcc, clang, full, newest, arm, macos, editors]
     runs-on: ubuntu-latest
-    container: debian:12
-    timeout-minutes: 90
+    container:
+      image: debian:12
+      # The fault lab creates network namespaces, and killed servers need a process that reaps them.
+      options: --privileged --init
+    timeout-minutes: 240
+    env:
+      BUILD: ${{ matrix.build }}
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 800M
+      CCACHE_COMPILERCHECK: content
     steps:
-      - name: Install git
-        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - name: Install the tools of the next steps
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git make zstd
       - uses: actions/checkout@v4
-      - name: Build and test
-        run: .ci/run
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-${{ matrix.build }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.build }}-
+      - uses: mamba-org/setup-micromamba@v2
+        if: contains(fromJSON('["full", "newest", "macos", "editors"]'), matrix.build)
+        with:
+          init-shell: none
+      - name: Install zig
+        if: matrix.build == 'macos'
+        run: |
+          micromamba create --yes --prefix /opt/zig --channel conda-forge zig=0.15.2
+          echo JANUS_ZIG=/opt/zig/bin/zig >>"$GITHUB_ENV"
+      - name: Run the steps of .ci/run with the compiler cache
+        if: matrix.build == 'ci'
+        run: ./dev test --ci
+      - name: Run all tests of one build
+        if: matrix.build != 'ci'
+        run: ./dev -DJANUS_WERROR=ON test --all "$BUILD"
