@@ -11,6 +11,7 @@
 #include "net/waiting.hpp"
 #include "observe/log_line.hpp"
 #include "otlp/otlp_encoding.hpp"
+#include "seams/backoff.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {
@@ -66,15 +67,6 @@ Duration requested_pause(Result<HttpResponse, NetError> const& attempt)
     std::int64_t const count =
         attempt->header("retry-after").unwrap_or(String()).parse_int().unwrap_or(0);
     return seconds(std::clamp<std::int64_t>(count, 0, max_requested_pause_seconds));
-}
-
-// The pause is random, so that the nodes of a cluster do not all retry at the same time.
-Duration pause_after(Result<HttpResponse, NetError> const& attempt, Duration backoff)
-{
-    auto const half = static_cast<std::uint64_t>(backoff.millis() / 2);
-    Duration const own = milliseconds(
-        static_cast<std::int64_t>(half + current_cell().runtime->random().next() % (half + 1)));
-    return std::max(own, requested_pause(attempt));
 }
 
 std::string quoted_response(std::string_view text)
@@ -149,14 +141,14 @@ String OtlpExporter::encode_batch(std::vector<SpanData> const& batch) const
 Task<OtlpExporter::Attempt> OtlpExporter::send_with_retries(String body)
 {
     Duration const deadline = exporter_time() + settings_.batch_timeout;
-    for (Duration backoff = min_export_backoff;;
-         backoff = std::min(backoff * 2, max_export_backoff)) {
+    for (RetryBackoff backoff(min_export_backoff, max_export_backoff);;) {
         HttpClientOptions const options{
             settings_.headers, std::min(settings_.request_timeout, deadline - exporter_time()),
             settings_.tls, 0};
         auto requesting = http_request("POST", settings_.url, body, options);
         Attempt attempt = co_await requesting;
-        Duration const retry_at = exporter_time() + pause_after(attempt, backoff);
+        Duration const pause = backoff.next(current_runtime().random());
+        Duration const retry_at = exporter_time() + std::max(pause, requested_pause(attempt));
         if (!is_transient(attempt) || retry_at >= deadline || recorder_.is_closed()) {
             co_return attempt;
         }

@@ -8,6 +8,7 @@
 #include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
+#include "seams/backoff.hpp"
 #include "wire/message_types.hpp"
 
 namespace janus::detail {
@@ -39,8 +40,8 @@ Link::Link(PeerContext const& context, ReliableLink& reliable)
 // every node.
 PolledTask<> Link::keep_connected()
 {
-    for (Duration first_delay{};; first_delay = min_redial_delay) {
-        PolledTask<> dialling = dial_until_up(first_delay);
+    for (bool is_redial = false;; is_redial = true) {
+        PolledTask<> dialling = dial_until_up(is_redial);
         co_await until([&] { return offer_.has_value() || (is_dialler() && dialling.poll()); });
         if (offer_.has_value() && !accept_offer()) {
             continue;
@@ -61,14 +62,14 @@ PolledTask<> Link::keep_connected()
     }
 }
 
-PolledTask<> Link::dial_until_up(Duration delay)
+PolledTask<> Link::dial_until_up(bool must_wait)
 {
     co_await until([&] { return !address_.empty(); });
     Duration const max_delay =
         context_.is_on_client() && !has_been_up_ ? max_first_dial_delay : max_redial_delay;
-    for (;; delay = std::clamp(delay * 2, min_redial_delay, max_delay)) {
-        if (delay != Duration()) {
-            redial_.start(delay);
+    for (RetryBackoff backoff(min_redial_delay, max_delay);; must_wait = true) {
+        if (must_wait) {
+            redial_.start(backoff.next(context_.runtime.random()));
             co_await until([&] { return redial_.take_fired(); });
         }
         std::optional<LinkConnection>& adopted = std::get<Down>(state_).adopted;

@@ -117,7 +117,7 @@ private:
     };
 
     PolledTask<> keep_connected();
-    PolledTask<> dial_until_up(Duration delay);
+    PolledTask<> dial_until_up(bool must_wait);
     PolledTask<bool> dial();
     PolledTask<bool> shake_hands(LinkConnection connection);
     bool accept_offer();

@@ -1,7 +1,5 @@
 #include "session/session_row.hpp"
 
-#include <algorithm>
-
 #include "grain/grain_metrics.hpp"
 #include "grain/schemas.hpp"
 #include "grain/store_retry.hpp"
@@ -12,9 +10,8 @@ namespace janus::detail {
 
 namespace {
 
-// These equal the delays with which a grain repeats its own requests.
-constexpr Duration min_row_backoff = milliseconds(50);
-constexpr Duration max_row_backoff = seconds(1);
+// A claim that the store has failed is not repeated, but the takeover begins again after this time.
+constexpr Duration failed_claim_delay = milliseconds(50);
 
 } // namespace
 
@@ -47,7 +44,7 @@ template <class Result, class Request> PolledTask<Result> SessionRow::call(Reque
 template <class Result, class Request>
 PolledTask<Result> SessionRow::call_with_retries(Request request)
 {
-    for (Duration delay = min_row_backoff;; delay = std::min(delay * 2, max_row_backoff)) {
+    for (RetryBackoff backoff = store_backoff;;) {
         PolledTask<Result> calling = call<Result>(request);
         Result result = co_await calling;
         // A conflict is not an error, because any member may take a session's row over.
@@ -59,7 +56,7 @@ PolledTask<Result> SessionRow::call_with_retries(Request request)
             context_.placement.host.outage().report_permanent("a session", result.failure);
             co_return result;
         }
-        co_await context_.sleep(key_, delay);
+        co_await context_.sleep(key_, backoff.next(context_.runtime().random()));
     }
 }
 
@@ -92,7 +89,7 @@ PolledTask<bool> SessionRow::claim_for(NodeId node)
     if (result.status == StoreStatus::done) {
         remember(result.row);
     } else if (result.status != StoreStatus::conflict) {
-        co_await context_.sleep(key_, min_row_backoff);
+        co_await context_.sleep(key_, failed_claim_delay);
     }
     co_return result.status == StoreStatus::done;
 }

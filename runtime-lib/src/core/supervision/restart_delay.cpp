@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "seams/backoff.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -23,10 +25,9 @@ std::int64_t restart_delay(Backoff const& backoff, std::int64_t n, Random& rando
         return 0;
     }
     std::int64_t const cap = std::max(base, backoff.cap().millis());
-    std::int64_t delay = base;
-    for (std::int64_t i = 2; i < n && delay < cap; ++i) {
-        delay = delay > cap / 2 ? cap : delay * 2;
-    }
+    std::int64_t const delay =
+        exponential_delay(milliseconds(base), milliseconds(cap), n - 2).millis();
+    // Unlike that of a RetryBackoff, this jitter is chosen by the program and works both ways.
     double const factor = 1.0 + backoff.jitter() * (2.0 * fraction(random) - 1.0);
     return static_cast<std::int64_t>(static_cast<double>(delay) * factor + 0.5);
 }

@@ -12,9 +12,6 @@ namespace janus::detail {
 
 namespace {
 
-// A transient failure is retried soon, and a permanent one costs one log entry per minute.
-constexpr Duration min_retry_delay = seconds(1);
-constexpr Duration max_retry_delay = seconds(60);
 // A longer wait is armed in parts, so that it cannot overflow the runtime's clock.
 constexpr Duration max_alarm_delay = days(36'500);
 
@@ -25,10 +22,9 @@ std::int64_t wall_milliseconds(Cell const& cell)
     return cell.runtime->clock().wall_nanoseconds() / 1'000'000;
 }
 
-void ReminderAlarm::Backoff::extend(std::int64_t now)
+void ReminderAlarm::Pause::extend(std::int64_t now)
 {
-    delay = std::clamp(delay + delay, min_retry_delay, max_retry_delay);
-    until = now + delay.millis();
+    until = now + backoff.next_without_jitter().millis();
 }
 
 std::optional<std::pair<std::int64_t, Reminder>> ReminderAlarm::first_of(
@@ -39,7 +35,7 @@ std::optional<std::pair<std::int64_t, Reminder>> ReminderAlarm::first_of(
         std::int64_t time = reminder.due;
         if (auto const failed = failures_.find(reminder.name);
             failed != failures_.end() && reminders.contains(failed->second.reminder)) {
-            time = std::max(time, failed->second.backoff.until);
+            time = std::max(time, failed->second.pause.until);
         }
         if (!first || time < first->first) {
             first.emplace(time, std::move(reminder));
@@ -115,8 +111,8 @@ std::optional<ReminderAlarm::Retry> ReminderAlarm::activation_ended(Ending endin
         firing && (stored.contains(firing->reminder) || ending == Ending::commit_unknown)) {
         Failure& failure = failures_[firing->reminder.name];
         failure.reminder = firing->reminder;
-        failure.backoff.extend(now);
-        retry = Retry{failure.reminder.name, failure.backoff.delay};
+        failure.pause.extend(now);
+        retry = Retry{failure.reminder.name, failure.pause.backoff.last()};
     }
     auto const first = first_of(stored);
     // With `@persist(.manual)`, a reminder that has fired is due again unless that was saved.
@@ -157,7 +153,7 @@ bool ReminderAlarm::is_backing_off() const
     std::int64_t const now = wall_milliseconds(cell_);
     return now < activation_.until ||
            std::ranges::any_of(
-               failures_, [now](auto const& entry) { return now < entry.second.backoff.until; });
+               failures_, [now](auto const& entry) { return now < entry.second.pause.until; });
 }
 
 } // namespace janus::detail

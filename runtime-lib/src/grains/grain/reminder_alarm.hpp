@@ -11,6 +11,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "grain/reminders.hpp"
+#include "seams/backoff.hpp"
 
 namespace janus::detail {
 
@@ -66,15 +67,16 @@ public:
     Reminders stored;
 
 private:
-    struct Backoff {
-        Duration delay = {};
+    struct Pause {
+        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
+        RetryBackoff backoff{seconds(1), seconds(60)};
         std::int64_t until = 0;
 
         void extend(std::int64_t now);
     };
     struct Failure {
         Reminder reminder;
-        Backoff backoff;
+        Pause pause;
     };
     struct Firing {
         Reminder reminder;
@@ -92,7 +94,7 @@ private:
     std::int64_t round_time_ = 0; // the current round fires what was due at this time
     bool round_has_fired_ = false;
     std::map<String, Failure> failures_; // by the name of the reminder
-    Backoff activation_;
+    Pause activation_;
 };
 
 } // namespace janus::detail

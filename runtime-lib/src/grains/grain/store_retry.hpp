@@ -8,6 +8,7 @@
 
 #include "grain/grain_context.hpp"
 #include "grain/store_outage.hpp"
+#include "seams/backoff.hpp"
 
 namespace janus::detail {
 
@@ -18,6 +19,10 @@ template <class Result> bool is_transient(Result const& result)
            !result.failure.is_row_specific;
 }
 
+/// The delays between the attempts of a request to the store. A broken connection costs little
+/// time, and work continues within a second of the store's return.
+inline constexpr RetryBackoff store_backoff(milliseconds(50), seconds(1));
+
 class StoreRetry {
 public:
     StoreRetry(GrainContext const& grain, StoreAccess access) : grain_(grain), access_(access) {}
@@ -25,15 +30,14 @@ public:
     StoreRetry(StoreRetry const&) = delete;
     StoreRetry& operator=(StoreRetry const&) = delete;
 
-    /// Reports a transient failure, and wakes the cell when the next attempt is due. The delay
-    /// doubles from 50 ms to 1 s.
+    /// Reports a transient failure, and wakes the cell when the next attempt is due.
     void back_off(StoreFailure const& failure);
     bool is_due() const { return timer_.fired.load(std::memory_order_acquire); }
 
 private:
     GrainContext const& grain_;
     StoreAccess const access_;
-    Duration delay_; // zero until the first failure
+    RetryBackoff backoff_ = store_backoff;
     Timer timer_;
 };
 

@@ -11,6 +11,7 @@
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "query/row_columns.hpp"
+#include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
 #include "values/assertion.hpp"
 
@@ -185,8 +186,7 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
     auto const now = [&] { return nanoseconds(host.runtime().clock().boot_nanoseconds()); };
     SelectPage const page = page_of(column, query);
     Duration const start = now();
-    for (Duration backoff = min_query_backoff;;
-         backoff = std::min(backoff + backoff, max_query_backoff)) {
+    for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
         auto selecting = select_once(host, type, page);
         ViewResult result = co_await selecting;
         if (result.status == StoreStatus::done) {
@@ -195,7 +195,7 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
         if (now() - start >= retry_period_after(result)) {
             co_return error_of_query(host, type, column, result);
         }
-        auto sleeping = sleep(backoff);
+        auto sleeping = sleep(backoff.next(host.runtime().random()));
         co_await sleeping;
     }
 }

@@ -2,8 +2,6 @@
 
 #include <janus/keyed_ask.hpp>
 
-#include <algorithm>
-
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/spawn.hpp>
 
@@ -11,6 +9,7 @@
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/stored_message.hpp"
 #include "message/runtime.hpp"
+#include "seams/backoff.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -29,13 +28,6 @@ bool is_worth_repeating(AskError const& error)
            which(error) == AskError::Case::Restarting;
 }
 
-// Returns a random time between half of `backoff` and all of it.
-Duration with_jitter(Runtime& runtime, Duration backoff)
-{
-    auto const half = static_cast<std::uint64_t>(backoff.millis() / 2);
-    return milliseconds(static_cast<std::int64_t>(half + runtime.random().next() % (half + 1)));
-}
-
 Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Duration timeout)
 {
     // This is an error and not a panic, because a client may have chosen the size.
@@ -46,8 +38,7 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
     Duration const deadline = milliseconds(request_deadline(current_cell(), timeout));
     auto const time_left = [&] { return deadline - milliseconds(runtime.elapsed_milliseconds()); };
     Option<AskError> uncertain; // the error of the last attempt that may have run
-    for (Duration backoff = min_keyed_backoff;;
-         backoff = std::min(backoff * 2, max_keyed_backoff)) {
+    for (RetryBackoff backoff(min_keyed_backoff, max_keyed_backoff);;) {
         auto asking = grain.ask(call, time_left());
         Result<KeyedReply> const reply = co_await asking;
         if (reply.is_ok()) {
@@ -57,11 +48,12 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
         if (reply.error().maybe_executed()) {
             uncertain = reply.error();
         }
-        if (!is_worth_repeating(reply.error()) || time_left() <= backoff) {
+        Duration const delay = backoff.next(runtime.random());
+        if (!is_worth_repeating(reply.error()) || time_left() <= backoff.last()) {
             co_return uncertain.unwrap_or(reply.error());
         }
         try {
-            auto pause = sleep(with_jitter(runtime, backoff));
+            auto pause = sleep(delay);
             co_await pause;
         } catch (Cancelled const&) {
             co_return AskError{AskError::Cancelled{}};

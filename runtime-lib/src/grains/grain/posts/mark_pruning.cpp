@@ -11,6 +11,7 @@
 #include "grain/posts/runtime_ask.hpp"
 #include "grain/store_reply.hpp"
 #include "grain/stored_state.hpp"
+#include "seams/backoff.hpp"
 
 namespace janus::detail {
 
@@ -131,7 +132,8 @@ PolledTask<> prune_marks(GrainContext const& grain, PostState& state)
         co_await until([&] { return pause.has_ended(); });
         PolledTask<bool> round = prune_once(grain, state, idle_up_to);
         bool const has_pruned = co_await round;
-        interval = has_pruned ? min_pruning_interval : std::min(interval * 2, max_pruning_interval);
+        interval = has_pruned ? min_pruning_interval
+                              : exponential_delay(interval, max_pruning_interval, 1);
     }
 }
 

@@ -2,25 +2,19 @@
 // PostAlarm activates an inactive grain whose outbox is not empty. It exists until an activation
 // has succeeded, and backs off while activations fail. Only the turns of the grain's cell use it.
 
-#include <algorithm>
 #include <optional>
 
 #include "grain/posts/post_timing.hpp"
+#include "seams/backoff.hpp"
 
 namespace janus::detail {
 
 class PostAlarm {
 public:
-    explicit PostAlarm(GrainContext const& grain)
-        : grain_(grain), countdown_(std::in_place, grain, delay_)
-    {}
+    explicit PostAlarm(GrainContext const& grain) : grain_(grain) { back_off(); }
 
-    /// Sets the alarm again, with twice the delay.
-    void back_off()
-    {
-        delay_ = std::clamp(delay_ * 2, min_delay, max_delay);
-        countdown_.emplace(grain_, delay_);
-    }
+    /// Sets the alarm again, with a longer delay.
+    void back_off() { countdown_.emplace(grain_, backoff_.next(grain_.runtime().random())); }
     /// Returns true once when the grain should be activated.
     bool take_activation_request()
     {
@@ -37,7 +31,7 @@ private:
     static constexpr Duration max_delay = minutes(1);
 
     GrainContext const& grain_;
-    Duration delay_ = min_delay;
+    RetryBackoff backoff_{min_delay, max_delay};
     std::optional<Countdown> countdown_;
 };
 

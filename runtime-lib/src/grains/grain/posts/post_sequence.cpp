@@ -32,7 +32,7 @@ constexpr Duration min_logged_delay = minutes(1);
 PostSequence::PostSequence(GrainContext const& grain, PostState& state,
                            AcknowledgedPosts& acknowledged)
     : grain_(grain), state_(state), acknowledged_(acknowledged), timeout_(min_delivery_timeout),
-      task_(deliver_all())
+      backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
 {}
 
 PolledTask<> PostSequence::deliver_all()
@@ -78,7 +78,7 @@ PostDelivery PostSequence::next_delivery() const
     if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
         delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
     }
-    bool const is_alone = backoff_ != Duration() || oldest().crashes != 0;
+    bool const is_alone = backoff_.has_begun() || oldest().crashes != 0;
     std::size_t bytes = 0;
     for (PostNumber const number : pending_) {
         StoredPost const& post = stored.outbox.at(number);
@@ -123,7 +123,7 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
         return receipt.reason;
     }
     timeout_ = min_delivery_timeout;
-    backoff_ = {};
+    backoff_.reset();
     return none;
 }
 
@@ -131,7 +131,7 @@ String PostSequence::on_failure(AskError const& error)
 {
     switch (which(error)) {
     case AskError::Case::Timeout:
-        timeout_ = std::min(timeout_ * 2, max_delivery_timeout);
+        timeout_ = exponential_delay(timeout_, max_delivery_timeout, 1);
         break;
     case AskError::Case::NodeLost:
         count_crash(pending_.front()); // the post may be what has killed that node
@@ -148,7 +148,7 @@ String PostSequence::on_failure(AskError const& error)
 void PostSequence::report_delay()
 {
     delayed_post_.reset();
-    if (backoff_ != Duration() || oldest().crashes != 0) {
+    if (backoff_.has_begun() || oldest().crashes != 0) {
         delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post,
                               milliseconds(pending_.front() / 1'000));
     }
@@ -165,15 +165,13 @@ void PostSequence::count_crash(PostNumber number)
     state_.update(number, std::move(post));
 }
 
-// The delay is randomised, so that the senders of one receiver do not all retry at the same time.
 Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
 {
     Runtime& runtime = grain_.runtime();
     runtime.get<GrainMetrics>().posts.increment("delayed");
-    if (backoff_ == Duration()) {
+    if (!backoff_.has_begun()) {
         log_at_ = grain_.now() + min_logged_delay;
     }
-    backoff_ = std::clamp(backoff_ * 2, min_delivery_backoff, max_backoff);
     if (log_at_ && grain_.now() >= *log_at_) {
         log_at_.reset();
         runtime.warn(fmt::format("the post {} from {} cannot be delivered to {}, because {}. It is "
@@ -181,8 +179,8 @@ Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
                                  text_of_message(oldest().message), grain_.text(),
                                  text_of_id(grain_.host(), oldest().receiver), reason.view()));
     }
-    auto const half = static_cast<std::uint64_t>(backoff_.millis() / 2);
-    return milliseconds(static_cast<std::int64_t>(half + runtime.random().next() % (half + 1)));
+    backoff_.set_max(max_backoff);
+    return backoff_.next(runtime.random());
 }
 
 } // namespace janus::detail

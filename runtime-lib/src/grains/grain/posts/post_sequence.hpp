@@ -11,6 +11,7 @@
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/post_state.hpp"
 #include "observe/age_metric.hpp"
+#include "seams/backoff.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
@@ -49,7 +50,7 @@ private:
     AcknowledgedPosts& acknowledged_;
     std::deque<PostNumber> pending_;
     Duration timeout_;
-    Duration backoff_;               // zero unless the last delivery has failed
+    RetryBackoff backoff_;           // has begun only if the last delivery has failed
     std::optional<Duration> log_at_; // when the present series of failures is logged
     std::optional<AgeMetric::Item> delayed_post_;
     PolledTask<> task_;

@@ -8,6 +8,7 @@
 
 #include "grain/grain_context.hpp"
 #include "message/runtime.hpp"
+#include "seams/backoff.hpp"
 
 namespace janus::detail {
 
@@ -35,9 +36,8 @@ inline Duration wall_time(GrainContext const& grain)
 /// one second, so the default of ten attempts covers almost nine minutes.
 inline Timestamp retry_time_after(GrainContext const& grain, std::uint32_t crashes)
 {
-    constexpr std::uint32_t max_doublings = 10;
-    Duration const delay = seconds(std::int64_t{1} << std::min(crashes - 1, max_doublings));
-    return Timestamp::from_milliseconds((wall_time(grain) + std::min(delay, minutes(10))).millis());
+    Duration const delay = exponential_delay(seconds(1), minutes(10), crashes - 1);
+    return Timestamp::from_milliseconds((wall_time(grain) + delay).millis());
 }
 
 /// Returns the time that is left until `time`. The result is at most the longest delay after a
