@@ -108,8 +108,8 @@ Task<> OtlpExporter::run()
 {
     recorder_.set_listener([&cell = current_cell()] { wake(cell); });
     while (!recorder_.is_closed() || recorder_.queued() != 0) {
-        WaitUntil filling(deadline_in(settings_.batch_delay.millis()),
-                          [this] { return recorder_.has_full_batch() || recorder_.is_closed(); });
+        auto filling = until([this] { return recorder_.has_full_batch() || recorder_.is_closed(); },
+                             deadline_in(settings_.batch_delay.millis()));
         co_await filling;
         std::vector<SpanData> const batch = recorder_.take_batch();
         if (batch.empty()) {
@@ -122,8 +122,8 @@ Task<> OtlpExporter::run()
         in_flight_ = 0;
         // The receiver's pause applies to all requests, and not only to the batch that is given up.
         if (Duration const pause = requested_pause(attempt); pause > Duration()) {
-            WaitUntil pausing(deadline_in(pause.millis()),
-                              [this] { return recorder_.is_closed(); });
+            auto pausing =
+                until([this] { return recorder_.is_closed(); }, deadline_in(pause.millis()));
             co_await pausing;
         }
     }
@@ -152,7 +152,7 @@ Task<OtlpExporter::Attempt> OtlpExporter::send_with_retries(String body)
         if (!is_transient(attempt) || retry_at >= deadline || recorder_.is_closed()) {
             co_return attempt;
         }
-        WaitUntil pausing(retry_at.millis(), [this] { return recorder_.is_closed(); });
+        auto pausing = until([this] { return recorder_.is_closed(); }, retry_at.millis());
         co_await pausing;
     }
 }

@@ -27,7 +27,8 @@ PolledTask<Location> Lookup::run(NodeId hint)
     bool is_store_away = context_.placement.host.outage().is_away(StoreAccess::read);
     for (int attempt = 1; context_.is_needed(); ++attempt) {
         if (attempt > max_quick_attempts) {
-            co_await context_.sleep(attempt_pause);
+            Countdown const pause(context_.cell(), attempt_pause);
+            co_await until_end_of(pause);
         }
         // Pending subscribers believe that the grain is here, which only the row can decide.
         if (attempt > max_quick_attempts || hint == context_.self ||
@@ -113,7 +114,8 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner()
         }
         if (!knows_all_members) {
             release_permit();
-            co_await context_.sleep(RouteContext::poll_interval);
+            Countdown const pause(context_.cell(), RouteContext::poll_interval);
+            co_await until_end_of(pause);
             continue;
         }
         // An older revision might not be able to read the key of a grain that was never stored.
@@ -148,12 +150,12 @@ PolledTask<Lookup::Attempt> Lookup::subscribe(NodeId node, GrainControl request,
         request.epoch = pending->unwatched_since.value_or(0);
     }
     context_.send(request_, std::move(request));
-    co_await context_.poll_until(
-        [&] {
-            return reply_ || request_.number == 0 || context_.is_lost(node) ||
-                   context_.has_pending_subscribers();
-        },
-        timeout);
+    auto const is_decided = [&] {
+        return reply_ || request_.number == 0 || context_.is_lost(node) ||
+               context_.has_pending_subscribers();
+    };
+    Countdown const deadline(context_.cell(), timeout);
+    co_await until(context_.rechecked(is_decided), deadline);
     if (!reply_) {
         withdraw();
         co_return Unlocated{};

@@ -61,8 +61,9 @@ PolledTask<Location> MigrationSource::run()
                            .is_requested = migration_->reason == PlacementReason::requested});
     bool const skips_releases = runtime.should_inject(bugs::leaves_early);
     auto const are_released = [&] { return skips_releases || !hosting_->has_subscribers(); };
-    co_await context_.poll_until([&] { return has_target_replied() && are_released(); },
-                                 silence_timeout);
+    auto const is_prepared = [&] { return has_target_replied() && are_released(); };
+    Countdown const deadline(context_.cell(), silence_timeout);
+    co_await until(context_.rechecked(is_prepared), deadline);
     if (!has_target_agreed() || !are_released()) {
         co_return abort("busy");
     }
@@ -75,7 +76,7 @@ PolledTask<Location> MigrationSource::run()
         transfer_state();
         transfer_mailbox();
         // There is no timeout, because the messages cannot be taken back.
-        co_await context_.poll_until([&] { return has_target_replied(); });
+        co_await until(context_.rechecked([&] { return has_target_replied(); }));
         if (!has_target_agreed()) {
             co_return abort("failed");
         }
@@ -149,7 +150,8 @@ PolledTask<NodeId> MigrationSource::give_row_away(std::uint64_t epoch)
             if (result.row.owner != context_.self || result.row.epoch != epoch) {
                 co_return result.row.owner;
             }
-            co_await context_.sleep(RouteContext::poll_interval); // the claim was lost on its way
+            Countdown const pause(context_.cell(), RouteContext::poll_interval);
+            co_await until_end_of(pause); // the claim was lost on its way
         } else if (is_transient(result)) {
             auto waiting = context_.back_off(retry, result.failure);
             co_await waiting;

@@ -32,9 +32,11 @@ PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
     StoreRetry retry(context_.grain, StoreAccess::read);
     auto const has_source_finished = [&] { return may_proceed_ || context_.is_lost(offer_.node); };
     while (!hosting_) {
-        co_await context_.poll_until(
-            [&] { return has_source_finished() || context_.has_pending_subscribers(); },
-            row_check_interval);
+        auto const needs_check = [&] {
+            return has_source_finished() || context_.has_pending_subscribers();
+        };
+        Countdown const next_check(context_.cell(), row_check_interval);
+        co_await until(context_.rechecked(needs_check), next_check);
         bool const is_last_check = has_source_finished();
         auto reading = context_.read_row();
         LoadResult result = co_await reading;
@@ -67,7 +69,8 @@ PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
     }
 
     // Wait until the messages that the grain has sent from the source have arrived.
-    co_await context_.poll_until([&] { return may_proceed_; }, barrier_timeout);
+    Countdown const deadline(context_.cell(), barrier_timeout);
+    co_await until(context_.rechecked([&] { return may_proceed_; }), deadline);
     context_.retain_until = context_.now() + RouteContext::retention_time;
     co_return std::move(hosting_);
 }

@@ -139,12 +139,12 @@ PolledTask<> RouteContext::back_off(StoreRetry& retry, StoreFailure const& failu
 {
     runtime().get<GrainMetrics>().store_errors.increment("lookup");
     retry.back_off(failure);
-    co_await poll_until([&] {
+    co_await until(rechecked([&] {
         if (placement.host.outage().is_away(StoreAccess::read)) {
             refuse_new_asks(cell());
         }
         return retry.is_due();
-    });
+    }));
 }
 
 } // namespace janus::detail

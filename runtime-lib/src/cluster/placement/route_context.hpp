@@ -7,7 +7,7 @@
 #include "grain/store_retry.hpp"
 #include "placement/pending_work.hpp"
 #include "placement/placement.hpp"
-#include "task/polled_task.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -61,20 +61,17 @@ public:
 
     Duration now() const { return milliseconds(now_milliseconds(cell())); }
     void wake_within(Duration time);
-    /// Waits until `condition()` holds or `timeout` has passed.
-    template <class Condition> auto poll_until(Condition condition, Duration timeout = days(365))
+    /// Returns the condition in a form that has the cell woken after `poll_interval` whenever it is
+    /// false. Use it to wait for another node, because the loss of a node wakes no route.
+    template <class Condition> auto rechecked(Condition condition)
     {
-        return until([this, condition, deadline = now() + timeout] {
-            if (condition() || now() >= deadline) {
+        return [this, condition] {
+            if (condition()) {
                 return true;
             }
             wake_within(poll_interval);
             return false;
-        });
-    }
-    auto sleep(Duration time)
-    {
-        return poll_until([] { return false; }, time);
+        };
     }
 
     // -- The store

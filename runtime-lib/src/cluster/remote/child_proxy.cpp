@@ -8,6 +8,7 @@
 #include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "message/backpressure.hpp"
+#include "message/countdown.hpp"
 #include "message/delivery.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "remote/node_chooser.hpp"
@@ -96,9 +97,9 @@ public:
                 start_.reset();
                 forget_home(cell_);
             }
-            Timer retry;
-            arm(retry, cell_, due_after(cell_, start_retry_delay));
-            ConditionWait pausing(cell_, plain_wait, [&] { return retry.fired || is_halting(); });
+            Countdown const retry(cell_, start_retry_delay);
+            ConditionWait pausing(cell_, plain_wait,
+                                  [&] { return retry.has_ended() || is_halting(); });
             co_await pausing;
             if (is_halting() || cell_.cold_state->stop_requested) {
                 throw PropagatedExit{cell_.cold_state->exit_reason};

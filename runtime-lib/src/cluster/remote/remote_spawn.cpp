@@ -7,6 +7,7 @@
 
 #include "actor/condition_wait.hpp"
 #include "actor/pledge.hpp"
+#include "message/countdown.hpp"
 #include "remote/node_chooser.hpp"
 #include "remote/remote_start.hpp"
 
@@ -51,8 +52,7 @@ Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArgument
     require(Pledge::actor_spawn);
     Cell& cell = current_cell();
     Runtime& runtime = *cell.runtime;
-    Timer timeout;
-    arm(timeout, cell, due_after(cell, spawn_timeout));
+    Countdown const timeout(cell, spawn_timeout);
     for (;;) {
         ChosenNode const chosen = choose_node(runtime, node, type);
         if (std::holds_alternative<ThisNode>(chosen)) {
@@ -64,16 +64,16 @@ Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArgument
         NodeId const host = std::get<NodeId>(chosen);
         RemoteStart start(cell, peer_of(runtime, host), 0, type, arguments);
         ConditionWait reporting(cell, spawn_report_wait,
-                                [&] { return start.is_decided() || timeout.fired; });
+                                [&] { return start.is_decided() || timeout.has_ended(); });
         co_await reporting;
         StartProgress::End const end = start.progress().end;
         if (start.progress().has_started) {
             co_return start.release();
         }
-        if (end == StartProgress::End::none && !timeout.fired) {
+        if (end == StartProgress::End::none && !timeout.has_ended()) {
             throw Cancelled();
         }
-        if (end != StartProgress::End::refused || timeout.fired) {
+        if (end != StartProgress::End::refused || timeout.has_ended()) {
             co_return report_failed_spawn(
                 runtime, type,
                 fmt::format("{} {}", runtime.nodes->describe(host), spawn_failure_text(end)));

@@ -3,8 +3,16 @@
 #include <algorithm>
 
 #include "peer/peer.hpp"
+#include "session/session_service.hpp"
 
 namespace janus::detail {
+
+std::function<void()> SessionContext::notifier(SessionKey const& key) const
+{
+    return [&target = inbox, key] {
+        target.post([key](SessionService& service) { service.poll(key); });
+    };
+}
 
 bool SessionContext::refresh_members()
 {

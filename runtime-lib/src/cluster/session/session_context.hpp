@@ -2,11 +2,11 @@
 // SessionContext is what the sessions of one node share: the copies, what is known of the other
 // members, and a way to wait. Use it only in the turns of the SessionService.
 
-#include <set>
+#include <functional>
 
 #include "session/copy_table.hpp"
 #include "session/session_inbox.hpp"
-#include "task/polled_task.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -19,16 +19,12 @@ public:
     Runtime& runtime() const { return placement.host.runtime(); }
     /// Returns the time since the runtime started.
     Duration now() const { return milliseconds(runtime().elapsed_milliseconds()); }
-    /// Waits for at least `time`. `key` names the session whose protocol waits.
-    auto sleep(SessionKey const& key, Duration time)
+    /// Returns a function with which any thread can have the session's protocol polled.
+    std::function<void()> notifier(SessionKey const& key) const;
+    /// Starts a countdown at whose end the session's protocol is polled.
+    Countdown countdown(SessionKey const& key, Duration time) const
     {
-        return until([this, &key, deadline = now() + time] {
-            if (now() < deadline) {
-                sleepers.insert(key);
-                return false;
-            }
-            return true;
-        });
+        return Countdown(runtime(), time, notifier(key));
     }
 
     // -- Other members
@@ -55,8 +51,6 @@ public:
     Placement& placement;
     SessionInbox& inbox;
     CopyTable copies;
-    /// The sessions that wait for time to pass. The service polls them soon, and clears the set.
-    std::set<SessionKey> sleepers;
 
 private:
     // A silent member is better than none, because a change must then wait instead of going

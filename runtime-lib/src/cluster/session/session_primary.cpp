@@ -97,7 +97,8 @@ PolledTask<> SessionPrimary::run()
                 co_await serving;
                 is_serving_ = false;
             } else if (is_opening()) {
-                co_await context_.sleep(key_, takeover_retry_delay);
+                Countdown const pause = context_.countdown(key_, takeover_retry_delay);
+                co_await until_end_of(pause);
             }
             row_.release();
         }
@@ -120,7 +121,8 @@ PolledTask<bool> SessionPrimary::claim_row()
             co_return false;
         }
         while (!context_.knows_all_members(self_)) {
-            co_await context_.sleep(key_, lease_check_interval);
+            Countdown const pause = context_.countdown(key_, lease_check_interval);
+            co_await until_end_of(pause);
         }
         if (!is_opening() && row_.owner() != self_ && !context_.is_lost(row_.owner())) {
             // The owner may have missed the handover, because it had just read the row.

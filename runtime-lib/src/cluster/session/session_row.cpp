@@ -56,7 +56,8 @@ PolledTask<Result> SessionRow::call_with_retries(Request request)
             context_.placement.host.outage().report_permanent("a session", result.failure);
             co_return result;
         }
-        co_await context_.sleep(key_, backoff.next(context_.runtime().random()));
+        Countdown const pause = context_.countdown(key_, backoff.next(context_.runtime().random()));
+        co_await until_end_of(pause);
     }
 }
 
@@ -89,7 +90,8 @@ PolledTask<bool> SessionRow::claim_for(NodeId node)
     if (result.status == StoreStatus::done) {
         remember(result.row);
     } else if (result.status != StoreStatus::conflict) {
-        co_await context_.sleep(key_, failed_claim_delay);
+        Countdown const pause = context_.countdown(key_, failed_claim_delay);
+        co_await until_end_of(pause);
     }
     co_return result.status == StoreStatus::done;
 }

@@ -18,8 +18,6 @@ constexpr std::size_t sessions_per_turn = 256;
 // After a scan that has found no work, this pause for each session keeps the scans of a large table
 // at about 1 % of a core.
 constexpr Duration quiet_pause_per_session = microseconds(200);
-// This is the shortest delay that a protocol asks for.
-constexpr Duration sleep_resolution = milliseconds(50);
 // As many sessions are maintained at once as can share one transaction of the store. The limit
 // keeps the loss of a node from overloading the store and the remaining nodes.
 constexpr std::size_t max_maintained_sessions = 256;
@@ -27,15 +25,14 @@ constexpr std::size_t max_maintained_sessions = 256;
 } // namespace
 
 SessionService::SessionService(Cell& cell, Placement& placement, SessionInbox& inbox)
-    : Service(cell), context_(placement, inbox), scan_timer_(cell), sleep_timer_(cell)
+    : Service(cell), context_(placement, inbox), scan_timer_(cell)
 {
     context_.refresh_members();
 }
 
 bool SessionService::has_work() noexcept
 {
-    return context_.inbox.has_work() || scan_ || scan_timer_.has_fired() ||
-           sleep_timer_.has_fired();
+    return context_.inbox.has_work() || scan_ || scan_timer_.has_fired();
 }
 
 Turn SessionService::work()
@@ -45,11 +42,6 @@ Turn SessionService::work()
         posted(*this);
     }
     running_.clear();
-    if (sleep_timer_.take_fired()) {
-        for (SessionKey const& key : std::exchange(context_.sleepers, {})) {
-            poll(key);
-        }
-    }
     if (scan_timer_.take_fired()) {
         on_scan_timer();
     }
@@ -58,9 +50,6 @@ Turn SessionService::work()
     }
     start_maintenance();
 
-    if (!context_.sleepers.empty()) {
-        sleep_timer_.start(sleep_resolution);
-    }
     // One more scan resets the metrics after the last session has gone.
     if (!primaries_.empty() || !context_.copies.all().empty() || context_.now() < next_scan_at_) {
         scan_timer_.start(context_.placement.is_draining ? draining_scan_interval

@@ -65,7 +65,6 @@ private:
     std::optional<Scan> scan_;
     Duration next_scan_at_; // unless the members change before
     PeerTimer scan_timer_;
-    PeerTimer sleep_timer_;
 };
 
 } // namespace janus::detail

@@ -10,53 +10,25 @@
 #include <janus/task.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/condition_wait.hpp"
 #include "actor/stop_grace.hpp"
+#include "message/countdown.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// Waits until a monitored actor has ended or `interval` has passed.
-class Ending : Waiter {
-public:
-    static constexpr std::int64_t interval = 1'000; // milliseconds
+// An actor that does not end is checked this often for a stuck turn.
+constexpr Duration end_check_interval = seconds(1);
 
-    explicit Ending(Address actor) : Waiter{&Ending::is_ready}, actor_(actor) {}
-    Ending(Ending const&) = delete;
-    Ending& operator=(Ending const&) = delete;
-
-    bool await_ready() const noexcept { return is_gone(); }
-    void await_suspend(std::coroutine_handle<> caller)
-    {
-        arm(timer_, current_cell(), now_milliseconds(current_cell()) + interval);
-        suspend(current_cell(), caller, *this);
-    }
-    // Returns false if the actor is still running.
-    bool await_resume() noexcept
-    {
-        disarm(timer_);
-        return is_gone();
-    }
-
-private:
-    static bool is_ready(Waiter const& waiter) noexcept
-    {
-        auto const& self = static_cast<Ending const&>(waiter);
-        return self.is_gone() || self.timer_.fired.load(std::memory_order_acquire);
-    }
-    // Checks whether the monitor has fired, which happens before the actor's reference is dead.
-    bool is_gone() const noexcept
-    {
-        auto const& watching = cold_state_of(current_cell()).watching;
-        return std::none_of(watching.begin(), watching.end(), [this](auto const& watched) {
-            return watched.second.target == actor_;
-        });
-    }
-
-    Address actor_;
-    Timer timer_;
-};
+// Checks whether the monitor has fired, which happens before the actor's reference is dead.
+bool has_monitor_fired(Address actor) noexcept
+{
+    auto const& watching = cold_state_of(current_cell()).watching;
+    return std::none_of(watching.begin(), watching.end(),
+                        [actor](auto const& watched) { return watched.second.target == actor; });
+}
 
 bool is_ours_to_end(Cell const& cell) noexcept
 {
@@ -85,10 +57,12 @@ Task<bool> wait_for_end(Address actor)
     Runtime& runtime = *actor.cell->runtime;
     std::int64_t const timeout = 2 * runtime.shutdown_milliseconds();
     monitor_address(actor);
-    for (std::int64_t waited = 0;; waited += Ending::interval) {
-        Ending ending(actor);
-        bool const gone = co_await ending;
-        if (gone) {
+    for (std::int64_t waited = 0;; waited += end_check_interval.millis()) {
+        Countdown const next_check(current_cell(), end_check_interval);
+        ConditionWait ending(current_cell(), plain_wait,
+                             [&] { return has_monitor_fired(actor) || next_check.has_ended(); });
+        co_await ending;
+        if (has_monitor_fired(actor)) {
             // Discard the monitor notification, because nothing receives it and they would pile up.
             cold_state_of(current_cell()).postponed.clear();
             co_return true;

@@ -6,7 +6,8 @@
 //     PolledTask<bool> Migration::offer_mailbox()
 //     {
 //         send_offer();
-//         co_await until([&] { return is_accepted_ || has_timed_out(); });
+//         Countdown const deadline(cell_, offer_timeout);
+//         co_await until([&] { return is_accepted_; }, deadline); // see until.hpp
 //         co_return is_accepted_;
 //     }
 //
@@ -22,10 +23,16 @@
 
 namespace janus::detail {
 
-// What a suspended PolledTask waits for.
+// What a suspended PolledTask waits for. A derived class adds `await_resume`.
 class PollCondition {
 public:
     virtual bool poll() = 0;
+
+    bool await_ready() { return poll(); }
+    template <class Promise> void await_suspend(std::coroutine_handle<Promise> caller) noexcept
+    {
+        caller.promise().condition = this;
+    }
 
 protected:
     ~PollCondition() = default;
@@ -92,11 +99,6 @@ public:
     }
 
     // One PolledTask can await another.
-    bool await_ready() { return poll(); }
-    template <class Promise> void await_suspend(std::coroutine_handle<Promise> caller) noexcept
-    {
-        caller.promise().condition = this;
-    }
     T await_resume() { return take(); }
 
 private:
@@ -112,11 +114,6 @@ public:
     explicit Until(Predicate predicate) : predicate_(std::move(predicate)) {}
 
     bool poll() override { return predicate_(); }
-    bool await_ready() { return poll(); }
-    template <class Promise> void await_suspend(std::coroutine_handle<Promise> caller) noexcept
-    {
-        caller.promise().condition = this;
-    }
     void await_resume() const noexcept {}
 
 private:

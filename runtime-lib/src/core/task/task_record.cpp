@@ -14,6 +14,7 @@
 #include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
 #include "message/call_chain.hpp"
+#include "message/countdown.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
@@ -32,9 +33,8 @@ constexpr Duration time_to_await = seconds(1);
 Behaviour log_unless_awaited(Cell& cell, std::weak_ptr<TaskFailure> failure)
 {
     disarm(cell.cold_state->stop_limit);
-    Timer timer;
-    arm(timer, cell, now_milliseconds(cell) + time_to_await.millis());
-    ConditionWait pausing(cell, plain_wait, [&] { return timer.fired || failure.expired(); });
+    Countdown const pause(cell, time_to_await);
+    ConditionWait pausing(cell, plain_wait, [&] { return pause.has_ended() || failure.expired(); });
     co_await pausing;
     if (std::shared_ptr<TaskFailure> const kept = failure.lock()) {
         kept->log();

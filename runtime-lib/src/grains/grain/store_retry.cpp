@@ -21,8 +21,7 @@ void StoreRetry::back_off(StoreFailure const& failure)
         outage.add_retry(access_);
     }
     outage.note_failure(access_, grain_.text(), failure);
-    disarm(timer_);
-    arm(timer_, grain_.cell(), (grain_.now() + backoff_.next(grain_.runtime().random())).millis());
+    pause_.emplace(grain_.cell(), backoff_.next(grain_.runtime().random()));
 }
 
 } // namespace janus::detail

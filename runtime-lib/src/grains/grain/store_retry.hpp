@@ -3,11 +3,13 @@
 // first failure until it is destroyed, it counts as pending work and as part of the StoreOutage.
 // Use it only in the turns of the grain's cell.
 
-#include <janus/detail/message/timer.hpp>
+#include <optional>
+
 #include <janus/store.hpp>
 
 #include "grain/grain_context.hpp"
 #include "grain/store_outage.hpp"
+#include "message/countdown.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {
@@ -32,13 +34,13 @@ public:
 
     /// Reports a transient failure, and wakes the cell when the next attempt is due.
     void back_off(StoreFailure const& failure);
-    bool is_due() const { return timer_.fired.load(std::memory_order_acquire); }
+    bool is_due() const { return pause_ && pause_->has_ended(); }
 
 private:
     GrainContext const& grain_;
     StoreAccess const access_;
     RetryBackoff backoff_ = store_backoff;
-    Timer timer_;
+    std::optional<Countdown> pause_;
 };
 
 } // namespace janus::detail

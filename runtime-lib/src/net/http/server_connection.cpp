@@ -61,10 +61,12 @@ public:
             is_between_requests_ = true;
             connection_->idle_since = idle_since;
             connection_->set_reader(&current_cell());
-            WaitUntil coming(idle_since + max_idle_ms, [this] {
-                return !connection_->unread().empty() || connection_->has_input() ||
-                       serving_->is_over || server_.acceptor->is_stopped();
-            });
+            auto coming = until(
+                [this] {
+                    return !connection_->unread().empty() || connection_->has_input() ||
+                           serving_->is_over || server_.acceptor->is_stopped();
+                },
+                idle_since + max_idle_ms);
             co_await coming;
             if (serving_->is_over && !server_.acceptor->is_stopped()) {
                 co_return;

@@ -118,10 +118,12 @@ Task<std::shared_ptr<Connection>> Acceptor::next()
             wake(*waiters_.front());
         }
     });
-    WaitUntil coming(no_deadline, [this, own] {
-        LockGuard const guard(lock_);
-        return waiters_.front() == own && (is_stopped_ || !waiting_.empty());
-    });
+    auto coming = until(
+        [this, own] {
+            LockGuard const guard(lock_);
+            return waiters_.front() == own && (is_stopped_ || !waiting_.empty());
+        },
+        no_deadline);
     co_await coming;
     std::shared_ptr<Connection> first;
     if (LockGuard const guard(lock_); !waiting_.empty()) {

@@ -89,7 +89,7 @@ void Connection::consume(std::size_t bytes)
 Task<bool> Connection::receive(Deadline deadline)
 {
     set_reader(&current_cell());
-    WaitUntil coming(deadline, [this] { return has_input(); });
+    auto coming = until([this] { return has_input(); }, deadline);
     bool const has_come = co_await coming;
     if (!has_come || current_cell().runtime->coarse_milliseconds() > deadline) {
         fail_with(NetError::Timeout{});
@@ -105,8 +105,8 @@ Task<> Connection::sent(std::int64_t timeout_ms)
     auto const has_failed = [this] { return !stream_->failure().empty(); };
     for (bool is_sent = false; !is_sent;) {
         std::size_t const before = stream_->unsent();
-        WaitUntil leaving(deadline_in(timeout_ms),
-                          [&] { return stream_->unsent() == 0 || has_failed(); });
+        auto leaving =
+            until([&] { return stream_->unsent() == 0 || has_failed(); }, deadline_in(timeout_ms));
         is_sent = co_await leaving;
         if (!is_sent && stream_->unsent() + chunk_size > before) {
             stream_->abort();

@@ -77,7 +77,7 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
                      dialled->is_over = true;
                      wake(cell);
                  });
-    WaitUntil dialling(deadline, [&] { return dialled->is_over.load(); });
+    auto dialling = until([&] { return dialled->is_over.load(); }, deadline);
     if (bool const is_over = co_await dialling; !is_over || dialled->stream == nullptr) {
         is_over ? fail_with(NetError::Unreachable{}) : fail_with(NetError::Timeout{});
     }
@@ -92,8 +92,8 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
     auto const made = Connection::open(net, secure(std::move(dialled->stream), session), runtime,
                                        Connection::Side::client);
     made->set_reader(&current_cell());
-    WaitUntil handshake(deadline,
-                        [&] { return made->stream().unsent() == 0 || made->has_ended(); });
+    auto handshake =
+        until([&] { return made->stream().unsent() == 0 || made->has_ended(); }, deadline);
     if (bool const is_over = co_await handshake; !is_over) {
         fail_with(NetError::Timeout{});
     }
@@ -206,8 +206,8 @@ Task<> wait_for_earlier_commits()
 {
     ColdState const* const cold_state = current_cell().cold_state;
     if (cold_state != nullptr && cold_state->grain != nullptr) {
-        WaitUntil storing(no_deadline,
-                          [cold_state] { return !cold_state->grain->has_unstored_turns(); });
+        auto storing =
+            until([cold_state] { return !cold_state->grain->has_unstored_turns(); }, no_deadline);
         co_await storing;
     }
 }

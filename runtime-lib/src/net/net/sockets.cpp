@@ -51,9 +51,9 @@ Task<> accept_connection(std::shared_ptr<Listening const> port,
     // Wait for the TLS handshake first, so that no actor is spawned for a client that fails it.
     connection->set_reader(&current_cell());
     connection->idle_since = now_milliseconds(current_cell());
-    WaitUntil handshake(deadline_in(10'000), [&] {
-        return connection->stream().unsent() == 0 || connection->has_ended();
-    });
+    auto handshake =
+        until([&] { return connection->stream().unsent() == 0 || connection->has_ended(); },
+              deadline_in(10'000));
     co_await handshake;
     if (connection->stream().unsent() != 0) {
         co_return;
@@ -128,8 +128,8 @@ std::weak_ptr<Cell> mark_effects_of_task()
 Task<bool> flushed(std::shared_ptr<Outbox> outbox)
 {
     std::weak_ptr<Cell> const held = mark_effects_of_task();
-    WaitUntil sending(no_deadline,
-                      [&] { return outbox == nullptr || (held.expired() && outbox->is_sent()); });
+    auto sending = until([&] { return outbox == nullptr || (held.expired() && outbox->is_sent()); },
+                         no_deadline);
     co_await sending;
     co_return outbox != nullptr && outbox->is_open();
 }

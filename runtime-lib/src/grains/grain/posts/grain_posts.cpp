@@ -133,7 +133,7 @@ void GrainPosts::take_requests_from_mailbox()
 void GrainPosts::poll_mailbox_soon()
 {
     if (!mailbox_poll_ || mailbox_poll_->has_ended()) {
-        mailbox_poll_.emplace(grain_, full_mailbox_poll_interval);
+        mailbox_poll_.emplace(grain_.cell(), full_mailbox_poll_interval);
     }
 }
 

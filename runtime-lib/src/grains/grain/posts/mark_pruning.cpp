@@ -128,8 +128,8 @@ PolledTask<> prune_marks(GrainContext const& grain, PostState& state)
         co_await until([&] { return needs_pruning(state); });
         // A mark above this number has been raised during the pause, so its sender is still active.
         PostNumber const idle_up_to = state.stored().clock;
-        Countdown const pause(grain, interval);
-        co_await until([&] { return pause.has_ended(); });
+        Countdown const pause(grain.cell(), interval);
+        co_await until_end_of(pause);
         PolledTask<bool> round = prune_once(grain, state, idle_up_to);
         bool const has_pruned = co_await round;
         interval = has_pruned ? min_pruning_interval

@@ -14,7 +14,7 @@ public:
     explicit PostAlarm(GrainContext const& grain) : grain_(grain) { back_off(); }
 
     /// Sets the alarm again, with a longer delay.
-    void back_off() { countdown_.emplace(grain_, backoff_.next(grain_.runtime().random())); }
+    void back_off() { countdown_.emplace(grain_.cell(), backoff_.next(grain_.runtime().random())); }
     /// Returns true once when the grain should be activated.
     bool take_activation_request()
     {

@@ -71,8 +71,8 @@ PolledTask<> PostSender::clean_up_regularly()
             return !acknowledged_.handled.empty() ||
                    (state_.stored().outbox.is_empty() && state_.stored().recover_at != 0);
         });
-        Countdown const pause(grain_, outbox_cleaning_interval);
-        co_await until([&] { return pause.has_ended(); });
+        Countdown const pause(grain_.cell(), outbox_cleaning_interval);
+        co_await until_end_of(pause);
         clean_up();
     }
 }

@@ -40,8 +40,8 @@ PolledTask<> PostSequence::deliver_all()
     while (!pending_.empty()) {
         report_delay();
         if (Duration const left = time_until(grain_, oldest().retry_at); left > Duration()) {
-            Countdown const after_crash(grain_, left);
-            co_await until([&] { return after_crash.has_ended(); });
+            Countdown const after_crash(grain_.cell(), left);
+            co_await until_end_of(after_crash);
         }
         Option<String> failure;
         Duration max_backoff = max_delivery_backoff;
@@ -62,9 +62,9 @@ PolledTask<> PostSequence::deliver_all()
             }
         }
         if (failure.is_some()) {
-            Countdown const pause(grain_, next_backoff(*failure, max_backoff));
+            Countdown const pause(grain_.cell(), next_backoff(*failure, max_backoff));
             report_delay();
-            co_await until([&] { return pause.has_ended(); });
+            co_await until_end_of(pause);
         }
     }
 }

@@ -1,30 +1,15 @@
 #pragma once
-// The timer and the delays that the parts of the post protocol share.
+// The clock and the delays that the parts of the post protocol share.
 
 #include <algorithm>
 #include <cstdint>
 
-#include <janus/detail/message/timer.hpp>
-
 #include "grain/grain_context.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
-
-/// Wakes a grain's cell after some time. Only the turns of that cell may use it.
-class Countdown {
-public:
-    Countdown(GrainContext const& grain, Duration time)
-    {
-        arm(timer_, grain.cell(), (grain.now() + time).millis() + 1);
-    }
-
-    bool has_ended() const { return timer_.fired.load(std::memory_order_acquire); }
-
-private:
-    Timer timer_;
-};
 
 /// Returns the time since 1970.
 inline Duration wall_time(GrainContext const& grain)

@@ -36,7 +36,7 @@ void ReturnedPosts::prepare_turn()
         }
     }
     if (shortest_wait) {
-        retry_.emplace(grain_, *shortest_wait);
+        retry_.emplace(grain_.cell(), *shortest_wait);
     }
 }
 

@@ -18,7 +18,7 @@ public:
     template <class Request>
     RuntimeAsk(GrainContext const& grain, GrainId const& receiver, Request request,
                Duration timeout)
-        : slot_(*open_slot<T>(grain.cell(), timeout)), timeout_(grain, timeout)
+        : slot_(*open_slot<T>(grain.cell(), timeout)), timeout_(grain.cell(), timeout)
     {
         // The owners are this object, the `Reply` and the envelope.
         begin_sending(slot_, 3);
