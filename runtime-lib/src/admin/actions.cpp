@@ -9,6 +9,7 @@
 #include "admin/api_error.hpp"
 #include "admin/grain_json.hpp"
 #include "grain/posts/dead_letter_command.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -17,7 +18,8 @@ namespace {
 constexpr Duration action_timeout = seconds(10);
 
 // The name of the error with which an action has failed, or an empty string.
-using ActionOutcome = Pending<std::string>;
+using ActionOutcome = Completion<std::string>;
+using ReportOutcome = std::function<void(std::string)>;
 
 NodeId member_named(ObservedNode const& node, std::string const& name)
 {
@@ -41,30 +43,29 @@ Address address_for_action(ObservedNode const& node, StoreKey const& grain)
 }
 
 // These two run as actors of the observed node, because only those can call its grains.
-Behaviour run_migration(Address grain, String node, ActionOutcome outcome)
+Behaviour run_migration(Address grain, String node, ReportOutcome report)
 {
     auto migrating = migrate(grain, node);
     Result<void, Error> const result = co_await migrating;
-    outcome.add(result.is_ok() ? "" : result.error().name().to_std());
+    report(result.is_ok() ? "" : result.error().name().to_std());
 }
 
-Behaviour run_repair(Address sender, DeadLetterCommand command, ActionOutcome outcome)
+Behaviour run_repair(Address sender, DeadLetterCommand command, ReportOutcome report)
 {
     ActorRef<DeadLetterCommand> const grain(sender);
     auto asking = grain.ask(std::move(command), action_timeout);
     Result<bool> const found = co_await asking;
-    outcome.add(found.is_error() ? found.error().name().to_std() : *found ? "" : "not_found");
+    report(found.is_error() ? found.error().name().to_std() : *found ? "" : "not_found");
 }
 
 Task<std::string> await_outcome(ActionOutcome outcome)
 {
-    auto waiting = outcome.wait(action_timeout);
-    std::vector<std::string> const errors = co_await waiting;
-    if (errors.empty()) {
+    auto waiting = outcome.wait(deadline_in(action_timeout.millis()));
+    if (bool const is_done = co_await waiting; !is_done) {
         throw ApiError(ApiError::unavailable,
                        "the grain has not replied in time; the action may still take effect");
     }
-    co_return errors.front();
+    co_return outcome.result();
 }
 
 } // namespace
@@ -89,7 +90,8 @@ Task<> migrate_to_member(Inspector& inspector, StoreKey grain, std::string node)
     member_named(here, node);
     ActionOutcome const outcome;
     start_function(here.runtime,
-                   run_migration(address_for_action(here, grain), String(node), outcome), true);
+                   run_migration(address_for_action(here, grain), String(node), outcome.callback()),
+                   true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;
     if (error == "not_capable") {
@@ -113,7 +115,8 @@ Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t nu
     }
     start_function(here.runtime,
                    run_repair(address_for_action(here, sender),
-                              {.number = number, .retries = repair == Repair::retry}, outcome),
+                              {.number = number, .retries = repair == Repair::retry},
+                              outcome.callback()),
                    true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;

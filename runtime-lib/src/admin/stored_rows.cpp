@@ -3,9 +3,9 @@
 #include <janus/codec.hpp>
 
 #include "admin/api_error.hpp"
-#include "admin/pending.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/stored_state.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -33,37 +33,36 @@ StoredPosts FoundRow::posts() const
 
 Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit)
 {
-    Pending<ListResult> const pending;
-    host.store().list(std::move(from), limit,
-                      [pending](ListResult result) { pending.add(std::move(result)); });
-    auto waiting = pending.wait(admin_store_timeout);
-    std::vector<ListResult> results = co_await waiting;
-    if (results.empty() || results.front().status != StoreStatus::done) {
+    Completion<ListResult> const listed;
+    host.store().list(std::move(from), limit, listed.callback());
+    auto waiting = listed.wait(deadline_in(admin_store_timeout.millis()));
+    bool const is_done = co_await waiting;
+    if (!is_done || listed.result().status != StoreStatus::done) {
         throw store_is_unavailable();
     }
-    co_return std::move(results.front().keys);
+    co_return std::move(listed.result().keys);
 }
 
 Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys)
 {
-    using Loaded = std::pair<StoreKey, LoadResult>;
-    Pending<Loaded> const pending(keys.size());
-    for (StoreKey const& key : keys) {
-        host.store().read(
-            key, [pending, key](LoadResult result) { pending.add({key, std::move(result)}); });
+    std::vector<Completion<LoadResult>> const reads(keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        host.store().read(keys[i], reads[i].callback());
     }
-    auto waiting = pending.wait(admin_store_timeout);
-    std::vector<Loaded> results = co_await waiting;
+    Deadline const deadline = deadline_in(admin_store_timeout.millis());
     std::vector<FoundRow> rows;
-    for (auto& [key, result] : results) {
-        if (result.status == StoreStatus::done || result.failure.is_row_specific) {
-            bool const is_damaged = result.status != StoreStatus::done ||
-                                    (result.row.has_state && !StoredState().load(result.row));
-            rows.push_back({std::move(key), std::move(result.row), is_damaged});
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        auto waiting = reads[i].wait(deadline);
+        if (bool const is_done = co_await waiting; !is_done) {
+            throw store_is_unavailable();
         }
-    }
-    if (rows.size() != keys.size()) {
-        throw store_is_unavailable();
+        LoadResult& result = reads[i].result();
+        if (result.status != StoreStatus::done && !result.failure.is_row_specific) {
+            throw store_is_unavailable();
+        }
+        bool const is_damaged = result.status != StoreStatus::done ||
+                                (result.row.has_state && !StoredState().load(result.row));
+        rows.push_back({std::move(keys[i]), std::move(result.row), is_damaged});
     }
     co_return rows;
 }

@@ -6,7 +6,7 @@
 #include "actor/lifecycle.hpp"
 #include "grain/admission.hpp"
 #include "grain/grain_metrics.hpp"
-#include "grain/store_reply.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -112,7 +112,7 @@ void RouteContext::wake_within(Duration time)
 
 PolledTask<LoadResult> RouteContext::read_row()
 {
-    StoreReply<LoadResult> reading(cell());
+    Completion<LoadResult> reading(cell());
     StoreLoad& load = placement.host.store_gate().load();
     placement.host.store().locate(row_of(grain), load.counted(reading.callback()));
     LoadResult result = co_await reading;
@@ -124,7 +124,7 @@ PolledTask<LoadResult> RouteContext::read_row()
 
 PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
 {
-    StoreReply<LoadResult> claiming(cell());
+    Completion<LoadResult> claiming(cell());
     StoreLoad& load = placement.host.store_gate().load();
     placement.host.store().claim(std::move(claim), load.counted(claiming.callback()));
     LoadResult result = co_await claiming;

@@ -5,6 +5,7 @@
 #include "grain/store_retry.hpp"
 #include "session/session_service.hpp"
 #include "store/checksum.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -26,26 +27,13 @@ StoreKey SessionRow::store_key(SessionKey key)
     return {std::string(session_row_type), std::move(key)};
 }
 
-// Calls `request(store, done)` once.
-template <class Result, class Request> PolledTask<Result> SessionRow::call(Request request)
-{
-    auto const slot = std::make_shared<std::optional<Result>>();
-    request(context_.placement.host.store(),
-            [slot, key = key_, &inbox = context_.inbox](Result result) {
-                inbox.post([slot, key, result = std::move(result)](SessionService& service) {
-                    *slot = result;
-                    service.poll(key);
-                });
-            });
-    co_await until([&] { return slot->has_value(); });
-    co_return std::move(**slot);
-}
-
+// Calls `request(store, done)` until its result is not a transient failure.
 template <class Result, class Request>
 PolledTask<Result> SessionRow::call_with_retries(Request request)
 {
     for (RetryBackoff backoff = store_backoff;;) {
-        PolledTask<Result> calling = call<Result>(request);
+        Completion<Result> calling(context_.notifier(key_));
+        request(context_.placement.host.store(), calling.callback());
         Result result = co_await calling;
         // A conflict is not an error, because any member may take a session's row over.
         if (result.status == StoreStatus::done || result.status == StoreStatus::conflict) {
@@ -82,10 +70,9 @@ PolledTask<bool> SessionRow::read()
 
 PolledTask<bool> SessionRow::claim_for(NodeId node)
 {
-    auto const request = [this, node](Store& store, auto done) {
-        store.claim({store_key(key_), owner_, epoch_, node}, done);
-    };
-    PolledTask<LoadResult> claiming = call<LoadResult>(request);
+    Completion<LoadResult> claiming(context_.notifier(key_));
+    context_.placement.host.store().claim({store_key(key_), owner_, epoch_, node},
+                                          claiming.callback());
     LoadResult const result = co_await claiming;
     if (result.status == StoreStatus::done) {
         remember(result.row);

@@ -52,7 +52,6 @@ public:
     CopyLocation const& location() const { return location_; }
 
 private:
-    template <class Result, class Request> PolledTask<Result> call(Request request);
     template <class Result, class Request> PolledTask<Result> call_with_retries(Request request);
     void remember(StoreRow const& row);
 

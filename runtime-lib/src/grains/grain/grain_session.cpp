@@ -7,8 +7,8 @@
 
 #include "grain/grain_host.hpp"
 #include "grain/grain_metrics.hpp"
-#include "grain/store_reply.hpp"
 #include "message/simulation_observer.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -57,7 +57,7 @@ PolledTask<LoadedRow> GrainSession::load_with_row()
     if (keeper == nullptr) {
         use_local_replica();
     } else if (loaded.result.status == StoreStatus::done) {
-        StoreReply<std::optional<std::string>> opening(grain_.cell());
+        Completion<std::optional<std::string>> opening(grain_.cell());
         replica_ = keeper->open(grain_, opening.callback());
         std::optional<std::string> bytes = co_await opening;
         loaded.result.status = bytes ? StoreStatus::done : StoreStatus::unavailable;

@@ -8,8 +8,8 @@
 #include "grain/dropped_fields.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_metrics.hpp"
-#include "grain/store_reply.hpp"
 #include "grain/store_retry.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -21,7 +21,7 @@ PolledTask<Result> read_with_retries(GrainContext const& grain, Request request)
 {
     StoreRetry retry(grain, StoreAccess::read);
     for (;;) {
-        StoreReply<Result> reply(grain.cell());
+        Completion<Result> reply(grain.cell());
         request(reply.callback());
         Result result = co_await reply;
         if (!is_transient(result)) {

@@ -1,44 +1,31 @@
 #pragma once
-// Lets a coroutine wait for a call to the store, which reports its result through a callback.
+// Lets an actor call the store.
 
 #include <functional>
-#include <memory>
 #include <utility>
 
-#include <janus/detail/task/spawn_blocking.hpp>
+#include "actor/activation.hpp"
+#include "actor/cold_state.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
-template <class Outcome> class StoreCall final : public BlockingJob {
-public:
-    using Call = std::function<void(std::function<void(Outcome)>)>;
-
-    explicit StoreCall(Call call) : call_(std::move(call)) {}
-
-    // Only simulations call this. Their store may be slow too, so the call is left to `start`.
-    void run() noexcept override {}
-    void start(std::shared_ptr<BlockingJob> const& self) override
-    {
-        call_([this, self](Outcome found) {
-            outcome = std::move(found);
-            finish();
-        });
-    }
-
-    Outcome outcome;
-
-private:
-    Call const call_;
-};
-
 /// Runs `call(done)`, which must pass `done` to one method of the store, and yields what the store
-/// reports. Throws Cancelled if the waiting task is cancelled first.
-template <class Outcome> Task<Outcome> call_store(typename StoreCall<Outcome>::Call call)
+/// reports. A grain first waits for the commits of its earlier turns, so that it reads its own
+/// writes. Throws Cancelled if the waiting task is cancelled first.
+template <class T> Task<T> call_store(std::function<void(std::function<void(T)>)> call)
 {
-    auto const job = std::make_shared<StoreCall<Outcome>>(std::move(call));
-    BlockingWait waiting(job);
+    ColdState const* const cold_state = current_cell().cold_state;
+    if (cold_state != nullptr && cold_state->grain != nullptr) {
+        auto storing = until([cold_state] { return !cold_state->grain->has_unstored_turns(); },
+                             no_deadline, WaitsFor::work);
+        co_await storing;
+    }
+    Completion<T> const completion;
+    call(completion.callback());
+    auto waiting = completion.wait(no_deadline, WaitsFor::work);
     co_await waiting;
-    co_return std::move(job->outcome);
+    co_return std::move(completion.result());
 }
 
 } // namespace janus::detail

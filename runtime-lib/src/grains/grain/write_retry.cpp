@@ -3,8 +3,8 @@
 #include "grain/grain_bugs.hpp"
 #include "grain/grain_host.hpp"
 #include "grain/grain_metrics.hpp"
-#include "grain/store_reply.hpp"
 #include "grain/store_retry.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -21,7 +21,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         may_be_stored = may_be_stored || result.status == StoreStatus::unknown;
         // A conflict may be a conflict with an earlier copy of this very write.
         if (result.status == StoreStatus::unknown || (may_be_stored && is_permanent)) {
-            StoreReply<LoadResult> reading(grain.cell());
+            Completion<LoadResult> reading(grain.cell());
             store.read(write.key, reading.callback());
             LoadResult const found = co_await reading;
             if (found.status == StoreStatus::done && found.row.write_id == write.write_id) {
@@ -41,7 +41,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         }
         retry.back_off(result.failure);
         co_await until([&] { return retry.is_due(); });
-        StoreReply<CommitResult> writing(grain.cell());
+        Completion<CommitResult> writing(grain.cell());
         store.commit(write, writing.callback());
         result = co_await writing;
     }

@@ -9,6 +9,7 @@
 #include "actor/failure.hpp"
 #include "net/flusher.hpp"
 #include "net/node_network.hpp"
+#include "task/completion.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
 
@@ -62,34 +63,28 @@ std::shared_ptr<Certificates> Network::certificates_in(std::string const& folder
 
 Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadline)
 {
-    struct Dialled {
-        std::unique_ptr<Stream> stream;
-        std::atomic<bool> is_over{false};
-    };
     if (to.host.empty() || to.host.find('\0') != to.host.npos || to.port < 0 || to.port > 65'535) {
         fail_with(NetError::BadUrl{});
     }
     auto const certificates = to.tls.empty() || !is_real() ? nullptr : certificates_in(to.tls);
-    auto const dialled = std::make_shared<Dialled>();
+    Completion<std::unique_ptr<Stream>> const dialled;
     net->connect(joined_address(to.host, std::to_string(to.port)),
-                 [dialled, &cell = current_cell()](std::unique_ptr<Stream> stream, bool) {
-                     dialled->stream = std::move(stream);
-                     dialled->is_over = true;
-                     wake(cell);
+                 [done = dialled.callback()](std::unique_ptr<Stream> stream, bool) {
+                     done(std::move(stream));
                  });
-    auto dialling = until([&] { return dialled->is_over.load(); }, deadline);
-    if (bool const is_over = co_await dialling; !is_over || dialled->stream == nullptr) {
+    auto dialling = dialled.wait(deadline);
+    if (bool const is_over = co_await dialling; !is_over || dialled.result() == nullptr) {
         is_over ? fail_with(NetError::Unreachable{}) : fail_with(NetError::Timeout{});
     }
     if (certificates == nullptr) {
-        co_return Connection::open(net, std::move(dialled->stream), runtime,
+        co_return Connection::open(net, std::move(dialled.result()), runtime,
                                    Connection::Side::client);
     }
     SSL* const session = session_with(*certificates, to.host);
     if (session == nullptr) {
         fail_because("TLS: the host name is not valid in a certificate; use another name");
     }
-    auto const made = Connection::open(net, secure(std::move(dialled->stream), session), runtime,
+    auto const made = Connection::open(net, secure(std::move(dialled.result()), session), runtime,
                                        Connection::Side::client);
     made->set_reader(&current_cell());
     auto handshake =

@@ -37,12 +37,12 @@ template <class T> struct Outcome {
 void nudge_runtime(Runtime& runtime) noexcept;
 
 // Marks the outcome as done when the function's coroutine ends, for whatever reason.
-template <class T> class Completion {
+template <class T> class OutcomeGuard {
 public:
-    explicit Completion(Outcome<T>& outcome) : outcome_(outcome), runtime_(current_runtime()) {}
-    Completion(Completion const&) = delete;
-    Completion& operator=(Completion const&) = delete;
-    ~Completion()
+    explicit OutcomeGuard(Outcome<T>& outcome) : outcome_(outcome), runtime_(current_runtime()) {}
+    OutcomeGuard(OutcomeGuard const&) = delete;
+    OutcomeGuard& operator=(OutcomeGuard const&) = delete;
+    ~OutcomeGuard()
     {
         outcome_.done.store(true, std::memory_order_release);
         nudge_runtime(runtime_);
@@ -57,7 +57,7 @@ private:
 template <class T, class F> Behaviour run_function(F function, std::shared_ptr<Outcome<T>> outcome)
 {
     using R = std::invoke_result_t<F&>;
-    Completion<T> const completion(*outcome);
+    OutcomeGuard<T> const guard(*outcome);
     try {
         if constexpr (is_task<R>) {
             R task = function();

@@ -9,9 +9,9 @@
 #include "grain/grain_host.hpp"
 #include "grain/posts/post_messages.hpp"
 #include "grain/posts/runtime_ask.hpp"
-#include "grain/store_reply.hpp"
 #include "grain/stored_state.hpp"
 #include "seams/backoff.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -47,7 +47,7 @@ PolledTask<Option<OutboxReport>> read_report(GrainContext const& grain, PostOrig
 {
     std::array const names{with_present_name(grain.host(), origin.sender), origin.sender};
     for (GrainId const& name : names) {
-        StoreReply<LoadResult> reply(grain.cell());
+        Completion<LoadResult> reply(grain.cell());
         grain.host().store().read({name.type.to_std(), std::string(name.key.view())},
                                   reply.callback());
         LoadResult found = co_await reply;
