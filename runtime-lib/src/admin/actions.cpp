@@ -73,8 +73,9 @@ Task<std::string> await_outcome(ActionOutcome outcome)
 Task<> drain_member(Inspector& inspector, std::string node)
 {
     std::vector<NodeId> const target(1, member_named(inspector.node(), node));
-    Pending<NodeReply> const asked = inspector.ask(target, {.step = InspectionFrame::drain});
-    auto waiting = asked.wait(action_timeout);
+    Inspection const asked =
+        inspector.ask(target, {.step = InspectionFrame::drain}, action_timeout);
+    auto waiting = replies_to(asked, action_timeout);
     std::vector<NodeReply> const replies = co_await waiting;
     if (replies.empty()) {
         throw ApiError(ApiError::unavailable,

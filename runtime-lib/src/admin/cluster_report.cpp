@@ -53,7 +53,7 @@ ClusterReport::ClusterReport(Inspector& inspector, std::string program)
       grain_types_(grain_types_json(inspector.node().grains))
 {}
 
-Pending<NodeReply> ClusterReport::recent_round(AccessLevel level)
+Inspection ClusterReport::recent_round(AccessLevel level)
 {
     constexpr Duration max_shared_age = milliseconds(250);
     ObservedNode const& node = inspector_.node();
@@ -69,8 +69,8 @@ Pending<NodeReply> ClusterReport::recent_round(AccessLevel level)
 
 Task<json::value> ClusterReport::gather(AccessLevel level)
 {
-    Pending<NodeReply> const round = recent_round(level);
-    auto waiting = round.wait(Inspector::timeout);
+    Inspection const round = recent_round(level);
+    auto waiting = replies_to(round, Inspector::timeout);
     std::vector<NodeReply> const replies = co_await waiting;
     co_return describe(replies, level);
 }

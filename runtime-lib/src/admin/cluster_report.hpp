@@ -20,10 +20,10 @@ public:
 private:
     struct Round {
         Duration begun_at;
-        Pending<NodeReply> replies;
+        Inspection replies;
     };
 
-    Pending<NodeReply> recent_round(AccessLevel level);
+    Inspection recent_round(AccessLevel level);
     schema::json::value describe(std::vector<NodeReply> const& replies, AccessLevel level) const;
 
     Inspector& inspector_;

@@ -104,11 +104,11 @@ void show_active_grain(GrainHost& host, StoreKey const& grain,
 Task<json::value> inspect_grain(Inspector& inspector, StoreKey grain)
 {
     ObservedNode const& node = inspector.node();
-    Pending<NodeReply> const asked =
+    Inspection const asked =
         inspector.ask(node.live_members(), {.step = InspectionFrame::show_grain,
                                             .grain_type = String(grain.type),
                                             .grain_key = Bytes(std::string_view(grain.key))});
-    auto waiting = asked.wait(Inspector::timeout);
+    auto waiting = replies_to(asked, Inspector::timeout);
     std::vector<NodeReply> const replies = co_await waiting;
     json::object described;
     for (NodeReply const& reply : replies) {

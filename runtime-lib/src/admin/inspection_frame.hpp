@@ -23,6 +23,7 @@ struct InspectionFrame {
     std::int64_t post = 0;
     String json = {}; // in a reply
 
+    std::uint64_t& call_number() { return request; }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("step", step);

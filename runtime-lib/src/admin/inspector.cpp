@@ -12,48 +12,51 @@ Inspector::Inspector(ObservedNode node)
     node_.runtime.recent_events.store(&events_, std::memory_order_release);
     if (node_.member != nullptr) {
         node_.member->peers().frames().add<InspectionFrame>(
-            [this](Peer& peer, InspectionFrame const& frame) {
-                on_frame(peer.context().node, frame);
-            });
+            [this](Peer& peer, InspectionFrame const& frame) { on_frame(peer, frame); });
     }
 }
 
-Pending<NodeReply> Inspector::ask(std::vector<NodeId> const& nodes, InspectionFrame request)
+Inspection Inspector::ask(std::vector<NodeId> const& nodes, InspectionFrame const& request,
+                          Duration call_timeout)
 {
-    constexpr std::size_t max_open = 64; // as many as the admin port has connections
-    Pending<NodeReply> const replies(nodes.size());
-    {
-        LockGuard const guard(lock_);
-        request.request = ++last_request_;
-        open_.emplace(request.request, replies);
-        if (open_.size() > max_open) {
-            open_.erase(open_.begin());
-        }
-    }
+    Inspection calls;
     NodeId const self = node_.self();
     for (NodeId const other : nodes) {
         if (other != self) {
-            node_.member->peers().send(other, request);
+            node_.member->peers().call<InspectionFrame>(other, request, call_timeout,
+                                                        calls[other].callback());
         }
     }
     if (std::ranges::count(nodes, self) != 0) {
-        handle(request, [replies, self](schema::json::value const& reply) {
-            replies.add({self, schema::text_of(reply)});
+        handle(request, [done = calls[self].callback()](schema::json::value const& reply) {
+            done(InspectionFrame{.json = String(schema::text_of(reply))});
         });
     }
-    return replies;
+    return calls;
 }
 
-void Inspector::on_frame(NodeId sender, InspectionFrame const& frame)
+Task<std::vector<NodeReply>> replies_to(Inspection inspection, Duration timeout)
 {
+    Deadline const deadline = deadline_in(timeout.millis());
+    std::vector<NodeReply> replies;
+    for (auto const& call : inspection) {
+        auto waiting = call.second.wait(deadline);
+        bool const has_ended = co_await waiting;
+        if (has_ended && call.second.result().is_ok()) {
+            replies.push_back({call.first, call.second.result()->json.to_std()});
+        }
+    }
+    co_return replies;
+}
+
+void Inspector::on_frame(Peer& peer, InspectionFrame const& frame)
+{
+    NodeId const sender = peer.context().node;
     if (!node_.membership()->is_live(sender)) {
         return; // only members may look into a node or drain it
     }
     if (frame.step == InspectionFrame::reply) {
-        LockGuard const guard(lock_);
-        if (auto const found = open_.find(frame.request); found != open_.end()) {
-            found->second.add({sender, frame.json.to_std()});
-        }
+        peer.calls().frames().on_reply(frame);
         return;
     }
     handle(frame, [this, sender, number = frame.request](schema::json::value const& reply) {

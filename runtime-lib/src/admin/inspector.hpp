@@ -4,17 +4,27 @@
 
 #include <functional>
 #include <map>
+#include <vector>
 
 #include "admin/inspection_frame.hpp"
 #include "admin/node_reporter.hpp"
-#include "admin/pending.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
+
+class Peer;
 
 struct NodeReply {
     NodeId node;
     std::string json;
 };
+
+/// The calls of one request, by node.
+using Inspection = std::map<NodeId, Completion<Result<InspectionFrame>>>;
+
+/// Yields the replies once all calls have ended, or those that there are after `timeout`. The time
+/// is measured on the caller's node, because no call ends while the observed node is stuck.
+Task<std::vector<NodeReply>> replies_to(Inspection inspection, Duration timeout);
 
 class Inspector {
 public:
@@ -27,21 +37,19 @@ public:
 
     /// Sends the request to each of the nodes. This node handles it on the calling thread, so that
     /// it can report about itself while its workers are stuck.
-    Pending<NodeReply> ask(std::vector<NodeId> const& nodes, InspectionFrame request);
+    Inspection ask(std::vector<NodeId> const& nodes, InspectionFrame const& request,
+                   Duration call_timeout = timeout);
     ObservedNode const& node() const { return node_; }
 
 private:
     using Respond = std::function<void(schema::json::value const&)>;
 
-    void on_frame(NodeId sender, InspectionFrame const& frame);
+    void on_frame(Peer& peer, InspectionFrame const& frame);
     void handle(InspectionFrame const& request, Respond respond);
 
     ObservedNode const node_;
     RecentEvents events_;
     NodeReporter reporter_;
-    Lock lock_;
-    std::uint64_t last_request_ = 0;
-    std::map<std::uint64_t, Pending<NodeReply>> open_; // the latest requests, by their numbers
 };
 
 } // namespace janus::detail

@@ -1,4 +1,4 @@
-// Tests the tools with which protocols wait. All times are virtual.
+// Tests the tools with which protocols wait and call other nodes. All times are virtual.
 
 #include <catch2.hpp>
 
@@ -103,6 +103,98 @@ TEST_CASE("a callback may run after its completion and the waiter's node are gon
     }
     done(7);
     CHECK(notifications == 1);
+}
+
+template <int Kind> struct TestFrame {
+    static constexpr FrameKind kind = static_cast<FrameKind>(Kind);
+    std::uint64_t number = 0;
+    int value = 0;
+
+    std::uint64_t& call_number() { return number; }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("number", number);
+        archive& boost::serialization::make_nvp("value", value);
+    }
+};
+using Question = TestFrame<200>;
+using RightReply = TestFrame<201>;
+using WrongReply = TestFrame<202>;
+
+// The first node calls the second, which does not know the request, like an older version. A test
+// sends the replies itself.
+struct Caller {
+    Caller()
+    {
+        REQUIRE(sim.world.run_until_stable());
+        callee = sim.world.peers(1).self();
+        auto const on_reply = [](Peer& peer, auto frame) { peer.calls().frames().on_reply(frame); };
+        sim.world.peers(0).frames().add<RightReply>(on_reply);
+        sim.world.peers(0).frames().add<WrongReply>(on_reply);
+    }
+    std::uint64_t call(std::string const& name, janus::Duration timeout)
+    {
+        auto const done = [this, name](janus::Result<RightReply> const& result) {
+            endings +=
+                name + '=' +
+                (result.is_ok() ? std::to_string(result->value) : result.error().name().to_std()) +
+                ' ';
+        };
+        return sim.world.peers(0).call<RightReply>(callee, Question{}, timeout, done);
+    }
+    template <class F> void reply(std::size_t from, F frame)
+    {
+        sim.world.peers(from).send(sim.world.peers(0).self(), frame);
+        sim.world.run_for(seconds(1));
+    }
+
+    std::string endings;
+    Cluster sim{1, 3};
+    NodeId callee = 0;
+};
+
+TEST_CASE("a call to a node ends once, and only with that node's reply of the right kind")
+{
+    Caller caller;
+    std::vector<std::uint64_t> received;
+    caller.sim.world.peers(1).frames().add<Question>(
+        [&](Peer&, Question frame) { received.push_back(frame.number); });
+    std::uint64_t const first = caller.call("first", seconds(20));
+    std::uint64_t const second = caller.call("second", seconds(20));
+    caller.reply(2, RightReply{first, 1});
+    caller.reply(1, WrongReply{first, 2});
+    caller.reply(1, RightReply{second, 3});
+    caller.reply(1, RightReply{first, 4});
+    caller.reply(1, RightReply{first, 5});
+    caller.sim.world.run_for(seconds(30));
+    CHECK(received == std::vector{first, second});
+    CHECK(caller.endings == "second=3 first=4 ");
+}
+
+TEST_CASE("calls to a node time out at their own deadlines, and a late reply is ignored")
+{
+    Caller caller;
+    caller.call("long", seconds(6));
+    std::uint64_t const late = caller.call("short", seconds(3));
+    caller.reply(1, RightReply{caller.call("shortest", seconds(2)), 1});
+    caller.sim.world.run_for(seconds(3));
+    caller.reply(1, RightReply{late, 2});
+    CHECK(caller.endings == "shortest=1 short=Timeout ");
+    caller.sim.world.run_for(seconds(2));
+    CHECK(caller.endings == "shortest=1 short=Timeout long=Timeout ");
+}
+
+TEST_CASE("a call to a node ends with the loss of that node")
+{
+    Caller caller;
+    caller.call("before", janus::hours(1));
+    caller.sim.world.crash(1);
+    REQUIRE(caller.sim.world.run_until_stable());
+    caller.sim.world.run_for(seconds(1));
+    CHECK(caller.endings == "before=NodeLost ");
+    caller.call("after", janus::hours(1));
+    caller.sim.world.run_for(seconds(1));
+    CHECK(caller.endings == "before=NodeLost after=NodeLost ");
 }
 
 } // namespace protocol_tools_test

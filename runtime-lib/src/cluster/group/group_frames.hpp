@@ -163,6 +163,7 @@ struct GroupList {
     std::int64_t count = 0;
     List<String> keys{};
 
+    std::uint64_t& call_number() { return number; }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("number", number);

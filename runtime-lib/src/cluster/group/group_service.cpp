@@ -20,6 +20,9 @@ constexpr ActorKind group_service_kind{"groups", MailboxLimits()};
 // only a few events. Members and nodes that are behind are checked at the same interval.
 constexpr Duration flush_interval = milliseconds(100);
 
+// This is just longer than a caller waits, so that a query without a reply can then be forgotten.
+constexpr Duration group_query_timeout = seconds(31);
+
 // A turn ends after about this many deliveries, so that members can handle their messages while
 // those are still in the cache.
 constexpr std::size_t max_turn_cost = 8'192;
@@ -112,7 +115,7 @@ void GroupService::post_leave(String group, Address actor)
 void GroupService::post_query(String group, bool wants_keys, Reply<GroupList> reply)
 {
     post([this, group = std::move(group), wants_keys, reply = std::move(reply)]() mutable {
-        queries_.ask(group, wants_keys, std::move(reply));
+        ask_home({.group = group, .wants_keys = wants_keys}, std::move(reply));
     });
 }
 
@@ -136,7 +139,9 @@ void GroupService::set_view(GroupView view)
     }
     sender_.set_view(view_);
     relays_.follow_homes(has_rejoined);
-    queries_.follow_homes(has_rejoined);
+    if (has_rejoined || view_.candidates != before.candidates) {
+        queries_.fail_all(); // repeats each query at its present home
+    }
     for (NodeId const node : view_.active) {
         sender_.send(node, GroupCandidates{view_.candidates, view_.version,
                                            sender_.has_published_as_former_member()});
@@ -149,7 +154,7 @@ void GroupService::on_frame(NodeId from, GroupFrame frame)
         if constexpr (std::is_same_v<F, GroupCandidates>) {
             homes_.on_candidates(from, std::move(content));
         } else if constexpr (std::is_same_v<F, GroupList>) {
-            queries_.on_frame(std::move(content));
+            queries_.on_reply(std::move(content));
         } else if constexpr (std::is_same_v<F, GroupMessage>) {
             turn_cost_ += relays_.on_frame(from, content);
         } else if constexpr (std::is_same_v<F, GroupAck> || std::is_same_v<F, GroupKeys>) {
@@ -159,6 +164,20 @@ void GroupService::on_frame(NodeId from, GroupFrame frame)
         }
     };
     std::visit(dispatch, frame);
+}
+
+void GroupService::ask_home(GroupQuery query, Reply<GroupList> reply)
+{
+    query.number = ++last_query_;
+    auto done = [this, query, reply = std::move(reply)](Result<GroupList> list) mutable {
+        if (list.is_ok()) {
+            reply.send(std::move(*list));
+        } else if (!reply.reply_slot()->is_abandoned()) {
+            ask_home(query, std::move(reply));
+        }
+    };
+    queries_.open<GroupList>(query.number, group_query_timeout, std::move(done));
+    sender_.send(sender_.home_of(query.group), query);
 }
 
 // -- the turn
@@ -176,7 +195,8 @@ Turn GroupService::handle(std::unique_ptr<Signal> signal)
 
 bool GroupService::has_work() noexcept
 {
-    return !queue_.empty() || timer_.has_fired() || (!timer_.is_running() && needs_timer());
+    return !queue_.empty() || queries_.has_work() || timer_.has_fired() ||
+           (!timer_.is_running() && needs_timer());
 }
 
 Turn GroupService::work()
@@ -184,6 +204,7 @@ Turn GroupService::work()
     if (timer_.take_fired()) {
         on_timer();
     }
+    queries_.expire();
     for (turn_cost_ = 0; !queue_.empty() && turn_cost_ < max_turn_cost; turn_cost_ += signal_cost) {
         handle_queued();
     }

@@ -7,10 +7,10 @@
 
 #include "actor/signal_body.hpp"
 #include "group/group_homes.hpp"
-#include "group/group_queries.hpp"
 #include "group/group_relays.hpp"
 #include "group/group_survey.hpp"
 #include "group/queued_markers.hpp"
+#include "peer/frame_calls.hpp"
 #include "peer/peer_timer.hpp"
 
 namespace janus::detail {
@@ -43,6 +43,7 @@ private:
     template <class F> void post(F task, Level level = one_message);
     void set_view(GroupView view);
     void on_frame(NodeId from, GroupFrame frame);
+    void ask_home(GroupQuery query, Reply<GroupList> reply);
     void handle_queued();
     bool needs_timer() const;
     void on_timer();
@@ -53,7 +54,9 @@ private:
     GroupView view_;
     GroupHomes homes_{sender_};
     GroupRelays relays_{sender_, address_};
-    GroupQueries queries_{sender_};
+    // Queries cannot use `Peers::call`, because the home may be this node, or may change.
+    FrameCalls queries_{cell()};
+    std::uint64_t last_query_ = 0;
     GroupSurvey survey_;
     std::deque<std::unique_ptr<Signal>> queue_;
     std::size_t turn_cost_ = 0; // in deliveries

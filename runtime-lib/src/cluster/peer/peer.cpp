@@ -122,7 +122,7 @@ bool Peer::has_work() noexcept
 {
     return link_.has_work() || queue_.can_feed() ||
            backpressure_.is_outdated(sender_.pending_bytes()) || reports_.has_work() ||
-           calls_.is_scan_due() || heartbeat_.has_fired();
+           calls_.is_scan_due() || calls_.frames().has_work() || heartbeat_.has_fired();
 }
 
 Turn Peer::work()
@@ -146,6 +146,7 @@ Turn Peer::work()
     }
     link_.redial_if_due();
     calls_.cancel_abandoned();
+    calls_.frames().expire();
     reports_.report_capacity();
     if (queue_.feed()) {
         sender_.forget_head();

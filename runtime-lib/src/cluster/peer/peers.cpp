@@ -77,6 +77,19 @@ void Peers::send_framed(NodeId node, std::string frame)
     });
 }
 
+void Peers::call_framed(NodeId node, std::string frame, std::function<void(FrameCalls&)> open)
+{
+    directory_.of(node).handle.post(
+        [frame = std::move(frame), open = std::move(open)](Peer& peer) mutable {
+            open(peer.calls().frames());
+            if (peer.is_member()) {
+                peer.send_frame(BulkLane::features, std::move(frame));
+            } else {
+                peer.calls().frames().fail_all();
+            }
+        });
+}
+
 void Peers::tell(Address grain, GrainControl control)
 {
     handle_of(*grain.cell).post([grain, control = std::move(control)](Peer& peer) mutable {

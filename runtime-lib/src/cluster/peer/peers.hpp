@@ -18,6 +18,7 @@
 #include "message/runtime.hpp"
 #include "peer/client_slots.hpp"
 #include "peer/exported_actors.hpp"
+#include "peer/frame_calls.hpp"
 #include "peer/frame_table.hpp"
 #include "peer/frames.hpp"
 #include "peer/full_grains.hpp"
@@ -65,6 +66,19 @@ public:
     template <class F> void send(NodeId node, F const& frame)
     {
         send_framed(node, to_frame(frame));
+    }
+    /// Assigns `request.call_number()`, sends the request like `send`, and returns that number.
+    /// Unless this node stops first, `done` is called once in the peer's turn, with a
+    /// `Result<ReplyType>` that holds the reply, `Timeout` or `NodeLost`. The feature's frame
+    /// handler must pass its replies to `peer.calls().frames().on_reply`.
+    template <class ReplyType, class F, class Done>
+    std::uint64_t call(NodeId node, F request, Duration timeout, Done done)
+    {
+        std::uint64_t const number = request.call_number() = new_number();
+        call_framed(node, to_frame(request), [number, timeout, done](FrameCalls& calls) {
+            calls.open<ReplyType>(number, timeout, done);
+        });
+        return number;
     }
     /// Sends a control message to a grain on another node, after all earlier messages to that
     /// grain.
@@ -122,6 +136,7 @@ private:
     void local_actor_ended(Address actor) noexcept override;
 
     void send_framed(NodeId node, std::string frame);
+    void call_framed(NodeId node, std::string frame, std::function<void(FrameCalls&)> open);
     PeerHandle const& handle_of(Cell const& cell) const noexcept
     {
         return directory_.of(cell).handle;

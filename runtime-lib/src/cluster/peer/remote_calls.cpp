@@ -81,6 +81,7 @@ void RemoteCalls::on_node_lost()
 {
     scan_.stop();
     incoming_.clear();
+    frames_.fail_all();
     for (auto& [number, outgoing] : std::exchange(outgoing_, {})) {
         outgoing.call.fail(AskError{AskError::NodeLost{}});
     }

@@ -8,6 +8,7 @@
 #include <map>
 #include <vector>
 
+#include "peer/frame_calls.hpp"
 #include "peer/incoming_calls.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
@@ -33,6 +34,8 @@ public:
     /// Tells the other node about the abandoned calls, if the scheduled scan is due.
     void cancel_abandoned();
     std::size_t outgoing_count() const noexcept { return outgoing_.size(); }
+    /// Returns the calls that features have made with their own frames; see `Peers::call`.
+    FrameCalls& frames() noexcept { return frames_; }
 
     // -- calls from the other node
     IncomingCalls& incoming() noexcept { return incoming_; }
@@ -61,6 +64,7 @@ private:
     SendQueue& queue_;
     std::map<std::uint64_t, Outgoing> outgoing_; // by number
     IncomingCalls incoming_;
+    FrameCalls frames_{context_.cell};
     PeerTimer scan_;
     bool is_awaited_ = false;
 };

@@ -20,6 +20,7 @@ struct ExchangeFrame {
     std::uint32_t cores = 1;
     bool has_shifted_load = false; // the measurements from before the exchange are outdated
 
+    std::uint64_t& call_number() { return exchange; }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("step", step);

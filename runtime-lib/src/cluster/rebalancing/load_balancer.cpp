@@ -7,6 +7,7 @@
 #include "placement/route.hpp"
 #include "rebalancing/conditions.hpp"
 #include "rebalancing/load_estimate.hpp"
+#include "task/completion.hpp"
 
 namespace janus::detail {
 
@@ -32,6 +33,10 @@ constexpr double microcores_per_core = 1e6;
 LoadBalancer::LoadBalancer(Placement& placement) : placement_(placement)
 {
     placement.peers.frames().add<ExchangeFrame>([this](Peer& peer, ExchangeFrame const& frame) {
+        if (frame.step == ExchangeFrame::accept || frame.step == ExchangeFrame::decline) {
+            peer.calls().frames().on_reply(frame);
+            return;
+        }
         placement_.peers.net().after(
             0, [this, sender = peer.context().node, frame] { on_frame(sender, frame); });
     });
@@ -90,7 +95,7 @@ void LoadBalancer::invite_next_member()
         return;
     }
     next_invitation_at_ = meter_.now() + min_invitation_interval;
-    exchange_ = {others[(self + ++invitations_) % others.size()], placement_.peers.new_number()};
+    exchange_ = {others[(self + ++invitations_) % others.size()], 0};
     task_ = run_as_source();
     poll();
 }
@@ -104,7 +109,7 @@ void LoadBalancer::on_frame(NodeId sender, ExchangeFrame const& frame)
     } else if (frame.step == ExchangeFrame::invite) {
         send(exchange, {.step = ExchangeFrame::decline});
     } else if (task_ && exchange == exchange_) {
-        reply_ = frame;
+        end_ = frame;
     } else if (frame.has_shifted_load) {
         meter_.history().forget_origin(sender);
     }
@@ -115,14 +120,19 @@ void LoadBalancer::poll()
 {
     if (task_ && (placement_.host.is_stopping() || task_->poll())) {
         task_.reset();
-        reply_.reset();
+        end_.reset();
     }
-    if (task_ && !std::exchange(is_poll_scheduled_, true)) {
-        placement_.peers.net().after(RouteContext::poll_interval.millis(), [this] {
-            is_poll_scheduled_ = false;
-            poll();
-        });
-    }
+}
+
+// Returns a function with which any thread can have the exchange polled.
+std::function<void()> LoadBalancer::notifier()
+{
+    return [this] { placement_.peers.net().after(0, [this] { poll(); }); };
+}
+
+Countdown LoadBalancer::countdown(Duration time)
+{
+    return Countdown(placement_.host.runtime(), time, notifier());
 }
 
 void LoadBalancer::send(ExchangeId exchange, ExchangeFrame frame)
@@ -133,16 +143,18 @@ void LoadBalancer::send(ExchangeId exchange, ExchangeFrame frame)
 
 PolledTask<> LoadBalancer::run_as_source()
 {
-    send(exchange_, {.step = ExchangeFrame::invite});
-    Duration const deadline = meter_.now() + step_timeout;
-    co_await until([&] { return reply_ || meter_.now() >= deadline; });
-    if (reply_ && reply_->step == ExchangeFrame::decline) {
+    Completion<Result<ExchangeFrame>> inviting(notifier());
+    exchange_.number = placement_.peers.call<ExchangeFrame>(
+        exchange_.node, ExchangeFrame{.step = ExchangeFrame::invite}, step_timeout,
+        inviting.callback());
+    Result<ExchangeFrame> const reply = co_await inviting;
+    if (reply.is_ok() && reply->step == ExchangeFrame::decline) {
         co_return;
     }
     double const shifted_before = shifted_load_;
     std::vector<Address> grains;
-    if (reply_ && reply_->step == ExchangeFrame::accept) {
-        grains = plan(*reply_);
+    if (reply.is_ok()) {
+        grains = plan(*reply);
     }
     if (!grains.empty()) {
         auto checking = is_store_fast(grains.front());
@@ -164,9 +176,9 @@ PolledTask<> LoadBalancer::run_as_target()
     send(exchange_, {.step = ExchangeFrame::accept,
                      .load_microcores = static_cast<std::uint32_t>(microcores),
                      .cores = static_cast<std::uint32_t>(own.cores)});
-    Duration const deadline = meter_.now() + step_timeout * 2;
-    co_await until([&] { return reply_ || meter_.now() >= deadline; });
-    if (!reply_ || reply_->has_shifted_load) {
+    Countdown const deadline = countdown(step_timeout * 2);
+    co_await until([&] { return end_.has_value(); }, deadline);
+    if (!end_ || end_->has_shifted_load) {
         meter_.restart();
         shifted_load_ = 0;
     }
@@ -204,13 +216,12 @@ std::vector<Address> LoadBalancer::plan(ExchangeFrame const& acceptance)
 PolledTask<bool> LoadBalancer::is_store_fast(Address grain)
 {
     GrainName name = placement_.host.name_of(grain.generation);
-    auto const is_read = std::make_shared<std::atomic<bool>>(false);
-    placement_.host.store().locate(
-        {std::string(name.type), std::move(name.key)},
-        [is_read](LoadResult const& result) { *is_read = result.status == StoreStatus::done; });
-    Duration const deadline = meter_.now() + max_store_delay;
-    co_await until([&] { return *is_read || meter_.now() >= deadline; });
-    co_return is_read->load();
+    Completion<LoadResult> const reading(notifier());
+    placement_.host.store().locate({std::string(name.type), std::move(name.key)},
+                                   reading.callback());
+    Countdown const deadline = countdown(max_store_delay);
+    bool const is_read = co_await until([&] { return reading.is_done(); }, deadline);
+    co_return is_read&& reading.result().status == StoreStatus::done;
 }
 
 // A request counts as a migration until the grain has seen it, and expires if it cannot begin.
@@ -223,8 +234,12 @@ PolledTask<> LoadBalancer::migrate(std::vector<Address> grains)
             route.request_migration(PlacementReason::rebalance, target);
         });
     }
-    Duration const deadline = meter_.now() + step_timeout;
-    co_await until([&] { return placement_.migrations.count() == 0 || meter_.now() >= deadline; });
+    // The end of a migration notifies no task, so the count is checked regularly.
+    Countdown const deadline = countdown(step_timeout);
+    while (placement_.migrations.count() != 0 && !deadline.has_ended()) {
+        Countdown const pause = countdown(RouteContext::poll_interval);
+        co_await until_end_of(pause);
+    }
     // The next sample of a grain that has stayed corrects this.
     meter_.update();
     for (Address const grain : grains) {

@@ -9,7 +9,7 @@
 #include "rebalancing/exchange_frame.hpp"
 #include "rebalancing/load_meter.hpp"
 #include "rebalancing/migration_backoff.hpp"
-#include "task/polled_task.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -31,6 +31,8 @@ private:
     void invite_next_member();
     void on_frame(NodeId sender, ExchangeFrame const& frame);
     void poll();
+    std::function<void()> notifier();
+    Countdown countdown(Duration time);
 
     PolledTask<> run_as_source();
     PolledTask<> run_as_target();
@@ -45,8 +47,7 @@ private:
     MigrationBackoff backoff_;
     std::optional<PolledTask<>> task_; // the running exchange
     ExchangeId exchange_;
-    std::optional<ExchangeFrame> reply_; // the other node's next frame in the exchange
-    bool is_poll_scheduled_ = false;
+    std::optional<ExchangeFrame> end_; // the source's last frame, if this node is the target
     std::uint64_t invitations_ = 0;
     Duration next_invitation_at_;
     Duration busy_until_;     // until then, this node or another one counts as busy
