@@ -3,29 +3,20 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <system_error>
 #include <utility>
 
-#include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "platform/platform.hpp"
-
-extern char** environ;
+#include "seams/process_start.hpp"
 
 namespace janus::detail {
 
 namespace {
 
 constexpr int retry_milliseconds = 10; // the polling interval when there is no event to wait for
-
-[[noreturn]] void fail(int error, std::string const& what)
-{
-    throw std::system_error(error, std::generic_category(), what);
-}
 
 void close_fd(int& fd) noexcept
 {
@@ -34,76 +25,19 @@ void close_fd(int& fd) noexcept
     }
 }
 
-// A pipe whose ends are closed unless they were released.
-struct Fds {
-    std::array<int, 2> ends{-1, -1};
-
-    Fds()
-    {
-        if (!platform::open_pipe(ends)) {
-            fail(errno, "pipe");
-        }
-    }
-    Fds(Fds const&) = delete;
-    Fds& operator=(Fds const&) = delete;
-    ~Fds()
-    {
-        close_fd(ends[0]);
-        close_fd(ends[1]);
-    }
-    int release(std::size_t end)
-    {
-        int const fd = std::exchange(ends[end], -1);
-        ::fcntl(fd, F_SETFL, O_NONBLOCK);
-        return fd;
-    }
-};
-
-int spawn(std::string const& program, std::vector<std::string> const& arguments, Fds const& input,
-          Fds const& output, Fds const& errors)
-{
-    std::vector<char*> argv{const_cast<char*>(program.c_str())};
-    for (std::string const& argument : arguments) {
-        argv.push_back(const_cast<char*>(argument.c_str()));
-    }
-    argv.push_back(nullptr);
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawnattr_init(&attributes);
-    ::posix_spawn_file_actions_adddup2(&actions, input.ends[0], 0);
-    ::posix_spawn_file_actions_adddup2(&actions, output.ends[1], 1);
-    ::posix_spawn_file_actions_adddup2(&actions, errors.ends[1], 2);
-    // Give the child its own process group, so that Ctrl-C reaches only us and we stop it in order.
-    ::posix_spawnattr_setpgroup(&attributes, 0);
-    sigset_t plain;
-    sigfillset(&plain);
-    sigdelset(&plain, SIGKILL);
-    sigdelset(&plain, SIGSTOP);
-    ::posix_spawnattr_setsigdefault(&attributes, &plain);
-    ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
-    pid_t pid = -1;
-    int const error =
-        ::posix_spawnp(&pid, program.c_str(), &actions, &attributes, argv.data(), environ);
-    ::posix_spawn_file_actions_destroy(&actions);
-    ::posix_spawnattr_destroy(&attributes);
-    if (error != 0) {
-        fail(error, program);
-    }
-    return pid;
-}
-
 } // namespace
 
 ChildProcess::ChildProcess(std::string const& program, std::vector<std::string> const& arguments,
                            Listener listener)
     : listener_(std::move(listener))
 {
-    Fds input;
-    Fds output;
-    Fds errors;
-    Fds wakes;
-    pid_ = spawn(program, arguments, input, output, errors);
+    ProcessPipe input;
+    ProcessPipe output;
+    ProcessPipe errors;
+    ProcessPipe wakes;
+    pid_ =
+        start_process(program, arguments,
+                      {.input = &input, .output = output, .errors = errors, .is_supervised = true});
     process_fd_ = platform::open_process(pid_);
     woken_fd_ = wakes.release(0);
     wake_fd_ = wakes.release(1);
