@@ -1,6 +1,7 @@
 #include "codec/baseline.hpp"
 
 #include "codec/change_log.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -35,6 +36,7 @@ UnknownFields* unknown_at(LiveState& state, FieldPath path)
 
 StateWriter written_field(LiveState& state, Path const& path, Part const& part)
 {
+    JANUS_ASSERT(!path.empty());
     FieldPath const record = FieldPath(path).first(path.size() - 1);
     StateWriter writer(unknown_at(state, record), static_cast<int>(record.size()));
     part.write(writer, path.back(), part.value);
@@ -82,6 +84,7 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
             for (Journal::Number const number : journal->noted()) {
                 StateWriter writer(nullptr, static_cast<int>(path.size()));
                 if (part.write_element(writer, part.value, number - journal->front())) {
+                    JANUS_ASSERT(writer.failed() || !writer.bytes().empty()); // empty means removed
                     append_put(operations, path, number, writer.bytes());
                 } else {
                     append_remove(operations, path, number);

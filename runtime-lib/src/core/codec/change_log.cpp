@@ -6,6 +6,8 @@
 
 #include <janus/detail/codec/codec_format.hpp>
 
+#include "values/assertion.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -18,6 +20,7 @@ enum Operation : unsigned { replace_field, put_element, remove_element };
 
 void append_operation(std::string& out, FieldPath path, Operation operation)
 {
+    JANUS_ASSERT(!path.empty()); // a reader would reject the whole row as damaged
     append_varint(out, path.size());
     for (std::uint32_t const tag : path) {
         append_varint(out, tag);

@@ -5,6 +5,8 @@
 
 #include <boost/endian/conversion.hpp>
 
+#include "values/assertion.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -49,6 +51,7 @@ void append_counted(std::string& out, std::string_view bytes)
 
 void append_fixed(std::string& out, std::uint64_t value, int bytes)
 {
+    JANUS_DEBUG_ASSERT(bytes >= 1 && bytes <= 8);
     std::uint64_t const little = boost::endian::native_to_little(value);
     out.append(reinterpret_cast<char const*>(&little), static_cast<std::size_t>(bytes));
 }

@@ -7,6 +7,8 @@
 
 #include <janus/detail/codec/archive_error.hpp>
 
+#include "values/assertion.hpp"
+
 namespace janus {
 
 namespace {
@@ -69,6 +71,7 @@ void StateWriter::save_error(detail::ErrorValue const& error, String const& know
 
 void StateWriter::close_counted(std::size_t start)
 {
+    JANUS_DEBUG_ASSERT(start <= bytes_.size());
     std::size_t const size = bytes_.size() - start;
     if (size < 0x80) { // The length takes one byte, for which `insert` is much slower.
         bytes_ += '\0';

@@ -8,6 +8,8 @@
 
 #include <janus/detail/codec/codec_format.hpp>
 
+#include "values/assertion.hpp"
+
 namespace janus {
 
 namespace {
@@ -40,6 +42,7 @@ public:
 private:
     void pair(std::size_t old_place, std::size_t place)
     {
+        JANUS_ASSERT(source_[place] == nowhere && !is_taken_[old_place]); // pairs are one to one
         source_[place] = old_place;
         is_taken_[old_place] = true;
     }

@@ -4,6 +4,7 @@
 
 #include "platform/platform.hpp"
 #include "scheduler/this_thread.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -18,6 +19,7 @@ Scheduler::~Scheduler() = default;
 void Scheduler::start_threads(Settings const& settings)
 {
     unsigned const count = settings.workers == 0 ? platform::processor_count() : settings.workers;
+    JANUS_ASSERT(count > 0 && workers_.size() == 0);
     workers_.reserve(count);
     for (unsigned i = 0; i < count; ++i) {
         workers_.add(*this);
@@ -109,6 +111,7 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
 {
     {
         LockGuard guard(shared_lock_);
+        JANUS_DEBUG_ASSERT(shared_last_ != &runnable); // a runnable is queued at most once
         runnable.link = nullptr;
         if (shared_last_ != nullptr) {
             shared_last_->link = &runnable;
@@ -138,6 +141,7 @@ Runnable* Scheduler::pop_shared() noexcept
     }
     LockGuard guard(shared_lock_);
     Runnable* const first = shared_first_;
+    JANUS_DEBUG_ASSERT((first == nullptr) == (shared_count_.load() == 0));
     if (first != nullptr) {
         shared_first_ = first->link;
         if (shared_first_ == nullptr) {

@@ -1,6 +1,7 @@
 #include "scheduler/strand.hpp"
 
 #include "scheduler/scheduler.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -26,6 +27,7 @@ bool Strand::enter(Runnable& runnable) noexcept
         reserved_for_ = nullptr;
         return true;
     }
+    JANUS_DEBUG_ASSERT(last_ != &runnable); // a runnable waits at most once
     runnable.link = nullptr;
     if (last_ != nullptr) {
         last_->link = &runnable;
@@ -41,6 +43,7 @@ void Strand::leave() noexcept
     Runnable* next = nullptr;
     {
         LockGuard guard(lock_);
+        JANUS_DEBUG_ASSERT(is_taken_ && reserved_for_ == nullptr); // the caller is inside
         next = first_;
         is_taken_ = next != nullptr;
         reserved_for_ = next;
@@ -59,6 +62,7 @@ void Strand::leave() noexcept
 void Strand::reserve_for(Runnable& runnable) noexcept
 {
     LockGuard guard(lock_);
+    JANUS_DEBUG_ASSERT(is_taken_ && reserved_for_ == nullptr); // the caller is inside
     reserved_for_ = &runnable;
 }
 

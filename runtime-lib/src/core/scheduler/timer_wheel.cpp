@@ -4,6 +4,8 @@
 #include <bit>
 #include <utility>
 
+#include "values/assertion.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -26,6 +28,7 @@ bool is_marker(WheelEntry const* timer)
 void TimerWheel::insert(WheelEntry& timer, std::int64_t due) noexcept
 {
     LockGuard guard(lock_);
+    JANUS_DEBUG_ASSERT(timer.previous == nullptr); // the timer is not armed already
     timer.due = std::clamp(due, now_ + 1, now_ + furthest);
     timer.wheel = this;
     place(timer);
@@ -45,6 +48,7 @@ void TimerWheel::place(WheelEntry& timer) noexcept
     auto const difference = static_cast<std::uint64_t>(timer.due ^ now_);
     std::size_t const level =
         difference == 0 ? 0 : static_cast<std::size_t>(std::bit_width(difference) - 1) / bits;
+    JANUS_DEBUG_ASSERT(timer.due >= now_ && level < levels);
     auto const slot =
         static_cast<std::size_t>(timer.due >> (bits * static_cast<int>(level))) % slots;
     WheelEntry*& head = heads_[level][slot];
@@ -61,11 +65,13 @@ void TimerWheel::unlink(WheelEntry& timer) noexcept
 {
     if (is_marker(timer.previous)) {
         std::size_t const place = reinterpret_cast<std::uintptr_t>(timer.previous) >> 1;
+        JANUS_DEBUG_ASSERT(heads_[place / slots][place % slots] == &timer);
         heads_[place / slots][place % slots] = timer.next;
         if (timer.next == nullptr) {
             occupied_[place / slots] &= ~(std::uint64_t{1} << (place % slots));
         }
     } else {
+        JANUS_DEBUG_ASSERT(timer.previous->next == &timer);
         timer.previous->next = timer.next;
     }
     if (timer.next != nullptr) {
@@ -117,6 +123,7 @@ void TimerWheel::advance(std::int64_t now) noexcept
         }
         auto const slot = static_cast<std::size_t>(now_) % slots;
         while (WheelEntry* timer = heads_[0][slot]) {
+            JANUS_ASSERT(timer->due == now_); // no timer fires early or is passed over
             unlink(*timer);
             timer->action(*timer);
         }

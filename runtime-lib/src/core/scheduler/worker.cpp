@@ -5,6 +5,7 @@
 
 #include "platform/platform.hpp"
 #include "scheduler/scheduler.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -172,6 +173,7 @@ void Worker::flush_deferred() noexcept
 void Worker::wake_deferred(std::uint32_t count) noexcept
 {
     if (count > 0) {
+        JANUS_DEBUG_ASSERT(count <= deferred.size());
         scheduler->wake_waiting(deferred.data(), count);
     }
 }
@@ -231,6 +233,7 @@ Runnable* Worker::steal_from(Worker& victim) noexcept
         std::uint32_t const share = available - available / 2;
         std::uint32_t const end = tail.load(std::memory_order_relaxed);
         // Our own ring is empty, so all of it is free.
+        JANUS_DEBUG_ASSERT(&victim != this && end - head.load() + share <= ring_size);
         for (std::uint32_t i = 0; i < share; ++i) {
             Runnable* const runnable =
                 victim.ring[(first + i) % ring_size].load(std::memory_order_relaxed);

@@ -12,6 +12,7 @@
 #include "actor/stop_grace.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -328,6 +329,8 @@ ReplySlot* SupervisorBody::cause_of(ChildRecord const& child) const noexcept
 
 void SupervisorBody::start(ChildRecord& child)
 {
+    JANUS_ASSERT(!child.is_alive()); // a child never has two incarnations
+    JANUS_ASSERT(!child.ended && !stopping_);
     std::shared_ptr<Factory const> factory = child.spec.factory();
     if (!initial_ && !child.is_member) {
         try {
@@ -354,6 +357,7 @@ void SupervisorBody::start(ChildRecord& child)
 
 void SupervisorBody::stop(ChildRecord& child)
 {
+    JANUS_ASSERT(child.state == State::starting || child.state == State::running);
     Shutdown const limit = child.spec.shutdown_limit();
     child.state = State::stopping;
     publish(child);
@@ -405,6 +409,7 @@ void SupervisorBody::children_have_started()
 Turn SupervisorBody::finish()
 {
     for (auto const& child : children_) {
+        JANUS_ASSERT(!child->is_alive()); // an orderly stop leaves no orphan
         if (!child->ended) {
             discard(*child);
         }

@@ -14,6 +14,7 @@
 #include "message/simulation_observer.hpp"
 #include "supervision/restart_delay.hpp"
 #include "supervision/supervisor_body.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -187,6 +188,7 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
 // Retires a child permanently. Only a child that has ended `by_itself` can trigger auto-shutdown.
 void SupervisorBody::child_is_gone(ChildRecord& child, bool by_itself)
 {
+    JANUS_ASSERT(!child.is_alive() && !child.ended); // its cell is discarded only once
     child.ended = true;
     child.planned = false;
     child.in_group = false;
@@ -209,6 +211,7 @@ void SupervisorBody::child_is_gone(ChildRecord& child, bool by_itself)
 
 void SupervisorBody::plan_restart(ChildRecord& child)
 {
+    JANUS_ASSERT(!child.is_alive() && !child.ended && !stopping_);
     std::int64_t const time = now();
     ++child.row;
     child.last_delay = restart_delay(backoff_, child.row, cell().runtime->random());

@@ -1,8 +1,8 @@
 #pragma once
 // JANUS_ASSERT states an invariant of the runtime. It is checked in every build, because a node
 // whose state is inconsistent may corrupt stored data, whereas a cluster survives a node that
-// stops. Never assert something that input, a peer or the store can violate, and keep assertions
-// off the path of a local message.
+// stops. Never assert something that input, a peer or the store can violate, and on the path of a
+// message use JANUS_DEBUG_ASSERT, which release builds omit.
 
 namespace janus::detail {
 
@@ -17,3 +17,10 @@ bool wait_for_standard_error() noexcept;
 
 #define JANUS_ASSERT(condition) \
     ((condition) ? void() : ::janus::detail::assertion_failed(#condition, __FILE__, __LINE__))
+
+// Use it only in source files, because a program and the library may disagree about NDEBUG.
+#ifdef NDEBUG
+#define JANUS_DEBUG_ASSERT(condition) static_cast<void>(sizeof(!(condition)))
+#else
+#define JANUS_DEBUG_ASSERT(condition) JANUS_ASSERT(condition)
+#endif

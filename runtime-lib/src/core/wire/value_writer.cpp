@@ -6,6 +6,7 @@
 
 #include <janus/detail/codec/archive_error.hpp>
 
+#include "values/assertion.hpp"
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
 #include "wire/references.hpp"
@@ -35,6 +36,7 @@ u128 load_integer(void const* place, WireType const& type)
     case 8:
         return is_signed ? zigzag(load<std::int64_t>(place)) : load<std::uint64_t>(place);
     default:
+        JANUS_DEBUG_ASSERT(type.size == sizeof(u128));
         return is_signed ? zigzag(load<i128>(place)) : load<u128>(place);
     }
 }
@@ -97,6 +99,8 @@ bool ValueWriter::element(void* value, WireType const& type)
     if (writes_kind) {
         bytes_[at] = static_cast<char>(kind);
     }
+    // The header of a sequence has announced the kind of its elements.
+    JANUS_DEBUG_ASSERT(!in_sequence || writes_kind || kind == type.kind || failed());
     element_kind_ = kind;
     in_sequence_ = in_sequence;
     return true;
