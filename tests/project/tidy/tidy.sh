@@ -387,6 +387,17 @@ check_seams() {
             'a sleep in a test'
 }
 
+# Finds the usual forms of a private copy of the tools in docs/internals/architecture.md.
+check_shared_tools() {
+    tool_users() { own_files runtime-lib -- .cpp .hpp | grep -v -E "$1"; }
+    local delay='[a-z_]*(delay|backoff|pause|interval|timeout)_?'
+    # The scheduler's naps are not retries.
+    tool_users '/core/scheduler/' | find_in_code \
+        "(min|clamp)[(]$delay [*] 2,|$delay [*]= 2;" 'a private backoff; use seams/backoff.hpp'
+    tool_users '/seams/process_start[.]cpp$' | find_in_code \
+        '(posix_spawnp?|popen|::exec[lv][pe]*) *[(]' 'use start_process to start a process'
+}
+
 # Code that is specific to Linux, macOS or one CPU must stay in the two folders named `platform`.
 check_platform() {
     portable_files() {
@@ -467,7 +478,7 @@ check_references() {
 }
 
 checks=(lengths function_lengths class_sizes names layers architecture libraries seams platform
-    alignment pipelines leftovers references)
+    shared_tools alignment pipelines leftovers references)
 (($# == 0)) || checks=("$@")
 
 complaints=""

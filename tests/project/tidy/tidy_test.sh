@@ -61,6 +61,8 @@ put runtime-lib/src/core/actor/io.hpp '#include <boost/asio.hpp>'
 put runtime-lib/src/core/actor/join.cpp 'auto x = fmt::join(words, ", ");'
 put runtime-lib/src/core/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
 put runtime-lib/src/core/actor/lock.cpp 'std::mutex m;'
+put runtime-lib/src/core/actor/backoff.cpp 'delay = std::min(delay * 2, max);\nsize *= 2;'
+put runtime-lib/src/core/actor/process.cpp '::posix_spawnp(&pid);'
 put runtime-lib/src/core/actor/thread.cpp 'std::thread t;'
 put runtime-lib/src/core/actor/random.cpp 'int x = rand();'
 put runtime-lib/src/core/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
@@ -92,11 +94,13 @@ runtime-lib/include/janus/actor.hpp:1
 runtime-lib/include/janus/reply.hpp:1
 runtime-lib/include/janus/text.hpp:1
 runtime-lib/src/core/actor/aligned.cpp:3
+runtime-lib/src/core/actor/backoff.cpp:1
 runtime-lib/src/core/actor/clock.cpp:1
 runtime-lib/src/core/actor/detail_upwards.cpp:1
 runtime-lib/src/core/actor/io.hpp:1
 runtime-lib/src/core/actor/join.cpp:1
 runtime-lib/src/core/actor/lock.cpp:1
+runtime-lib/src/core/actor/process.cpp:1
 runtime-lib/src/core/actor/public_upwards.cpp:1
 runtime-lib/src/core/actor/random.cpp:1
 runtime-lib/src/core/actor/sleep.cpp:1
