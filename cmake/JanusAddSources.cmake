@@ -1,5 +1,5 @@
 # janus_add_sources(<target> SOURCES a.jan ... [MODULE_ROOT dir] [OPTIONS ...] [PROGRAM] [NO_MAIN]
-#                   [RELATIVE_PATHS])
+#                   [RELATIVE_PATHS] [COMPONENTS ...])
 #
 # Compiles Janus sources into a target. docs/guides/cmake.md explains how to use it. The design has
 # these reasons:
@@ -63,9 +63,33 @@ function(janus_precompile_for_generated target)
     "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
 endfunction()
 
+# Stops with an explanation unless janusc and the given components can be used.
+function(janus_check_available target)
+  if(NOT TARGET janus::janusc)
+    get_property(problem GLOBAL PROPERTY JANUS_janusc_PROBLEM)
+    message(FATAL_ERROR "janus_add_sources(${target}): there is no janusc. ${problem}")
+  endif()
+  get_property(known GLOBAL PROPERTY JANUS_DECLARED)
+  foreach(name IN LISTS ARGN)
+    get_property(problem GLOBAL PROPERTY JANUS_${name}_PROBLEM)
+    if(NOT name IN_LIST known AND NOT name STREQUAL "runtime")
+      list(JOIN known ", " known)
+      set(problem "Janus has no component '${name}'. It has ${known}.")
+    elseif(NOT problem AND NOT TARGET janus::${name})
+      set(problem "Add '${name}' to the COMPONENTS of find_package(Janus).")
+    endif()
+    if(problem AND name STREQUAL "runtime")
+      string(APPEND problem " To link fewer components, pass COMPONENTS to janus_add_sources().")
+    endif()
+    if(problem)
+      message(FATAL_ERROR "janus_add_sources(${target}): janus::${name} is absent. ${problem}")
+    endif()
+  endforeach()
+endfunction()
+
 function(janus_add_sources target)
   cmake_parse_arguments(PARSE_ARGV 1 arg
-    "PROGRAM;NO_MAIN;RELATIVE_PATHS" "MODULE_ROOT" "SOURCES;OPTIONS")
+    "PROGRAM;NO_MAIN;RELATIVE_PATHS" "MODULE_ROOT" "SOURCES;OPTIONS;COMPONENTS")
   if(NOT TARGET "${target}")
     message(FATAL_ERROR "janus_add_sources: '${target}' is not a target")
   endif()
@@ -76,7 +100,7 @@ function(janus_add_sources target)
   endif()
   if(NOT arg_SOURCES OR arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "janus_add_sources(${target} SOURCES a.jan ... [MODULE_ROOT dir] "
-      "[OPTIONS ...] [PROGRAM] [NO_MAIN] [RELATIVE_PATHS])")
+      "[OPTIONS ...] [PROGRAM] [NO_MAIN] [RELATIVE_PATHS] [COMPONENTS ...])")
   endif()
   if(TARGET "${target}_janus_generate")
     message(FATAL_ERROR "janus_add_sources(${target}): called twice; name all sources in one call")
@@ -89,10 +113,22 @@ function(janus_add_sources target)
     list(APPEND arg_OPTIONS --line-path relative)
   endif()
 
+  if(arg_COMPONENTS)
+    list(JOIN arg_COMPONENTS , components)
+    list(APPEND arg_OPTIONS --components ${components})
+  else()
+    set(arg_COMPONENTS runtime)
+  endif()
+  janus_check_available("${target}" ${arg_COMPONENTS})
+  list(TRANSFORM arg_COMPONENTS PREPEND janus:: OUTPUT_VARIABLE libraries)
+
   get_target_property(type "${target}" TYPE)
   set(scope PUBLIC)
   if(type STREQUAL "EXECUTABLE")
     set(scope PRIVATE)
+    # The runtime's object files are large, so the linker should omit their unused functions.
+    target_link_options("${target}" PRIVATE
+      "$<$<NOT:$<CONFIG:Debug>>:LINKER:$<IF:$<PLATFORM_ID:Darwin>,-dead_strip,--gc-sections>>")
   endif()
 
   # On CMake 3.31 and later the built-in target `codegen` runs the rules too.
@@ -150,7 +186,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     PRIVATE ${arg_SOURCES} ${units} ${stamps}
     ${scope} FILE_SET janus_headers TYPE HEADERS BASE_DIRS "${out_dir}" FILES ${headers})
   target_include_directories("${target}" ${scope} "$<BUILD_INTERFACE:${arg_MODULE_ROOT}>")
-  target_link_libraries("${target}" ${scope} janus::runtime)
+  target_link_libraries("${target}" ${scope} ${libraries})
   # CMake ignores SKIP_LINTING before version 3.27.
   set_source_files_properties(${units} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
   # An actor need not use its parameters.

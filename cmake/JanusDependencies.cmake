@@ -1,43 +1,35 @@
 # The libraries that Janus is built with. `./dev` installs them from cmake/dev/setup.sh.
 
+include(JanusPackages)
+
 # janus_require(<name> <find_package arguments>... PACKAGES <apt> <dnf> <pacman>)
 # Finds a library, or stops with the name of the package that provides it.
 macro(janus_require name)
   cmake_parse_arguments(required "" "" PACKAGES ${ARGN})
   find_package(${name} ${required_UNPARSED_ARGUMENTS})
   if(NOT ${name}_FOUND)
-    list(POP_FRONT required_PACKAGES required_apt required_dnf required_pacman)
-    message(FATAL_ERROR "Janus needs ${name}, which is missing or too old. Install it with one of\n"
-      "  apt-get install ${required_apt}\n"
-      "  dnf install ${required_dnf}\n"
-      "  pacman -S ${required_pacman}\n"
-      "or pass its location with -D${name}_ROOT=FOLDER.")
+    set(janus_package_${name} ${required_PACKAGES})
+    janus_package_problem(problem Janus ${name})
+    message(FATAL_ERROR "${problem}")
   endif()
 endmacro()
 
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
-janus_require(Boost 1.81 CONFIG COMPONENTS headers
-  PACKAGES "libboost-dev (libboost1.81-dev on Debian 12)" boost-devel boost)
+janus_find_packages(Boost fmt)
+janus_package_problem(problem Janus Boost fmt)
+if(problem)
+  message(FATAL_ERROR "${problem}")
+endif()
 if(JANUS_BUILD_TESTS OR JANUS_BUILD_EXAMPLES)
   janus_require(Boost 1.81 CONFIG COMPONENTS serialization PACKAGES
     "libboost-serialization-dev (libboost-serialization1.81-dev on Debian 12)" boost-devel boost)
 endif()
-janus_require(SQLite3 3.40 PACKAGES libsqlite3-dev sqlite-devel sqlite)
-include(JanusSqliteTarget)
-janus_require(PostgreSQL 14 PACKAGES libpq-dev libpq-devel postgresql-libs)
-janus_require(OpenSSL 3 PACKAGES libssl-dev openssl-devel openssl)
-janus_require(ZLIB PACKAGES zlib1g-dev zlib-devel zlib)
-janus_require(absl CONFIG PACKAGES libabsl-dev abseil-cpp-devel abseil-cpp)
-janus_require(fmt 9 CONFIG PACKAGES libfmt-dev fmt-devel fmt)
-janus_require(CLI11 2.1 CONFIG PACKAGES libcli11-dev cli11-devel cli11)
-janus_require(tomlplusplus 3.3 CONFIG
-  PACKAGES libtomlplusplus-dev tomlplusplus-devel tomlplusplus)
-janus_require(cmark MODULE PACKAGES libcmark-dev cmark-devel cmark)
+# If one of these is missing, the component that needs it reports that, or else janusc does.
+janus_find_packages(SQLite3 PostgreSQL OpenSSL ZLIB absl CLI11 tomlplusplus cmark pegtl)
 # Asking for 3.2 would refuse PEGTL 4, because the package accepts only its own major version.
-janus_require(pegtl CONFIG PACKAGES tao-pegtl-dev PEGTL-devel pegtl)
 if(pegtl_VERSION VERSION_LESS 3.2)
-  message(FATAL_ERROR "Janus needs PEGTL 3.2 or later, but found ${pegtl_VERSION} in ${pegtl_DIR}")
+  set(pegtl_FOUND FALSE)
 endif()
 
 # gcc ships libbacktrace, which finds the source locations of a backtrace. Every compiler can link

@@ -48,7 +48,7 @@ endfunction()
 # headers. Names in unnamed namespaces must therefore be unique within a folder. Two warnings are
 # disabled: g++ treats the included files as headers and objects to types from unnamed namespaces,
 # and names from different files are reported as shadowing each other. g++ still checks shadowing in
-# a release build, whose units are small.
+# a release build.
 function(janus_compile_together target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_compile_options(${target} PRIVATE

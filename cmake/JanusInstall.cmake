@@ -31,19 +31,35 @@ if(TARGET janusc)
     DESTINATION "${transpiler_package_dir}" COMPONENT Transpiler)
 endif()
 
-if(TARGET janus_runtime)
-  install(TARGETS janus_runtime EXPORT JanusRuntimeTargets
+# Each component has its own export set, so that find_package(Janus) can load only some of them.
+function(janus_install_library name target)
+  install(TARGETS ${target} EXPORT janus_${name}_targets
     ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT Runtime
     FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Runtime)
+  install(EXPORT janus_${name}_targets NAMESPACE janus::
+    DESTINATION "${package_dir}" COMPONENT Runtime)
+endfunction()
+
+get_property(declared_components GLOBAL PROPERTY JANUS_DECLARED)
+set(component_table "")
+foreach(name IN LISTS declared_components)
+  get_property(uses GLOBAL PROPERTY JANUS_${name}_USES)
+  get_property(packages GLOBAL PROPERTY JANUS_${name}_PACKAGES)
+  string(APPEND component_table
+    "set(janus_${name}_uses ${uses})\nset(janus_${name}_packages ${packages})\n")
+  if(TARGET janus_${name})
+    janus_install_library(${name} janus_${name})
+  endif()
+endforeach()
+if(TARGET janus_runtime)
+  janus_install_library(runtime janus_all_components)
   install(DIRECTORY monitoring DESTINATION "${CMAKE_INSTALL_DATADIR}/janus" COMPONENT Runtime)
   install(TARGETS janus-state RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Runtime)
-  install(EXPORT JanusRuntimeTargets NAMESPACE janus::
-    DESTINATION "${package_dir}" COMPONENT Runtime)
-  install(FILES "${CMAKE_CURRENT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"
-    DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" RENAME toolchain.txt COMPONENT Runtime)
-  install(FILES runtime-lib/gdb/debug_adapter.py
-    DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" COMPONENT Runtime)
 endif()
+install(FILES "${CMAKE_CURRENT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"
+  DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" RENAME toolchain.txt COMPONENT Runtime)
+install(FILES runtime-lib/gdb/debug_adapter.py
+  DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" COMPONENT Runtime)
 
 # A precompiled header is valid only where it was built, so it is created during installation.
 # Packages skip this step and run the same command from their postinst script.
@@ -58,7 +74,7 @@ endif()
 
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/JanusConfig.cmake.in"
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfig.cmake"
-  INSTALL_DESTINATION "${package_dir}")
+  INSTALL_DESTINATION "${package_dir}" NO_CHECK_REQUIRED_COMPONENTS_MACRO)
 write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfigVersion.cmake"
   VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion)
 install(FILES
@@ -67,6 +83,6 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddSources.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusCompilers.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusHostTranspiler.cmake"
-  "${CMAKE_CURRENT_LIST_DIR}/JanusSqliteTarget.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/JanusPackages.cmake"
   DESTINATION "${package_dir}" COMPONENT Runtime)
 install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Runtime)

@@ -1,8 +1,14 @@
 # The configuration options. By default, a project that embeds Janus builds only the compiler and
 # the runtime.
 
-option(JANUS_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
-option(JANUS_BUILD_EXAMPLES "Build the example programs" ${PROJECT_IS_TOP_LEVEL})
+set(JANUS_COMPONENTS "" CACHE STRING "The components of the runtime to build; empty for all")
+# The tests and the examples need all components.
+set(builds_everything ${PROJECT_IS_TOP_LEVEL})
+if(JANUS_COMPONENTS)
+  set(builds_everything OFF)
+endif()
+option(JANUS_BUILD_TESTS "Build the tests" ${builds_everything})
+option(JANUS_BUILD_EXAMPLES "Build the example programs" ${builds_everything})
 option(JANUS_BUILD_BENCH "Build the benchmarks" OFF)
 option(JANUS_INSTALL "Create the install rules" ${PROJECT_IS_TOP_LEVEL})
 option(JANUS_POSIX_FALLBACK "Use the portable platform layer even on Linux" OFF)

@@ -8,7 +8,8 @@
 #   include    a folder of the runtime's headers; programs are rebuilt when a header changes
 #   system     an additional folder of headers
 #   flag       a flag for compiling and linking
-#   link       an argument for the linker, in order; the runtime is the first file
+#   component  a component of the runtime, to which the entries up to the next component belong
+#   link       an argument for the linker, in order; the first file of a component is its archive
 #   embed      like `link`, but an optimised build prefers the archive next to this library
 #   static     like `link`, but only for `janusc build --static`
 
@@ -29,9 +30,34 @@ function(janus_static_dependencies result)
   set(${result} "${libraries}" PARENT_SCOPE)
 endfunction()
 
-# Writes one toolchain file. `include` and `archive` locate the runtime's headers and library.
-function(janus_write_toolchain path include archive)
-  set(libraries ${ARGN})
+# Sets `result` to the entries that link a component, whose archive is in `folder`.
+function(janus_component_entries result name folder)
+  set(text "\ncomponent ${name}\nlink ${folder}/$<TARGET_FILE_NAME:janus_${name}>")
+  get_target_property(symbol janus_${name} JANUS_SYMBOL)
+  if(symbol)
+    string(APPEND text "\nlink -Wl,-u,${symbol}")
+  endif()
+  get_property(libraries GLOBAL PROPERTY JANUS_${name}_LIBRARIES)
+  foreach(library IN LISTS libraries)
+    if(library MATCHES "^absl::") # Each version of Abseil has another name for its shared library.
+      string(APPEND text "\nembed $<TARGET_LINKER_FILE:${library}>")
+    elseif(library MATCHES "::")
+      string(APPEND text "\nlink $<TARGET_LINKER_FILE:${library}>")
+    else()
+      string(APPEND text "\nlink -l${library}")
+    endif()
+  endforeach()
+  if(OpenSSL::Crypto IN_LIST libraries)
+    janus_static_dependencies(archives)
+    foreach(archive IN LISTS archives)
+      string(APPEND text "\nstatic ${archive}")
+    endforeach()
+  endif()
+  set(${result} "${text}" PARENT_SCOPE)
+endfunction()
+
+# Writes one toolchain file. `include` and `archives` are the folders of the runtime's files.
+function(janus_write_toolchain path include archives)
   set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread"
     "flag -ffp-contract=off")
   if(APPLE)
@@ -45,36 +71,26 @@ function(janus_write_toolchain path include archive)
   elseif(JANUS_QUICK_COMPILER AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
     list(APPEND lines "quick ${JANUS_QUICK_COMPILER}")
   endif()
-  list(APPEND lines "include ${include}" "link ${archive}")
+  list(APPEND lines "include ${include}")
   # Omit /usr/include, because compilers search it anyway and naming it breaks #include_next.
   set(boost "$<TARGET_PROPERTY:Boost::headers,INTERFACE_INCLUDE_DIRECTORIES>")
   set(boost "$<FILTER:${boost},EXCLUDE,^/usr/include$>")
   list(JOIN lines "\n" text)
   string(APPEND text "$<$<BOOL:${boost}>:\nsystem $<JOIN:${boost},\nsystem >>")
-  foreach(library IN LISTS libraries)
-    string(APPEND text "\nlink $<TARGET_LINKER_FILE:${library}>")
-  endforeach()
-  string(APPEND text "\nembed $<TARGET_LINKER_FILE:absl::time_zone>")
-  foreach(flag IN LISTS JANUS_COMPONENT_FLAGS)
-    string(APPEND text "\nlink ${flag}")
-  endforeach()
-  janus_static_dependencies(archives)
-  foreach(archive IN LISTS archives)
-    string(APPEND text "\nstatic ${archive}")
-  endforeach()
-  foreach(name IN LISTS JANUS_BACKTRACE_LIBRARY CMAKE_DL_LIBS)
-    string(APPEND text "\nlink -l${name}")
+  get_property(components GLOBAL PROPERTY JANUS_BUILT)
+  list(REVERSE components)
+  foreach(name IN LISTS components)
+    janus_component_entries(entries ${name} "${archives}")
+    string(APPEND text "${entries}")
   endforeach()
   file(GENERATE OUTPUT "${path}" CONTENT "${text}\n")
 endfunction()
 
 # Writes the file for the build tree and the one to install.
-function(janus_write_toolchains runtime)
-  set(libraries ${ARGN})
+function(janus_write_toolchains)
   set(lib_dir "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus")
   janus_write_toolchain("${lib_dir}/toolchain.txt"
-    "${PROJECT_SOURCE_DIR}/runtime-lib/include" "$<TARGET_FILE:${runtime}>" ${libraries})
+    "${PROJECT_SOURCE_DIR}/runtime-lib/include" "$<TARGET_FILE_DIR:janus_core>")
   file(RELATIVE_PATH include "/${CMAKE_INSTALL_LIBDIR}/janus" "/${CMAKE_INSTALL_INCLUDEDIR}")
-  janus_write_toolchain("${PROJECT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"
-    "${include}" "../$<TARGET_FILE_NAME:${runtime}>" ${libraries})
+  janus_write_toolchain("${PROJECT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt" "${include}" ..)
 endfunction()

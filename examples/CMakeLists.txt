@@ -9,6 +9,9 @@ endif()
 # A precompiled header for each example would not pay off, because the examples are small.
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 
+# The other examples link the whole runtime.
+set(components_of_counter program)
+
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}"
   "${CMAKE_CURRENT_SOURCE_DIR}/*")
 foreach(folder IN LISTS folders)
@@ -21,6 +24,7 @@ foreach(folder IN LISTS folders)
     add_executable(${folder})
     janus_own_target(${folder})
     janus_add_sources(${folder}
+      COMPONENTS ${components_of_${folder}}
       MODULE_ROOT "${path}"
       SOURCES ${folder}/main.jan ${sources}
       PROGRAM)

@@ -1,5 +1,15 @@
 # Builds janus_compiler, the transpiler as a library, and janusc, its command-line program.
 
+# A project that embeds Janus needs these packages only if it translates Janus sources.
+janus_package_problem(problem janusc CLI11 tomlplusplus cmark pegtl)
+if(problem AND PROJECT_IS_TOP_LEVEL)
+  message(FATAL_ERROR "${problem}")
+elseif(problem)
+  set_property(GLOBAL PROPERTY JANUS_janusc_PROBLEM "${problem}")
+  include(JanusHostTranspiler)
+  return()
+endif()
+
 janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}")
 janus_choose_platform(sources)
 set(main_source "${CMAKE_CURRENT_SOURCE_DIR}/driver/main.cpp")
@@ -46,6 +56,18 @@ janus_embed_templates(cpp emit/embedded_templates.hpp)
 janus_embed_templates(project driver/project_templates.hpp)
 janus_embed_templates(documentation documentation/embedded_style.hpp)
 
+# janusc learns the runtime's components from their declarations.
+set(rows "")
+get_property(components GLOBAL PROPERTY JANUS_DECLARED)
+foreach(name IN LISTS components)
+  get_property(uses GLOBAL PROPERTY JANUS_${name}_USES)
+  list(TRANSFORM uses REPLACE ".+" "\"\\0\"")
+  list(JOIN uses ", " uses)
+  string(APPEND rows "        {\"${name}\", {${uses}}},\n")
+endforeach()
+configure_file(driver/building/component_table.cpp.in component_table.cpp @ONLY)
+target_sources(janus_compiler PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/component_table.cpp")
+
 janus_own_target(janus_compiler)
 janus_exempt_from_sanitizers(janus_compiler)
 janus_compile_together(janus_compiler ${sources})
@@ -76,7 +98,7 @@ if(main_position EQUAL -1)
 endif()
 
 include(JanusHostTranspiler)
-if(TARGET janus::janusc)
+if(TARGET janus::janusc OR janus_needs_host_janusc)
   # Nothing needs this target, but `./dev test macos` compiles it.
   add_library(janusc_main OBJECT EXCLUDE_FROM_ALL "${main_source}")
   janus_own_target(janusc_main)
@@ -94,7 +116,13 @@ if(TARGET janus_allocation)
 endif()
 
 # Builds everything that `cmake --install` needs, without tests and examples.
-add_custom_target(janus_installed DEPENDS janusc janus_runtime janus-state)
+get_property(archives GLOBAL PROPERTY JANUS_BUILT)
+list(TRANSFORM archives PREPEND janus_)
+add_custom_target(janus_installed DEPENDS janusc ${archives})
+if(NOT TARGET janus_runtime)
+  return()
+endif()
+add_dependencies(janus_installed janus-state)
 
 # Precompiles the runtime, so that the first `janusc run` is as fast as later ones. A project that
 # embeds Janus does not need this.
@@ -105,7 +133,7 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
     OUTPUT "${stamp}"
     COMMAND janusc cache precompile
     COMMAND ${CMAKE_COMMAND} -E touch "${stamp}"
-    DEPENDS janusc janus_runtime ${runtime_headers}
+    DEPENDS janusc ${archives} ${runtime_headers}
     COMMENT "Precompiling the runtime's headers"
     VERBATIM)
   add_custom_target(janus_precompiled ALL DEPENDS "${stamp}")

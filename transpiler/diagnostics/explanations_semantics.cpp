@@ -347,6 +347,11 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "The C++ compiler rejected the generated code. Either an `extern` does not match its\n"
      "header, or this is a bug in janusc.",
      ""},
+    {Code::C0004,
+     "The runtime consists of components, and this program is built with only some of them. Add\n"
+     "the missing one where the others are chosen: in `components` in janus.toml, in the option\n"
+     "--components, or in the COMPONENTS of janus_add_sources().",
+     ""},
 });
 
 } // namespace

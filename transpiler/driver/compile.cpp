@@ -1,5 +1,6 @@
 #include "driver/compile.hpp"
 
+#include "driver/component_uses.hpp"
 #include "driver/generate.hpp"
 
 #include <filesystem>
@@ -57,6 +58,10 @@ std::unique_ptr<Result> compile(source::FileSystem const& files, Options const& 
     }
     result->program =
         semantics::analyze(result->loaded.modules, options.analyze, result->diagnostics);
+    if (options.chosen && !result->diagnostics.has_errors()) {
+        report_absent_components(find_component_uses(*result->program, options), *options.chosen,
+                                 result->diagnostics);
+    }
     if (options.goal != Goal::generate || result->diagnostics.has_errors()) {
         return result;
     }

@@ -28,6 +28,9 @@ static void apply(Project const& project, std::filesystem::path const& folder, C
     for (std::string const& imports : project.imports) {
         load.include_folders.push_back((folder / imports).string());
     }
+    if (line.command == Command::build && project.components && !line.options.chosen) {
+        line.options.chosen = ComponentChoice{*project.components, "`components` in janus.toml"};
+    }
     if (!load.files.empty()) {
         return;
     }

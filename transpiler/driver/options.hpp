@@ -2,8 +2,11 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
+#include "driver/building/runtime_components.hpp"
 #include "driver/loader.hpp"
 #include "semantics/analyze.hpp"
+
+#include <optional>
 
 namespace janus::driver {
 
@@ -15,6 +18,12 @@ enum class Goal {
 /// The form of the source paths in #line directives.
 enum class LinePaths { as_given, absolute, relative };
 
+/// The components of the runtime that the user has chosen.
+struct ComponentChoice {
+    Components components; // including those that they use
+    std::string place;     // where the user can add one, such as "`components` in janus.toml"
+};
+
 struct Options {
     LoadOptions load;
     semantics::AnalyzeOptions analyze;
@@ -25,6 +34,7 @@ struct Options {
     bool test_main = false;       // the program runs its tests
     bool separate_tables = false; // see emit::Tables
     LinePaths line_paths = LinePaths::as_given;
+    std::optional<ComponentChoice> chosen; // if set, using any other component is an error
 };
 
 } // namespace janus::driver

@@ -3,6 +3,7 @@
 #include "driver/building/content_hash.hpp"
 #include "driver/building/program_builder.hpp"
 #include "driver/commands.hpp"
+#include "driver/component_uses.hpp"
 #include "driver/disk.hpp"
 
 #include <algorithm>
@@ -26,6 +27,7 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
     hash.add(toolchain.identity).add(options.load.working_folder).add(options.load.module_root);
     char const* const header_path = std::getenv("CPLUS_INCLUDE_PATH");
     hash.add(options.analyze.profile).add(header_path ? header_path : "");
+    hash.add(options.chosen ? component_list(options.chosen->components) : "");
     ProjectTests const tests = options.load.project_tests.value_or(ProjectTests{});
     for (auto const* list : {&options.load.files, &options.load.siblings,
                              &options.load.include_folders, &tests.files}) {
@@ -38,7 +40,7 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain)
     for (bool flag : {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
                       analyze.implicit_interpolation, analyze.tests, analyze.tests_of_imports,
                       options.test_main, options.load.no_main, line.json, line.simulates,
-                      options.policy.warnings_are_errors}) {
+                      options.policy.warnings_are_errors, line.command == Command::build}) {
         hash.add(std::uint64_t{flag});
     }
     for (auto const* codes :
@@ -113,6 +115,30 @@ Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
     return inputs;
 }
 
+/// Leaves in the toolchain only the components to link. Returns why they cannot be linked, or the
+/// empty string.
+std::string choose_components(Toolchain& toolchain, CommandLine const& line,
+                              semantics::Program& program)
+{
+    std::optional<ComponentChoice> const& chosen = line.options.chosen;
+    ComponentUses const uses = find_component_uses(program, line.options);
+    Components needed = chosen ? chosen->components : minimal_components();
+    for (ComponentUse const& use : uses.first_uses) {
+        add_component(needed, use.component);
+    }
+    for (std::string const& name : needed) {
+        if (!toolchain.components.contains(name)) {
+            return fmt::format("the program needs the component `{}`, which '{}' lacks; add it to "
+                               "JANUS_COMPONENTS, and build Janus again",
+                               name, toolchain.file.string());
+        }
+    }
+    if (line.command == Command::build && (chosen || uses.is_plain)) {
+        keep_components(toolchain, needed);
+    }
+    return link_problem(toolchain);
+}
+
 // The cache entry of a run holds its inputs, the name of the executable's entry, and the warnings,
 // which are printed again.
 std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::string const& name)
@@ -137,11 +163,11 @@ std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::str
 PreparedProgram prepare_program(CommandLine const& line)
 {
     BuildCache const cache = cache_of(line);
-    auto const found = find_toolchain(line.mode, &cache);
+    auto found = read_toolchain(line.mode, &cache);
     if (auto const* const error = std::get_if<ToolchainError>(&found)) {
         return {std::nullopt, fail(error->text), inputs_of({}, line.options.load)};
     }
-    Toolchain const& toolchain = std::get<Toolchain>(found);
+    Toolchain& toolchain = std::get<Toolchain>(found);
     std::string const name = "run-" + run_key(line, toolchain);
     if (auto const known = find_cached_run(cache, name)) {
         return *known;
@@ -155,6 +181,10 @@ PreparedProgram prepare_program(CommandLine const& line)
     if (std::string const problem = missing_entry_point(line, *result->program); !problem.empty()) {
         std::cerr << "janusc: error: " << problem << std::endl;
         return {std::nullopt, 1, inputs};
+    }
+    if (std::string const problem = choose_components(toolchain, line, *result->program);
+        !problem.empty()) {
+        return {std::nullopt, fail(problem), inputs};
     }
     BuiltProgram const built = build_program(toolchain, cache, result->generated,
                                              header_folders(*result, line.options.load));

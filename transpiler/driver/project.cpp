@@ -60,6 +60,22 @@ std::vector<std::string> imports_in(toml::node const& node, std::filesystem::pat
     return folders;
 }
 
+Components components_in(toml::node const& node)
+{
+    if (!node.is_array()) {
+        refuse(node, "'components' must be an array of names, such as [\"sqlite\", \"net\"]");
+    }
+    Components components = minimal_components();
+    std::size_t position = 0;
+    for (toml::node const& element : *node.as_array()) {
+        ++position;
+        if (!add_component(components, element.value_exact<std::string>().value_or(""))) {
+            refuse(element, unknown_component(fmt::format("element {} of 'components'", position)));
+        }
+    }
+    return components;
+}
+
 Project project_in(toml::node const& table, std::filesystem::path const& folder)
 {
     if (!table.is_table()) {
@@ -73,9 +89,11 @@ Project project_in(toml::node const& table, std::filesystem::path const& folder)
             project.entry = entry_in(node, folder);
         } else if (key == "imports") {
             project.imports = imports_in(node, folder);
+        } else if (key == "components") {
+            project.components = components_in(node);
         } else {
-            refuse(node, "[project] takes only 'name', 'entry' and 'imports'; options of the "
-                         "program belong above it");
+            refuse(node, "[project] takes only 'name', 'entry', 'imports' and 'components'; "
+                         "options of the program belong above it");
         }
     }
     if (project.entry.empty()) {

@@ -2,6 +2,8 @@
 //! of that file are options of the running program, and are not looked at here. Driver only.
 #pragma once
 
+#include "driver/building/runtime_components.hpp"
+
 #include <filesystem>
 #include <optional>
 #include <stdexcept>
@@ -12,9 +14,10 @@ namespace janus::driver {
 
 /// Paths are relative to the folder of janus.toml.
 struct Project {
-    std::string name;                 ///< The name of the executable; may be empty.
-    std::string entry;                ///< The file with `main`.
-    std::vector<std::string> imports; ///< Searched after the folders given with `-I`.
+    std::string name;                     ///< The name of the executable; may be empty.
+    std::string entry;                    ///< The file with `main`.
+    std::vector<std::string> imports;     ///< Searched after the folders given with `-I`.
+    std::optional<Components> components; ///< What `janusc build` links.
 };
 
 /// A mistake in janus.toml. The message names the line, and never quotes a value, because the file

@@ -2,6 +2,7 @@
 
 #include "driver/store_arguments.hpp"
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace janus::driver {
@@ -196,6 +197,26 @@ void add_debug_adapter(CLI::App& app, CommandLine& line)
     }
 }
 
+/// Adds `--components`, whose names extend `choice`.
+void add_components_option(CLI::App& command, CommandLine& line, ComponentChoice const& choice,
+                           std::string const& help)
+{
+    auto const take = [&line, choice](std::vector<std::string> const& names) {
+        line.options.chosen = choice;
+        for (std::string const& name : names) {
+            if (!add_component(line.options.chosen->components, name)) {
+                throw CLI::ValidationError("--components",
+                                           unknown_component(fmt::format("'{}'", name)));
+            }
+        }
+    };
+    command.add_option_function<std::vector<std::string>>("--components", take, help)
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->group("Program")
+        ->type_name("NAMES");
+}
+
 void add_doctor(CLI::App& app, CommandLine& line)
 {
     app.add_subcommand("doctor", "Report what this machine lacks to build programs")
@@ -233,6 +254,12 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
 
 void add_tools(CLI::App& app, CommandLine& line, std::string& format)
 {
+    add_components_option(*app.get_subcommand("build"), line,
+                          {minimal_components(), "--components"},
+                          "The components to link, such as sqlite,net; `runtime` means all");
+    add_components_option(*app.get_subcommand("compile"), line,
+                          {{}, "the COMPONENTS of janus_add_sources(), or to --components"},
+                          "Report any use of the runtime beyond these components");
     add_lsp(app, line);
     add_new(app, line);
     add_doc(app, line);

@@ -7,8 +7,8 @@
 
 namespace janus::driver {
 
-/// Adds these commands to `app`, which must already have `run` and `test`. Their option `--json`
-/// sets `format` to "json".
+/// Adds these commands to `app`, which must already have the commands that build programs. Their
+/// option `--json` sets `format` to "json".
 void add_tools(CLI::App& app, CommandLine& line, std::string& format);
 
 } // namespace janus::driver

@@ -14,14 +14,30 @@ std::vector<FastLinker> fast_linkers(ObjectFormat format)
             {"ld.gold", {"-fuse-ld=gold"}}};
 }
 
-std::vector<std::string> flags_to_share(ObjectFormat format, std::filesystem::path const& archive,
+std::vector<std::string> flags_to_omit_unused(ObjectFormat format)
+{
+    if (format == ObjectFormat::mach_o) {
+        return {"-Wl,-dead_strip", "-Wl,-dead_strip_dylibs"};
+    }
+    return {"-Wl,--gc-sections", "-Wl,--as-needed"};
+}
+
+std::vector<std::string> flags_to_share(ObjectFormat format,
+                                        std::vector<std::string> const& archives,
                                         std::string const& name)
 {
     if (format == ObjectFormat::mach_o) {
-        return {"-dynamiclib",    "-o",          name,   "-install_name",
-                "@rpath/" + name, "-force_load", archive};
+        std::vector<std::string> flags{"-dynamiclib", "-o", name, "-install_name",
+                                       "@rpath/" + name};
+        for (std::string const& archive : archives) {
+            flags.insert(flags.end(), {"-force_load", archive});
+        }
+        return flags;
     }
-    return {"-shared", "-o", name, "-Wl,--whole-archive", archive, "-Wl,--no-whole-archive"};
+    std::vector<std::string> flags{"-shared", "-o", name, "-Wl,--whole-archive"};
+    flags.insert(flags.end(), archives.begin(), archives.end());
+    flags.emplace_back("-Wl,--no-whole-archive");
+    return flags;
 }
 
 // An ELF program remembers the path by which it was given a library without a soname.

@@ -19,9 +19,12 @@ struct FastLinker {
 /// Returns the fast linkers for a format, the fastest first.
 [[nodiscard]] std::vector<FastLinker> fast_linkers(ObjectFormat format);
 
-/// Returns the flags that link all of `archive` into a shared library with the file name `name`.
+/// Returns the flags that omit unused functions and unused shared libraries from a program.
+[[nodiscard]] std::vector<std::string> flags_to_omit_unused(ObjectFormat format);
+
+/// Returns the flags that link all of `archives` into a shared library with the file name `name`.
 [[nodiscard]] std::vector<std::string> flags_to_share(ObjectFormat format,
-                                                      std::filesystem::path const& archive,
+                                                      std::vector<std::string> const& archives,
                                                       std::string const& name);
 
 /// Returns the flags that a program needs, besides the library's path, to load a library that was

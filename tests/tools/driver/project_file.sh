@@ -42,6 +42,8 @@ refused '[project]\nentry = "absent.jan"' 2 'does not exist'
 refused "$valid"'\nimports = "lib"' 3 'must be an array'
 refused "$valid"'\nimports = ["lib",\n"absent"]' 4 "element 2 of 'imports'"
 refused "$valid"'\nimports = [1]' 3 "element 1 of 'imports'"
+refused "$valid"'\ncomponents = "net"' 3 'must be an array of names'
+refused "$valid"'\ncomponents = ["net",\n"hunter2"]' 4 "element 2 of 'components' is not a"
 refused "$valid"'\nname = "../shop"' 3 'without a folder'
 refused "$valid"'\nstore = "postgresql://ann:hunter2@db"' 3 'belong above it'
 

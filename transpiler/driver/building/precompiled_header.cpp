@@ -1,7 +1,5 @@
 #include "driver/building/precompiled_header.hpp"
 
-#include <algorithm>
-
 namespace janus::driver {
 
 namespace {
@@ -46,14 +44,18 @@ Words code_in(Toolchain const& toolchain, fs::path const& folder)
 
 PrecompiledHeader header_in(Toolchain const& toolchain, fs::path const& folder)
 {
-    return {flags_for(toolchain, folder), joined(code_in(toolchain, folder), toolchain.link_flags)};
+    return {flags_for(toolchain, folder),
+            joined(code_in(toolchain, folder), toolchain.link_flags())};
 }
 
 Words shared_link_flags(Toolchain const& toolchain)
 {
-    Words flags = toolchain.link_flags;
-    std::replace(flags.begin(), flags.end(), toolchain.libraries.front().string(),
-                 (toolchain.precompiled() / "runtime.so").string());
+    Words flags{toolchain.precompiled() / "runtime.so"};
+    for (LinkItem const& item : toolchain.link_items) {
+        if (item.kind != LinkItem::Kind::runtime_archive) {
+            flags.push_back(item.text);
+        }
+    }
     return joined(flags, platform::flags_to_load_from(toolchain.format, toolchain.precompiled()));
 }
 
@@ -61,16 +63,18 @@ Words shared_link_flags(Toolchain const& toolchain)
 /// an installation has this library, because a program must not depend on an evictable cache entry.
 std::string prelink(Toolchain const& toolchain, fs::path const& folder)
 {
-    if (toolchain.libraries.empty()) {
-        return "the toolchain names no library\n";
+    Words archives;
+    for (LinkItem const& item : toolchain.link_items) {
+        if (item.kind == LinkItem::Kind::runtime_archive) {
+            archives.push_back(item.text);
+        }
     }
-    // The archive comes first, so that its optimised copy of a duplicated function is used.
+    // The archives come first, so that their optimised copy of a duplicated function is used.
     Job job{"linking the runtime, once",
             joined({toolchain.linker},
-                   platform::flags_to_share(toolchain.format, toolchain.libraries.front(),
-                                            "runtime.so"))};
+                   platform::flags_to_share(toolchain.format, archives, "runtime.so"))};
     job.command = joined(joined(job.command, code_in(toolchain, folder)),
-                         joined(toolchain.link_flags, toolchain.fast_link_flags));
+                         joined(toolchain.link_flags(), toolchain.fast_link_flags));
     std::string const tool_output = run_jobs({&job, 1}, folder);
     fs::remove(folder / "runtime.o");
     return tool_output;
@@ -81,8 +85,9 @@ std::string prelink(Toolchain const& toolchain, fs::path const& folder)
 PrecompiledHeader find_precompiled_header(Toolchain const& toolchain, BuildCache const& cache,
                                           fs::path const& work)
 {
-    PrecompiledHeader const without{{}, toolchain.link_flags};
-    if (toolchain.mode != BuildMode::quick) {
+    PrecompiledHeader const without{{}, toolchain.link_flags()};
+    // The precompiled code calls functions of the optional components.
+    if (toolchain.mode != BuildMode::quick || toolchain.components != all_components()) {
         return without;
     }
     if (fs::exists(toolchain.precompiled()) && !cache.find("stale-" + toolchain.identity)) {
@@ -107,6 +112,9 @@ void discard_precompiled_header(Toolchain const& toolchain, BuildCache const& ca
 
 std::string install_precompiled_header(Toolchain const& toolchain)
 {
+    if (toolchain.components != all_components()) {
+        return "only a runtime with all components can be precompiled\n";
+    }
     TemporaryFolder const work{toolchain.folder};
     std::string tool_output = precompile(toolchain, work.path() / "made");
     if (tool_output.empty()) {

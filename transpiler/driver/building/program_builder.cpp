@@ -262,7 +262,7 @@ private:
     bool const use_fast_path_;
     TemporaryFolder const work_;
     Words foreign_flags_;
-    PrecompiledHeader header_{{}, toolchain_.link_flags};
+    PrecompiledHeader header_{{}, toolchain_.link_flags()};
     std::vector<Module> modules_;
     bool is_reusable_ = true;
     BuiltProgram built_;

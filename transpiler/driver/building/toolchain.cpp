@@ -63,32 +63,6 @@ std::string hint_for(fs::path const& library)
                : fmt::format("install it (Debian and Ubuntu: {})", package->second);
 }
 
-/// Returns why programs cannot be linked, or the empty string.
-std::string link_problem(Toolchain const& toolchain, fs::path const& file)
-{
-    auto const is_sanitizer = [](std::string const& flag) {
-        return flag.starts_with("-fsanitize=");
-    };
-    if (toolchain.mode == BuildMode::release_static &&
-        std::ranges::any_of(toolchain.link_flags, is_sanitizer)) {
-        return "this runtime was built with sanitizers, which cannot be linked statically; use a "
-               "release build of Janus";
-    }
-    if (toolchain.mode == BuildMode::release_static &&
-        toolchain.format == platform::ObjectFormat::mach_o) {
-        return "macOS has no static executables; build without --static";
-    }
-    std::string missing;
-    for (fs::path const& library : toolchain.libraries) {
-        if (std::error_code error; !fs::exists(library, error)) {
-            missing += fmt::format("\n  there is no '{}'; {}", library.string(), hint_for(library));
-        }
-    }
-    return missing.empty()
-               ? ""
-               : fmt::format("libraries that '{}' names are missing:{}", file.string(), missing);
-}
-
 // Every mode includes line tables, because backtraces need them.
 std::vector<std::string> flags_of(BuildMode mode)
 {
@@ -125,10 +99,11 @@ public:
     Reader(fs::path const& file, BuildMode mode)
     {
         toolchain.mode = mode;
+        toolchain.file = file;
         toolchain.folder = file.parent_path();
         toolchain.compile_flags = flags_of(mode);
         if (mode == BuildMode::release_static) {
-            toolchain.link_flags = {"-static"};
+            toolchain.link_items.push_back({"-static"});
         }
     }
 
@@ -162,7 +137,7 @@ private:
             toolchain.format = platform::ObjectFormat::mach_o;
         } else if (key == "flag") {
             toolchain.compile_flags.push_back(value);
-            toolchain.link_flags.push_back(value);
+            toolchain.link_items.push_back({value});
         } else if (key == "include" || key == "system") {
             std::string const folder = absolute(value).string();
             // -isystem suppresses warnings about the runtime's headers. /usr/include is skipped,
@@ -173,6 +148,8 @@ private:
             if (key == "include") {
                 toolchain.include_folders.emplace_back(folder);
             }
+        } else if (key == "component") {
+            component_ = value;
         } else if (key == "link") {
             add_link_item(value);
         } else if (key == "embed") {
@@ -194,21 +171,24 @@ private:
     void add_link_item(std::string const& value)
     {
         if (value.starts_with("-")) {
-            toolchain.link_flags.push_back(value);
+            toolchain.link_items.push_back({value, LinkItem::Kind::flag, component_});
             return;
         }
         fs::path library = absolute(value);
         if (toolchain.mode == BuildMode::release_static) {
             library = archive_next_to(library);
         }
-        toolchain.libraries.push_back(library);
-        toolchain.link_flags.push_back(library.string());
+        bool const is_first = !component_.empty() && toolchain.components.insert(component_).second;
+        auto const kind = is_first ? LinkItem::Kind::runtime_archive : LinkItem::Kind::library;
+        toolchain.link_items.push_back({library.string(), kind, component_});
     }
 
     [[nodiscard]] fs::path absolute(std::string const& value) const
     {
         return (toolchain.folder / value).lexically_normal();
     }
+
+    std::string component_; // the component whose entries are being read
 };
 
 void apply_environment(Toolchain& toolchain)
@@ -253,11 +233,11 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
         add_folder(hash, folder / "janus"); // the folder may hold all headers of the system
     }
     toolchain.compile_identity = hash.text();
-    for (std::string const& flag : toolchain.link_flags) {
-        hash.add(flag);
-    }
-    for (fs::path const& library : toolchain.libraries) {
-        hash.add_status(library);
+    for (LinkItem const& item : toolchain.link_items) {
+        hash.add(item.text);
+        if (item.kind != LinkItem::Kind::flag) {
+            hash.add_status(item.text);
+        }
     }
     toolchain.link_identity = hash.text();
     for (std::string const& flag : toolchain.warning_flags) {
@@ -276,7 +256,7 @@ fs::path program_folder()
     return platform::own_executable().parent_path();
 }
 
-std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCache const* cache)
+std::variant<Toolchain, ToolchainError> read_toolchain(BuildMode mode, BuildCache const* cache)
 {
     char const* const named = std::getenv("JANUS_TOOLCHAIN");
     fs::path const file = named && *named
@@ -296,8 +276,11 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
             return ToolchainError{fmt::format("'{}' has an invalid line: {}", file.string(), line)};
         }
     }
-    if (std::string problem = link_problem(reader.toolchain, file); !problem.empty()) {
-        return ToolchainError{std::move(problem)};
+    if (is_optimised(mode)) {
+        std::vector<LinkItem>& items = reader.toolchain.link_items;
+        for (std::string const& flag : platform::flags_to_omit_unused(reader.toolchain.format)) {
+            items.insert(items.begin(), LinkItem{flag});
+        }
     }
     apply_environment(reader.toolchain);
     // Warnings are off by default, because they cost time and would not be shown.
@@ -307,6 +290,68 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
     reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain.format);
     identify(reader.toolchain, cache);
     return std::move(reader.toolchain);
+}
+
+std::vector<std::string> Toolchain::link_flags() const
+{
+    std::vector<std::string> flags;
+    for (LinkItem const& item : link_items) {
+        flags.push_back(item.text);
+    }
+    return flags;
+}
+
+void keep_components(Toolchain& toolchain, Components const& kept)
+{
+    auto const is_dropped = [&](std::string const& name) {
+        return !name.empty() && !kept.contains(name);
+    };
+    std::erase_if(toolchain.components, is_dropped);
+    std::erase_if(toolchain.link_items,
+                  [&](LinkItem const& item) { return is_dropped(item.component); });
+    toolchain.identity = hash_of(toolchain.identity + component_list(toolchain.components));
+}
+
+std::string link_problem(Toolchain const& toolchain)
+{
+    auto const is_sanitizer = [](std::string const& flag) {
+        return flag.starts_with("-fsanitize=");
+    };
+    if (toolchain.mode == BuildMode::release_static &&
+        std::ranges::any_of(toolchain.link_flags(), is_sanitizer)) {
+        return "this runtime was built with sanitizers, which cannot be linked statically; use a "
+               "release build of Janus";
+    }
+    if (toolchain.mode == BuildMode::release_static &&
+        toolchain.format == platform::ObjectFormat::mach_o) {
+        return "macOS has no static executables; build without --static";
+    }
+    std::string missing;
+    for (LinkItem const& item : toolchain.link_items) {
+        std::error_code error;
+        if (item.kind != LinkItem::Kind::flag && !fs::exists(item.text, error)) {
+            std::string const user =
+                item.component.empty()
+                    ? ""
+                    : fmt::format(", which the component `{}` needs", item.component);
+            missing +=
+                fmt::format("\n  there is no '{}'{}; {}", item.text, user, hint_for(item.text));
+        }
+    }
+    return missing.empty() ? ""
+                           : fmt::format("libraries that '{}' names are missing:{}",
+                                         toolchain.file.string(), missing);
+}
+
+std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCache const* cache)
+{
+    auto found = read_toolchain(mode, cache);
+    if (auto const* const toolchain = std::get_if<Toolchain>(&found)) {
+        if (std::string problem = link_problem(*toolchain); !problem.empty()) {
+            return ToolchainError{std::move(problem)};
+        }
+    }
+    return found;
 }
 
 } // namespace janus::driver

@@ -3,6 +3,7 @@
 //! relative to its own executable, so an installation can be moved as a whole.
 #pragma once
 
+#include "driver/building/runtime_components.hpp"
 #include "platform/linker.hpp"
 
 #include <filesystem>
@@ -21,8 +22,18 @@ enum class BuildMode {
     debug,          // for gdb
 };
 
+/// An argument for the linker.
+struct LinkItem {
+    enum class Kind { flag, runtime_archive, library };
+
+    std::string text;
+    Kind kind = Kind::flag;
+    std::string component = {}; // the component that needs the item; empty if every program does
+};
+
 struct Toolchain {
     BuildMode mode = BuildMode::quick;
+    std::filesystem::path file;   // toolchain.txt
     std::filesystem::path folder; // contains toolchain.txt
     std::string compiler;
     bool is_clang = false;
@@ -32,14 +43,17 @@ struct Toolchain {
     std::vector<std::string> warning_flags;
     std::string linker;                       // the compiler that the runtime was built with
     std::vector<std::string> fast_link_flags; // select mold or another fast linker, if installed
-    std::vector<std::string> link_flags;      // passed after the objects, in this order
+    std::vector<LinkItem> link_items;         // passed after the objects, in this order
     std::vector<std::filesystem::path> include_folders; // the runtime's own
-    std::vector<std::filesystem::path> libraries;       // the files among link_flags
+    Components components;                              // those that `link_items` link
     /// Hashes for cache keys. They cover everything in the toolchain that affects, in this order,
     /// an object file, the runtime's shared library and a program.
     std::string compile_identity;
     std::string link_identity;
     std::string identity;
+
+    /// Returns the text of all `link_items`.
+    [[nodiscard]] std::vector<std::string> link_flags() const;
 
     /// Returns the folder in which the installation keeps precompiled files for this toolchain.
     [[nodiscard]] std::filesystem::path precompiled() const
@@ -54,6 +68,16 @@ struct ToolchainError {
 
 /// Reads toolchain.txt. JANUS_TOOLCHAIN overrides the file, JANUS_CXX overrides the compiler, and
 /// JANUS_CXXFLAGS adds flags. `cache` remembers the compiler's version, and may be null.
+[[nodiscard]] std::variant<Toolchain, ToolchainError> read_toolchain(BuildMode mode,
+                                                                     BuildCache const* cache);
+
+/// Removes all other components from the toolchain, and updates its `identity`.
+void keep_components(Toolchain& toolchain, Components const& kept);
+
+/// Returns why the toolchain cannot link programs, such as a missing library, or the empty string.
+[[nodiscard]] std::string link_problem(Toolchain const& toolchain);
+
+/// Calls `read_toolchain`, and also fails if there is a `link_problem`.
 [[nodiscard]] std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode,
                                                                      BuildCache const* cache);
 

@@ -1,0 +1,165 @@
+# Turns the folders of runtime-lib/src into targets. docs/guides/components.md describes them.
+#
+# These global properties describe the result. Each list has a component after those that it uses.
+#
+#   JANUS_DECLARED           all components
+#   JANUS_BUILT              the components that this build has
+#   JANUS_<name>_USES        the components that <name> uses, directly or not
+#   JANUS_<name>_PACKAGES    the packages that a program needs in order to link <name>
+#   JANUS_<name>_LIBRARIES   the libraries that follow <name> on the linker's command line
+
+# Reads the folder of a component, unless that has been done.
+function(janus_load_component name)
+  get_property(declared GLOBAL PROPERTY JANUS_DECLARED)
+  if(NOT name IN_LIST declared)
+    add_subdirectory("${PROJECT_SOURCE_DIR}/runtime-lib/src/${name}"
+      "${PROJECT_BINARY_DIR}/runtime-lib/${name}")
+  endif()
+endfunction()
+
+# Loads the components of JANUS_COMPONENTS and those that they use, and then declares the others.
+function(janus_load_components)
+  set(root "${PROJECT_SOURCE_DIR}/runtime-lib/src")
+  file(GLOB names CONFIGURE_DEPENDS RELATIVE "${root}" "${root}/*/CMakeLists.txt")
+  list(TRANSFORM names REPLACE "/.*" "")
+  set(chosen ${JANUS_COMPONENTS})
+  if(NOT chosen OR "runtime" IN_LIST chosen)
+    list(REMOVE_ITEM chosen runtime)
+    list(APPEND chosen ${names})
+  endif()
+  set(component_is_chosen TRUE)
+  foreach(name IN LISTS chosen)
+    if(NOT name IN_LIST names)
+      list(JOIN names ", " names)
+      message(FATAL_ERROR "JANUS_COMPONENTS: Janus has no component '${name}'. It has ${names}.")
+    endif()
+    janus_load_component(${name})
+  endforeach()
+  set(component_is_chosen FALSE)
+  foreach(name IN LISTS names)
+    janus_load_component(${name})
+  endforeach()
+endfunction()
+
+# Records why janus::<name> does not exist. In a subproject, a target of that name reports the
+# problem when a target that links it is built, and only then.
+function(janus_mark_absent name problem)
+  set_property(GLOBAL PROPERTY JANUS_${name}_PROBLEM "${problem}")
+  if(NOT PROJECT_IS_TOP_LEVEL)
+    set(script "${CMAKE_CURRENT_BINARY_DIR}/${name}_is_absent.cmake")
+    file(WRITE "${script}" "message(FATAL_ERROR [[janus::${name} is absent. ${problem}]])\n")
+    add_custom_target(janus_${name}_is_absent COMMAND ${CMAKE_COMMAND} -P "${script}" VERBATIM)
+    add_library(janus::${name} INTERFACE IMPORTED GLOBAL)
+    add_dependencies(janus::${name} janus_${name}_is_absent)
+  endif()
+endfunction()
+
+# Sets `result` to the problem of the first absent component among the arguments, or to "".
+function(janus_first_problem result)
+  set(problem "")
+  foreach(name IN LISTS ARGN)
+    if(NOT problem)
+      get_property(problem GLOBAL PROPERTY JANUS_${name}_PROBLEM)
+    endif()
+  endforeach()
+  set(${result} "${problem}" PARENT_SCOPE)
+endfunction()
+
+# janus_add_component(<name> [USES <component>...] [PACKAGES <package>...]
+#                     [HEADER_PACKAGES <package>...] [LIBRARIES <library>...])
+#
+# Makes the library janus_<name>, or janus::<name>, from the sources below the current folder.
+# PACKAGES provide the LIBRARIES. HEADER_PACKAGES are needed only to compile the component. The
+# target does not exist if the component is not chosen, or if a package is missing.
+function(janus_add_component name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "USES;PACKAGES;HEADER_PACKAGES;LIBRARIES")
+  set(uses "")
+  foreach(used IN LISTS arg_USES)
+    janus_load_component(${used})
+    get_property(indirect GLOBAL PROPERTY JANUS_${used}_USES)
+    list(APPEND uses ${indirect} ${used})
+  endforeach()
+  list(REMOVE_DUPLICATES uses)
+  set_property(GLOBAL APPEND PROPERTY JANUS_DECLARED ${name})
+  set_property(GLOBAL PROPERTY JANUS_${name}_USES "${uses}")
+  set_property(GLOBAL PROPERTY JANUS_${name}_PACKAGES "${arg_PACKAGES}")
+  set_property(GLOBAL PROPERTY JANUS_${name}_LIBRARIES "${arg_LIBRARIES}")
+
+  if(NOT component_is_chosen)
+    janus_mark_absent(${name} "Add '${name}' to JANUS_COMPONENTS.")
+    return()
+  endif()
+  janus_first_problem(problem ${uses})
+  if(NOT problem)
+    janus_package_problem(problem "The Janus component '${name}'"
+      ${arg_PACKAGES} ${arg_HEADER_PACKAGES})
+  endif()
+  if(problem AND (JANUS_COMPONENTS OR PROJECT_IS_TOP_LEVEL))
+    message(FATAL_ERROR "${problem} JANUS_COMPONENTS chooses the components to build.")
+  elseif(problem)
+    janus_mark_absent(${name} "${problem}")
+    return()
+  endif()
+
+  set_property(GLOBAL APPEND PROPERTY JANUS_BUILT ${name})
+  janus_add_component_library(${name})
+  list(TRANSFORM arg_USES PREPEND janus_)
+  target_link_libraries(janus_${name} PUBLIC ${arg_USES} PRIVATE ${arg_LIBRARIES})
+  # A private header of a component may include the headers of that component's libraries.
+  foreach(used IN LISTS uses)
+    get_property(libraries GLOBAL PROPERTY JANUS_${used}_LIBRARIES)
+    list(FILTER libraries INCLUDE REGEX "::")
+    list(TRANSFORM libraries REPLACE ".+" "$<TARGET_PROPERTY:\\0,INTERFACE_INCLUDE_DIRECTORIES>")
+    target_include_directories(janus_${name} SYSTEM PRIVATE ${libraries})
+  endforeach()
+endfunction()
+
+function(janus_add_component_library name)
+  set(target janus_${name})
+  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}")
+  janus_choose_platform(sources)
+  add_library(${target} STATIC ${sources})
+  add_library(janus::${name} ALIAS ${target})
+  janus_own_target(${target})
+  set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} POSITION_INDEPENDENT_CODE ON)
+  janus_compile_together(${target})
+  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
+  janus_include_fmt(${target})
+  target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:janus_private_headers>)
+  target_compile_options(${target} PRIVATE
+    # A local name in one file of a unit may equal a private name of another file.
+    "$<$<CXX_COMPILER_ID:GNU>:-Wno-shadow;-Wshadow=local>"
+    # This model accesses thread-local variables without a function call. It is safe because the
+    # library is linked into the program and is never loaded with dlopen.
+    -ftls-model=initial-exec
+    # g++ needs this option to inline calls in position-independent code.
+    $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>
+    # These options let the linker omit the parts of a unit that a program does not use.
+    "$<$<NOT:$<CONFIG:Debug>>:-ffunction-sections;-fdata-sections>")
+  # Nothing refers to the function that registers a component; see core/node/component.hpp.
+  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/component.cpp")
+    set(symbol janus_component_${name})
+    if(APPLE)
+      string(PREPEND symbol _)
+    endif()
+    target_link_options(${target} INTERFACE "LINKER:-u,${symbol}")
+    set_target_properties(${target} PROPERTIES JANUS_SYMBOL ${symbol})
+  endif()
+endfunction()
+
+# janus_separate_unit(<unit> <file or folder>...): compiles these sources of a component as a unit
+# of their own. A debug build keeps one unit for each component, which compiles fastest.
+function(janus_separate_unit unit)
+  if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+    return()
+  endif()
+  foreach(path IN LISTS ARGN)
+    if(IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${path}")
+      janus_compile_as_one(${unit} ${path})
+    elseif(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${path}")
+      set_source_files_properties(${path} PROPERTIES UNITY_GROUP ${unit})
+    else()
+      message(FATAL_ERROR "janus_separate_unit(${unit}): there is no ${path}")
+    endif()
+  endforeach()
+endfunction()

@@ -1,0 +1,51 @@
+# Finds the packages of other projects, both for the build of Janus and for find_package(Janus).
+
+# Each package has the arguments of find_package, and its names for apt, dnf and pacman.
+set(janus_package_Boost "1.81 CONFIG COMPONENTS headers"
+  "libboost-dev (libboost1.81-dev on Debian 12)" boost-devel boost)
+set(janus_package_SQLite3 3.40 libsqlite3-dev sqlite-devel sqlite)
+set(janus_package_PostgreSQL 14 libpq-dev libpq-devel postgresql-libs)
+set(janus_package_OpenSSL 3 libssl-dev openssl-devel openssl)
+set(janus_package_ZLIB 1.2 zlib1g-dev zlib-devel zlib)
+set(janus_package_absl CONFIG libabsl-dev abseil-cpp-devel abseil-cpp)
+set(janus_package_fmt "9 CONFIG" libfmt-dev fmt-devel fmt)
+set(janus_package_CLI11 "2.1 CONFIG" libcli11-dev cli11-devel cli11)
+set(janus_package_tomlplusplus "3.3 CONFIG" libtomlplusplus-dev tomlplusplus-devel tomlplusplus)
+set(janus_package_cmark MODULE libcmark-dev cmark-devel cmark)
+set(janus_package_pegtl CONFIG tao-pegtl-dev PEGTL-devel pegtl)
+
+# Looks for packages without reporting anything, and sets <package>_FOUND for each.
+macro(janus_find_packages)
+  foreach(janus_package ${ARGN})
+    list(GET janus_package_${janus_package} 0 janus_find_arguments)
+    separate_arguments(janus_find_arguments)
+    find_package(${janus_package} ${janus_find_arguments} QUIET)
+  endforeach()
+  # Older versions of CMake know only the name SQLite::SQLite3, which newer ones deprecate. An alias
+  # would not do, because the installed package would then name the original target, and may be used
+  # with another version of CMake.
+  if(SQLite3_FOUND AND NOT TARGET SQLite3::SQLite3)
+    add_library(SQLite3::SQLite3 UNKNOWN IMPORTED)
+    set_target_properties(SQLite3::SQLite3 PROPERTIES
+      IMPORTED_LOCATION "${SQLite3_LIBRARIES}"
+      INTERFACE_INCLUDE_DIRECTORIES "${SQLite3_INCLUDE_DIRS}")
+  endif()
+endmacro()
+
+# janus_package_problem(<result> <user> <package>...): sets <result> to a message about the first
+# package that was not found, or to "". <user> names what needs the packages.
+function(janus_package_problem result user)
+  set(problem "")
+  foreach(name IN LISTS ARGN)
+    if(NOT problem AND NOT ${name}_FOUND)
+      list(POP_BACK janus_package_${name} pacman dnf apt)
+      string(CONCAT problem "${user} needs ${name}, which is missing or too old. "
+        "Install it with one of\n"
+        "  apt-get install ${apt}\n"
+        "  dnf install ${dnf}\n"
+        "  pacman -S ${pacman}\n"
+        "or pass its location with -D${name}_ROOT=FOLDER.")
+    endif()
+  endforeach()
+  set(${result} "${problem}" PARENT_SCOPE)
+endfunction()

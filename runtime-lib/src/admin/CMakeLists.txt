@@ -1,0 +1,18 @@
+janus_add_component(admin USES cluster)
+if(NOT TARGET janus_admin)
+  return()
+endif()
+
+# The dashboard's files are embedded, so that a program serves them without any download.
+set(dashboard "${PROJECT_SOURCE_DIR}/runtime-lib/dashboard")
+set(embedded_dashboard "${CMAKE_CURRENT_BINARY_DIR}/dashboard_files.cpp")
+set(embed_dashboard "${PROJECT_SOURCE_DIR}/cmake/EmbedDashboard.cmake")
+file(GLOB_RECURSE dashboard_files CONFIGURE_DEPENDS "${dashboard}/*")
+add_custom_command(
+  OUTPUT "${embedded_dashboard}"
+  COMMAND ${CMAKE_COMMAND} "-DFOLDER=${dashboard}" "-DOUTPUT=${embedded_dashboard}"
+          -P "${embed_dashboard}"
+  DEPENDS ${dashboard_files} "${embed_dashboard}"
+  COMMENT "Embedding the dashboard"
+  VERBATIM)
+target_sources(janus_admin PRIVATE "${embedded_dashboard}")

@@ -1,0 +1,37 @@
+janus_add_component(core PACKAGES Boost LIBRARIES ${JANUS_BACKTRACE_LIBRARY} ${CMAKE_DL_LIBS})
+janus_contain_fmt(janus_core)
+include(JanusOptionOwners)
+janus_add_option_owners(janus_core)
+target_link_libraries(janus_core PUBLIC Boost::headers Threads::Threads)
+if(JANUS_BACKTRACE_LIBRARY)
+  target_include_directories(janus_core PRIVATE "${JANUS_BACKTRACE_INCLUDE}")
+  target_compile_definitions(janus_core PRIVATE JANUS_HAS_LIBBACKTRACE=1)
+endif()
+
+# The public headers of all components share one folder, and need no library except Boost.
+set(include "${PROJECT_SOURCE_DIR}/runtime-lib/include")
+janus_folder_headers(headers "${include}")
+target_sources(janus_core PUBLIC FILE_SET HEADERS BASE_DIRS "${include}" FILES ${headers})
+# Fusing a multiplication with an addition would make results depend on the processor.
+target_compile_options(janus_core PUBLIC $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
+target_compile_definitions(janus_core PUBLIC
+  $<BUILD_INTERFACE:JANUS_PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>>)
+
+janus_separate_unit(values values platform seams observe codec spans)
+# The files on the path of every message form a small unit, so that the compiler spends its budget
+# for inlining on the calls between them.
+janus_separate_unit(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp
+  memory/memory_pool.cpp message/reply_slot.cpp message/backpressure.cpp message/call_chain.cpp
+  message/delivery.cpp message/receiving.cpp message/sending.cpp message/task.cpp message/timer.cpp
+  scheduler/current.cpp scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp
+  task/selection.cpp)
+
+# The gdb scripts are embedded in the library, together with debug information for the types that
+# they read.
+set(gdb_scripts "${PROJECT_SOURCE_DIR}/runtime-lib/gdb")
+file(GLOB embedded_scripts "${gdb_scripts}/*.py")
+set_source_files_properties(message/debugger.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS "JANUS_GDB_FOLDER=\"${gdb_scripts}\""
+  COMPILE_OPTIONS "-g;$<IF:$<CXX_COMPILER_ID:GNU>,-femit-class-debug-always,-fstandalone-debug>"
+  OBJECT_DEPENDS "${embedded_scripts}")

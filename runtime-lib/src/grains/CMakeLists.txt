@@ -1,0 +1,2 @@
+janus_add_component(grains USES stdlib)
+janus_separate_unit(store store schema)

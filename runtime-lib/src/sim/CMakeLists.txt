@@ -1,0 +1,1 @@
+janus_add_component(sim USES cluster program)

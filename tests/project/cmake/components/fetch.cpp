@@ -1,0 +1,8 @@
+// Calls a function of a component that the target does not link.
+
+#include <janus/actor.hpp>
+
+void fetch()
+{
+    auto request = janus::http_get("http://localhost");
+}

@@ -1,0 +1,102 @@
+#!/usr/bin/env bash
+# Tests which components `janusc build` links, and the error for a use of an absent one.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+export JANUS_CACHE_DIR=$work/cache
+limit=250
+
+needs() { # COMPONENT LINE TEXT
+    printf '%b\n' "$3" >use.jan
+    run compile use.jan --out-dir out --components core
+    expect_code 1 'error[C0004]' "use.jan:$2:" "needs the component \`$1\`" \
+        "add \`$1\` to the COMPONENTS of janus_add_sources()"
+    run compile use.jan --out-dir out --components "$1"
+    expect_code 0
+}
+protocol='message Msg { Ping }\n'
+body='implements Msg do receive do | Ping => println(1) end end\n'
+needs program 1 'func main() do end'
+needs program 1 'println(1)'
+needs program 1 '@settings struct Limits { seats: i64 = 1 }'
+needs stdlib 2 'pub func f() -> String do\nuuid.v4()\nend'
+needs stdlib 1 'pub struct Page { parts: [JsonValue] }'
+needs net 1 'pub func f() -> !void do println(http.get("http://a")?.status) end'
+needs grains 2 "${protocol}grain Room(name: String) $body"
+needs grains 2 "${protocol}pub func f(room: GrainRef[Msg]) do println(room) end"
+needs grains 2 "${protocol}pub func f(a: ActorRef[Msg]) -> !void do a.ask(.Ping, key: \"k\")? end"
+needs cluster 1 'pub func f() -> String do cluster.here() end'
+needs cluster 4 "${protocol}actor A ${body}supervisor S do\nchild A, node: .any\nend"
+needs sim 1 'pub func f() do sim.heal() end'
+run compile use.jan --out-dir out --components net,grain
+expect_code 2 "'grain' is not a component" 'grains, net'
+
+# This compiler only writes its arguments into the file that it should make.
+cat >recorder <<'TEXT'
+#!/usr/bin/env bash
+[[ " $* " =~ \ -o\ ([^ ]+) ]] && echo "$@" >"${BASH_REMATCH[1]}"
+TEXT
+chmod +x recorder
+links() { # COMPONENTS TEXT [OPTION...]
+    printf '%b\n' "$2" >main.jan
+    JANUS_CXX=$work/recorder run build main.jan -o recorded "${@:3}"
+    expect_code 0
+    linked=$(grep -oP 'libjanus_\K\w+' recorded | sort | xargs)
+    [ "$linked" = "$1" ] || fail "'$2' ${*:3} is linked with: $linked"
+}
+all=$(ls "$here/../../../runtime-lib/src" | xargs)
+links 'core program' 'println(1)'
+links 'core program stdlib' 'println(uuid.v4())'
+links "$all" "${protocol}grain Room(name: String) ${body}println(1)"
+links "$all" 'println(cluster.here())'
+links "$all" 'cluster.run()'
+links "$all" 'metrics.counter("visits_total", "Visits.").add(1)'
+links "$all" 'use cpp "cmath"\nprintln(1)'
+links "$all" 'println(1)' --components runtime
+printf '[project]\nentry = "main.jan"\ncomponents = ["sqlite"]\n' >janus.toml
+links 'core grains program sqlite stdlib' 'println(1)'
+links 'core net program stdlib' 'println(1)' --components net
+echo 'println(cluster.here())' >main.jan
+run build
+expect_code 1 'error[C0004]' 'main.jan:1:' 'add `cluster` to `components` in janus.toml'
+rm janus.toml
+
+# A missing library or component matters only to a program that needs it.
+sed -E 's|^link .*/libsqlite3|link /absent/libsqlite3|; /^component sim$/d; /janus_.*sim(\.a)?$/d' \
+    "$(dirname "$janusc")"/../lib*/janus/toolchain.txt >toolchain.txt
+export JANUS_TOOLCHAIN=$work/toolchain.txt
+links 'core program' 'println(1)'
+run build main.jan --components sqlite
+expect_code 2 'the component `sqlite` needs' libsqlite3-dev
+run build main.jan --components sim
+expect_code 2 'the component `sim`' JANUS_COMPONENTS
+
+# All of this works with `core` and `program` alone.
+cat >main.jan <<'TEXT'
+extern func getpid() -> i32
+@settings struct Limits { seats: i64 = 3 }
+message EchoMsg { Echo { text: String, reply: Reply[String] } }
+pub actor Echoer implements EchoMsg do
+    receive do
+        | Echo { text, reply } => reply.send(text)
+    end
+end
+supervisor Root do
+    child Echoer, id: "echo"
+end
+func main() -> !void do
+    let root = spawn Root
+    println(root.child("echo").ask(.Echo { text: "hello" })?, " ", Limits.current().seats)
+    cluster.idle()
+    cluster.run() when getpid() == 0 and now().millis() == random_int(0, 1)
+end
+TEXT
+printf '[project]\nentry = "main.jan"\ncomponents = []\n' >janus.toml
+JANUS_CXXFLAGS=-O0 run build
+expect_code 0
+[ "$(./main)" = 'hello 3' ] || fail "the small program does not work"
+! readelf -d main | grep -E 'lib(ssl|crypto|sqlite3|z|absl.*)\.so' || fail "it loads this library"
+./main --admin 127.0.0.1:0 2>error
+code=$? called="main --admin"
+expect_code 2 component admin janus.toml
+
+finish
