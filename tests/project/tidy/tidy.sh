@@ -173,9 +173,9 @@ message: values platform seams observe spans memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 encoding: values scheduler message
-json: values encoding
+json: values encoding wire
 calendar: values
-wire: values seams codec observe memory scheduler message actor task json
+wire: values seams codec observe memory scheduler message actor task
 peer: values codec seams observe scheduler message actor task wire
 store: values platform seams codec memory
 sqlite: values platform seams memory store

@@ -5,7 +5,6 @@
 #include <janus/cancel_token.hpp>
 #include <janus/context.hpp>
 #include <janus/detail/codec/archive_error.hpp>
-#include <janus/json.hpp>
 #include <janus/log.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/channel_error.hpp>
@@ -29,7 +28,6 @@ constinit ErrorCodec const type_info<ChannelError>::codec = error_codec<ChannelE
 constinit ErrorCodec const type_info<ConvertError>::codec = error_codec<ConvertError>();
 constinit ErrorCodec const type_info<DecodeError>::codec = error_codec<DecodeError>();
 constinit ErrorCodec const type_info<IoError>::codec = error_codec<IoError>();
-constinit ErrorCodec const type_info<JsonError>::codec = error_codec<JsonError>();
 constinit ErrorCodec const type_info<ParseError>::codec = error_codec<ParseError>();
 
 namespace detail {

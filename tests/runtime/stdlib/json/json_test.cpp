@@ -6,6 +6,7 @@
 #include <limits>
 #include <string>
 
+#include <boost/json/serialize.hpp>
 #include <janus/actor.hpp>
 
 #include "observe/log_line.hpp"
@@ -161,4 +162,15 @@ TEST_CASE("bytes that are not UTF-8 are written as U+FFFD, in values and in keys
     CHECK(JsonValue::parse(janus::json_pretty(entries).view()).is_ok());
     CHECK(janus::to_json(entries).kind() == "object");
     CHECK(JsonValue::parse(janus::detail::json_log_line(janus::LogLevel::info, "\xFF")).is_ok());
+}
+
+TEST_CASE("json: strings are escaped as Boost.JSON escapes them")
+{
+    std::string text = "é";
+    for (int byte = 0; byte < 0x80; ++byte) {
+        text += static_cast<char>(byte);
+    }
+    std::string written;
+    janus::detail::write_json_text(written, text);
+    CHECK(written == boost::json::serialize(boost::json::string_view(text)));
 }
