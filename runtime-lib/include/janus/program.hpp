@@ -3,11 +3,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <initializer_list>
 #include <string_view>
 #include <type_traits>
 #include <utility>
 
+#include <janus/detail/node/not_simulable.hpp>
 #include <janus/detail/node/run_on.hpp>
 #include <janus/error.hpp>
 #include <janus/process.hpp>
@@ -68,14 +68,6 @@ template <class T> T first_value(T (*make)())
         detail::fail_before_main();
     }
 }
-
-/// Used by generated code. A module defines a variable of this class to register the C++ functions
-/// that it may call and that are not marked `@simulable`. `--sim` refuses to run such a program.
-class NotSimulable {
-public:
-    /// Registers the names, which must stay valid for the life of the program.
-    explicit NotSimulable(std::initializer_list<std::string_view> functions);
-};
 
 /// Reads the options, starts an actor system, runs `main` on it and shuts the system down. `main`
 /// returns nothing, an integer, a `Result`, or a `Task` of one of these. `name` is the program's

@@ -34,16 +34,4 @@ std::unique_ptr<JobRunner> make_job_runner()
     return job_runner_factory != nullptr ? job_runner_factory() : nullptr;
 }
 
-std::vector<std::string_view>& functions_not_simulable()
-{
-    static std::vector<std::string_view> names;
-    return names;
-}
-
 } // namespace janus::detail
-
-janus::NotSimulable::NotSimulable(std::initializer_list<std::string_view> functions)
-{
-    std::vector<std::string_view>& all = detail::functions_not_simulable();
-    all.insert(all.end(), functions);
-}

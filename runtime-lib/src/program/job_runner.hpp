@@ -52,7 +52,4 @@ void set_job_runner(std::unique_ptr<JobRunner> (*make)());
 /// Returns a new runner, or null if no linked component has one.
 std::unique_ptr<JobRunner> make_job_runner();
 
-/// Returns the names that `NotSimulable` has registered.
-std::vector<std::string_view>& functions_not_simulable();
-
 } // namespace janus::detail

@@ -9,6 +9,8 @@
 #include <fmt/ranges.h>
 #include <janus/values/print.hpp>
 
+#include <janus/detail/node/not_simulable.hpp>
+
 #include "program/duration_option.hpp"
 #include "seams/thread_stack.hpp"
 #include "sim/sim_run.hpp"
