@@ -14,6 +14,7 @@ configure_project "$TEST_FOLDER/consumer" "$build" "-DJanus_ROOT=$STAGING" \
 expect "program" "seats 12" "$("$(program_in "$build" program)")"
 expect "native" "lobby: hello
 said 1, seats 12, shown hello" "$("$(program_in "$build" native)")"
+"$(program_in "$build" two_libraries)" "$build/store.db"
 
 generated="$build/chat_protocol_janus"
 for file in chat/room.jan.hpp chat/room.jan.cpp chat/room.jan.d chat/room.jan.stamp \

@@ -59,5 +59,16 @@ std::string absent_component_message(std::string_view component);
 
 /// Begins the function that registers a component when the program starts. A linker drops the
 /// members of an archive that nothing refers to, so whoever links a component also passes
-/// `-u janus_component_NAME`.
-#define JANUS_COMPONENT(name) extern "C" [[gnu::constructor(200)]] void janus_component_##name()
+/// `-u janus_component_NAME`. The function runs once, even if several shared libraries of a program
+/// contain the component.
+#define JANUS_COMPONENT(name)                                          \
+    static void register_##name##_component();                         \
+    inline bool is_##name##_component_registered = false;              \
+    extern "C" [[gnu::constructor(200)]] void janus_component_##name() \
+    {                                                                  \
+        if (!is_##name##_component_registered) {                       \
+            is_##name##_component_registered = true;                   \
+            register_##name##_component();                             \
+        }                                                              \
+    }                                                                  \
+    static void register_##name##_component()

@@ -19,3 +19,12 @@ target_link_libraries(native PRIVATE chat_protocol)
 add_executable(program)
 target_link_libraries(program PRIVATE chat_protocol)
 janus_add_sources(program SOURCES app.jan RELATIVE_PATHS)
+
+# Both shared libraries contain the SQLite engine, which must be registered only once.
+add_executable(two_libraries two_libraries.cpp)
+foreach(name first second)
+  add_library(${name} SHARED shared_library.cpp)
+  target_compile_definitions(${name} PRIVATE FUNCTION=${name})
+  target_link_libraries(${name} PRIVATE janus::sqlite)
+  target_link_libraries(two_libraries PRIVATE ${name})
+endforeach()
