@@ -125,6 +125,8 @@ function(janus_add_component_library name)
   janus_compile_together(${target})
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
   janus_include_fmt(${target})
+  string(TOUPPER JANUS_HAS_${name} macro)
+  target_compile_definitions(${target} PUBLIC ${macro}) # for janus/detail/values/components.hpp
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:janus_private_headers>)
   target_compile_options(${target} PRIVATE
     # A local name in one file of a unit may equal a private name of another file.

@@ -131,6 +131,7 @@ def describe_file(lines):
 def prepared(text):
     text = HIDDEN.sub(lambda hidden: "\n" * hidden.group().count("\n"), text)
     text = expand_case_macros(text)
+    text = re.sub(r"JANUS_NEEDS_[A-Z]+ ?", "", text)
     lines = re.sub(r"(?m)^( +[^/\n]*[;,] +)// ", r"\1///< ", text).split("\n")
     share_comments(lines)
     describe_file(lines)

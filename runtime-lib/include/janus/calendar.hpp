@@ -1,6 +1,7 @@
 #pragma once
 // Times that recur by the calendar, such as 02:00 every night in Berlin.
 
+#include <janus/detail/values/components.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
 #include <janus/values/decode_error.hpp>
@@ -18,7 +19,7 @@ namespace janus {
 /// Fails if the expression is invalid or can never match, if the system's time zone database lacks
 /// the zone, or if `after` is not in the years 1970 to 9999. The first use of a zone reads its
 /// file. Any thread may call it.
-Result<Timestamp, DecodeError> calendar_next(Timestamp after, String const& cron,
-                                             String const& zone = "UTC");
+JANUS_NEEDS_STDLIB Result<Timestamp, DecodeError> calendar_next(Timestamp after, String const& cron,
+                                                                String const& zone = "UTC");
 
 } // namespace janus

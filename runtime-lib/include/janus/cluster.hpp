@@ -9,6 +9,7 @@
 #include <janus/actor_ref.hpp>
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/error.hpp>
 #include <janus/group.hpp>
 #include <janus/list.hpp>
@@ -115,8 +116,8 @@ template <> struct type_info<ClusterEvent> {
 };
 
 namespace detail {
-Task<Option<String>> node_of(Address actor);
-Task<Result<void, Error>> migrate(Address grain, String node);
+JANUS_NEEDS_CLUSTER Task<Option<String>> node_of(Address actor);
+JANUS_NEEDS_CLUSTER Task<Result<void, Error>> migrate(Address grain, String node);
 } // namespace detail
 
 /// Provides the functions of Janus's `cluster`.
@@ -139,13 +140,13 @@ inline Running run()
 }
 
 /// Returns the names of the active nodes. Without `--cluster` the only node is `local`.
-List<String> nodes();
+JANUS_NEEDS_CLUSTER List<String> nodes();
 
 /// Returns the name of this node, or `local` without `--cluster`.
-String here();
+JANUS_NEEDS_CLUSTER String here();
 /// Subscribes `actor`, which must be on this node, to membership events. The actor first receives
 /// `Up` for each active member, and then every change until it ends.
-void watch(ActorRef<ClusterEvent> const& actor);
+JANUS_NEEDS_CLUSTER void watch(ActorRef<ClusterEvent> const& actor);
 
 /// Returns the name of the node that hosts `actor`, without activating a grain. Returns `none` if
 /// that node is gone or cannot be determined within five seconds.

@@ -3,6 +3,7 @@
 // call these functions.
 
 #include <janus/bytes.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/result.hpp>
 #include <janus/values/decode_error.hpp>
@@ -19,28 +20,28 @@ struct TextOrBytes : std::string_view {
 };
 
 /// Encodes as base64 (RFC 4648). With `for_url`, uses `-` and `_` and omits the padding.
-String base64_encode(TextOrBytes data, bool for_url);
+JANUS_NEEDS_STDLIB String base64_encode(TextOrBytes data, bool for_url);
 /// Decodes either base64 alphabet, with or without padding, and ignores line breaks. Fails for any
 /// other character and for a truncated input.
-Result<Bytes, DecodeError> base64_decode(String const& text);
+JANUS_NEEDS_STDLIB Result<Bytes, DecodeError> base64_decode(String const& text);
 /// Encodes as lower-case hexadecimal digits.
-String hex_encode(TextOrBytes data);
+JANUS_NEEDS_STDLIB String hex_encode(TextOrBytes data);
 /// Decodes hexadecimal digits of either case. Fails for other characters and for an odd length.
-Result<Bytes, DecodeError> hex_decode(String const& text);
+JANUS_NEEDS_STDLIB Result<Bytes, DecodeError> hex_decode(String const& text);
 
 /// Returns the 32 bytes of the SHA-256 digest (FIPS 180-4).
-Bytes crypto_sha256(TextOrBytes data);
+JANUS_NEEDS_STDLIB Bytes crypto_sha256(TextOrBytes data);
 /// Returns the 32 bytes of the HMAC (RFC 2104) with SHA-256.
-Bytes crypto_hmac_sha256(TextOrBytes key, TextOrBytes data);
+JANUS_NEEDS_STDLIB Bytes crypto_hmac_sha256(TextOrBytes key, TextOrBytes data);
 /// Compares in a time that does not reveal where the arguments differ.
-bool crypto_equal(TextOrBytes one, TextOrBytes other);
+JANUS_NEEDS_STDLIB bool crypto_equal(TextOrBytes one, TextOrBytes other);
 /// Returns cryptographically secure random bytes, except in a simulation, where they follow from
 /// the seed. Panics with P001 if `count` is negative.
-Bytes crypto_random(Index count);
+JANUS_NEEDS_STDLIB Bytes crypto_random(Index count);
 /// Returns a random UUID (RFC 9562), made with `crypto_random`.
-String uuid_v4();
+JANUS_NEEDS_STDLIB String uuid_v4();
 /// Returns a UUID (RFC 9562) that begins with the current time in milliseconds.
-String uuid_v7();
+JANUS_NEEDS_STDLIB String uuid_v7();
 
 /// The components of an absolute URL. An absent component is empty.
 struct Url {
@@ -74,28 +75,29 @@ template <> struct type_info<Url> {
 /// backticks and any of `<>[]^{|}` are accepted and percent-encoded. Fails for any other departure
 /// from the grammar, for a port above 65535, and for an http, https, ws, wss or ftp URL without a
 /// valid host. The error never quotes the text.
-Result<Url, DecodeError> url_parse(String const& text);
+JANUS_NEEDS_STDLIB Result<Url, DecodeError> url_parse(String const& text);
 /// Resolves `reference` against the absolute URL `base` (RFC 3986, section 5.2). Escapes, letter
 /// case and addresses stay as they were written. Fails if either argument is malformed.
-Result<String, DecodeError> url_join(String const& base, String const& reference);
+JANUS_NEEDS_STDLIB Result<String, DecodeError> url_join(String const& base,
+                                                        String const& reference);
 /// Percent-encodes every byte except letters, digits and `-._~`.
-String url_encode(String const& text);
+JANUS_NEEDS_STDLIB String url_encode(String const& text);
 /// Decodes percent escapes. A `%` that does not begin an escape is kept.
-String url_decode(String const& text);
+JANUS_NEEDS_STDLIB String url_decode(String const& text);
 /// Returns the query string `a=1&b=2`, with percent-encoded names and values.
-String url_query(HashMap<String, String> const& fields);
+JANUS_NEEDS_STDLIB String url_query(HashMap<String, String> const& fields);
 /// Decodes the first 10,000 fields of a query string. A repeated name has its last value.
-HashMap<String, String> url_parse_query(String const& text);
+JANUS_NEEDS_STDLIB HashMap<String, String> url_parse_query(String const& text);
 
 /// Formats a time in UTC like `2026-12-25T10:30:00.250Z` (RFC 3339).
-String date_to_iso(Timestamp time);
+JANUS_NEEDS_STDLIB String date_to_iso(Timestamp time);
 /// Formats a time like `Fri, 25 Dec 2026 10:30:00 GMT` (RFC 9110).
-String date_to_http(Timestamp time);
+JANUS_NEEDS_STDLIB String date_to_http(Timestamp time);
 /// Formats a time in UTC with a `strftime` pattern, in the C locale.
-String date_format(Timestamp time, String const& pattern);
+JANUS_NEEDS_STDLIB String date_format(Timestamp time, String const& pattern);
 /// Reads a date and time of RFC 3339 with any offset, a day alone (as midnight in UTC), or an HTTP
 /// date in the form that `date_to_http` writes. Fails unless every field has its exact width and is
 /// in range, and the weekday of an HTTP date is right. Fractions of a millisecond are dropped.
-Result<Timestamp, DecodeError> date_parse(String const& text);
+JANUS_NEEDS_STDLIB Result<Timestamp, DecodeError> date_parse(String const& text);
 
 } // namespace janus

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include <janus/bytes.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 #include <janus/result.hpp>
@@ -74,34 +75,34 @@ struct Arena {
 /// `a` appends to it. Any other mode fails with `Other`.
 IoTask<File> open_file(String path, String mode);
 /// Yields the content of a file as a string.
-IoTask<String> read_file(String path, Allocator = {});
+JANUS_NEEDS_STDLIB IoTask<String> read_file(String path, Allocator = {});
 /// Yields the content of a file as bytes.
-IoTask<Bytes> read_file_bytes(String path);
+JANUS_NEEDS_STDLIB IoTask<Bytes> read_file_bytes(String path);
 /// Creates a file, or replaces its content.
-IoTask<> write_file(String path, String content, Allocator = {});
+JANUS_NEEDS_STDLIB IoTask<> write_file(String path, String content, Allocator = {});
 /// Creates a file of bytes, or replaces its content.
-IoTask<> write_file_bytes(String path, Bytes content);
+JANUS_NEEDS_STDLIB IoTask<> write_file_bytes(String path, Bytes content);
 /// Appends to a file, and creates the file if necessary.
-IoTask<> append_file(String path, String content);
+JANUS_NEEDS_STDLIB IoTask<> append_file(String path, String content);
 /// Yields whether anything exists at `path`.
-Task<bool> file_exists(String path);
+JANUS_NEEDS_STDLIB Task<bool> file_exists(String path);
 /// Yields whether `path` is a file.
-Task<bool> is_file(String path);
+JANUS_NEEDS_STDLIB Task<bool> is_file(String path);
 /// Yields whether `path` is a directory.
-Task<bool> is_directory(String path);
+JANUS_NEEDS_STDLIB Task<bool> is_directory(String path);
 /// Yields the size of a file in bytes.
-IoTask<std::int64_t> file_size(String path);
+JANUS_NEEDS_STDLIB IoTask<std::int64_t> file_size(String path);
 /// Yields the names of the entries of a directory.
-IoTask<List<String>> list_directory(String path);
+JANUS_NEEDS_STDLIB IoTask<List<String>> list_directory(String path);
 /// Creates a directory.
-IoTask<> create_directory(String path);
+JANUS_NEEDS_STDLIB IoTask<> create_directory(String path);
 /// Removes a file.
-IoTask<> remove_file(String path);
+JANUS_NEEDS_STDLIB IoTask<> remove_file(String path);
 /// Renames a file or a directory.
-IoTask<> rename_file(String from, String to);
+JANUS_NEEDS_STDLIB IoTask<> rename_file(String from, String to);
 
 /// Yields the next line of standard input without its line ending, or null at the end.
-Task<Option<String>> next_line();
+JANUS_NEEDS_STDLIB Task<Option<String>> next_line();
 
 /// The result of a child process that has ended.
 struct ProcessOutput {
@@ -124,6 +125,6 @@ template <> struct type_info<ProcessOutput> {
 
 /// Runs a program with empty standard input and waits until it ends. The program is looked up in
 /// `PATH`. Fails if it cannot be started; an exit code other than 0 is not an error.
-IoTask<ProcessOutput> run(String program, List<String> arguments);
+JANUS_NEEDS_STDLIB IoTask<ProcessOutput> run(String program, List<String> arguments);
 
 } // namespace janus

@@ -10,6 +10,7 @@
 #include <janus/actor_ref.hpp>
 #include <janus/bytes.hpp>
 #include <janus/detail/message/protocols.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
 
@@ -30,12 +31,12 @@ struct GrainId {
     }
 };
 
-GrainId id_of_grain(Address grain);
+JANUS_NEEDS_GRAINS GrainId id_of_grain(Address grain);
 // Returns an empty address if the program has no such grain, or if the grain lacks a protocol.
-Address address_of_grain(GrainId const& grain, Protocols const& protocols);
-String text_of_grain(GrainId const& grain);
+JANUS_NEEDS_GRAINS Address address_of_grain(GrainId const& grain, Protocols const& protocols);
+JANUS_NEEDS_GRAINS String text_of_grain(GrainId const& grain);
 // Encodes the message into the outbox of the running grain, and frees the envelope.
-void add_to_outbox(GrainId const& receiver, Envelope* message);
+JANUS_NEEDS_GRAINS void add_to_outbox(GrainId const& receiver, Envelope* message);
 
 } // namespace detail
 
@@ -112,6 +113,6 @@ private:
 /// Returns a string that identifies the post which the running grain is handling, or `none` for any
 /// other message. The string is the same in every attempt, so it can serve as an idempotency key
 /// for an external service. Panics outside a grain.
-Option<String> post_id();
+JANUS_NEEDS_GRAINS Option<String> post_id();
 
 } // namespace janus

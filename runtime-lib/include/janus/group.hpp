@@ -11,6 +11,7 @@
 #include <boost/core/nvp.hpp>
 
 #include <janus/actor_ref.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
@@ -73,7 +74,7 @@ struct GroupName {
     String name;
 };
 
-void check_group_name(String const& name, std::source_location where);
+JANUS_NEEDS_CLUSTER void check_group_name(String const& name, std::source_location where);
 Task<Result<void>> join_group(GroupName group, Address member, String key, bool wants_presence,
                               std::source_location where);
 void leave_group(GroupName const& group, Address member);

@@ -3,6 +3,7 @@
 // Await the tasks in an actor, a task or `main`; they do not block a worker while they wait.
 // Durations are rounded down to whole milliseconds.
 
+#include <janus/detail/values/components.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/json.hpp>
 #include <janus/net.hpp>
@@ -192,10 +193,11 @@ private:
 /// Opens a port on a local address. Port 0 selects a free port. Connections wait until
 /// `HttpServer::serve` is called. Fails with `AddressInUse`, with `BadUrl` if the port is out of
 /// range, and with `Failed` if the address, the certificates or a trusted proxy cannot be used.
-NetTask<HttpServer> http_listen(std::int64_t port, String address, HttpServerOptions options = {});
+JANUS_NEEDS_NET NetTask<HttpServer> http_listen(std::int64_t port, String address,
+                                                HttpServerOptions options = {});
 /// Listens on all addresses and serves requests. See `http_listen` and `HttpServer::serve`.
-NetTask<> http_serve(std::int64_t port, HttpHandler handler, HttpServerOptions options = {},
-                     Handling handling = {});
+JANUS_NEEDS_NET NetTask<> http_serve(std::int64_t port, HttpHandler handler,
+                                     HttpServerOptions options = {}, Handling handling = {});
 
 /// A handle of a response body that is being streamed. Only one task may write at a time.
 class HttpBody {
@@ -240,21 +242,22 @@ struct HttpWebSocketOptions {
 
 /// Returns a response whose body `produce` writes. If `produce` fails, the connection is closed
 /// without ending the body, so that the client cannot mistake a part for the whole.
-HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status);
+JANUS_NEEDS_NET HttpResponse http_stream(HttpProducer produce, String const& content_type,
+                                         std::int64_t status);
 /// Returns a response that turns the connection into a socket whose messages are server-sent
 /// events. `outbox` is the capacity of its send queue in bytes.
-HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox);
+JANUS_NEEDS_NET HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox);
 /// Returns a response that turns the connection into a WebSocket (RFC 6455). The status is 426 or
 /// 400 if the request is not a valid handshake, and 403 if it comes from a page of another site
 /// that is not in `options.origins`.
-HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
-                            HttpWebSocketOptions const& options = {});
+JANUS_NEEDS_NET HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
+                                            HttpWebSocketOptions const& options = {});
 /// Responds with the file in `folder` that the request's path names after `prefix`. Supports etags
 /// and single ranges, serves `index.html` for a directory, and hides names that begin with a dot,
 /// except `.well-known`. The status is 404 if there is no such file.
-Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix);
+JANUS_NEEDS_NET Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix);
 /// Returns a redirect to `location`.
-HttpResponse http_redirect(String const& location, std::int64_t status);
+JANUS_NEEDS_NET HttpResponse http_redirect(String const& location, std::int64_t status);
 
 /// The settings of a client's request.
 struct HttpClientOptions {
@@ -273,13 +276,13 @@ struct HttpClientOptions {
 /// and credentials are not passed on when a redirect leads to another origin.
 /// Fails with `BadUrl` if the URL, the method or a header is invalid, with `Unreachable` or
 /// `Timeout`, and with `Failed` for other reasons, such as a body of more than 256 MiB.
-NetTask<HttpResponse> http_request(String method, String url, String body,
-                                   HttpClientOptions options = {});
+JANUS_NEEDS_NET NetTask<HttpResponse> http_request(String method, String url, String body,
+                                                   HttpClientOptions options = {});
 /// Sends a GET request; see `http_request`.
-NetTask<HttpResponse> http_get(String url, HttpClientOptions options = {});
+JANUS_NEEDS_NET NetTask<HttpResponse> http_get(String url, HttpClientOptions options = {});
 /// Sends a POST request; see `http_request`.
-NetTask<HttpResponse> http_post(String url, String body, String content_type,
-                                HttpClientOptions options = {});
+JANUS_NEEDS_NET NetTask<HttpResponse> http_post(String url, String body, String content_type,
+                                                HttpClientOptions options = {});
 
 /// A handle of a streamed request. Call `write`, `response` and `read` in this order, from one task
 /// at a time. Each of them fails like `http_request`.
@@ -308,7 +311,8 @@ private:
 };
 /// Connects for a request whose body and response are streamed. It never follows redirects, and
 /// fails like `http_request`.
-NetTask<HttpCall> http_open(String method, String url, HttpClientOptions options = {});
+JANUS_NEEDS_NET NetTask<HttpCall> http_open(String method, String url,
+                                            HttpClientOptions options = {});
 
 /// The settings of `http_connect`.
 struct HttpConnectOptions {
@@ -336,10 +340,12 @@ struct HttpConnectOptions {
 
 /// Opens a WebSocket (RFC 6455) to a `ws://` or `wss://` URL, and calls `accept` to get its owner.
 /// Fails like `http_request`, and with `Failed` if the handshake or `accept` fails.
-NetTask<NetSocket> http_connect(String url, NetAccept accept, HttpConnectOptions options = {});
+JANUS_NEEDS_NET NetTask<NetSocket> http_connect(String url, NetAccept accept,
+                                                HttpConnectOptions options = {});
 
 /// Returns a response with a body and its content type.
-HttpResponse http_response(std::int64_t status, String const& body, String const& content_type);
+JANUS_NEEDS_NET HttpResponse http_response(std::int64_t status, String const& body,
+                                           String const& content_type);
 
 /// Returns a response whose body is `value` as JSON.
 template <class T> HttpResponse http_json(T const& value, std::int64_t status)

@@ -9,6 +9,7 @@
 
 #include <boost/core/nvp.hpp>
 
+#include <janus/detail/values/components.hpp>
 #include <janus/encoding.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/list.hpp>
@@ -61,7 +62,7 @@ public:
     JsonValue() = default;
 
     /// Parses a JSON document. Fails for invalid syntax and for more than 512 levels of nesting.
-    static Result<JsonValue, JsonError> parse(std::string_view text);
+    JANUS_NEEDS_STDLIB static Result<JsonValue, JsonError> parse(std::string_view text);
 
     /// Returns whether the value is `null`.
     bool is_null() const;
@@ -117,16 +118,16 @@ inline Result<JsonValue, JsonError> json_parse(String const& text)
 
 namespace detail {
 
-void write_json_float(std::string& out, double value);
-void write_json_float(std::string& out, float value);
+JANUS_NEEDS_STDLIB void write_json_float(std::string& out, double value);
+JANUS_NEEDS_STDLIB void write_json_float(std::string& out, float value);
 
 /// Writes milliseconds, with a fraction if there is one. The number is written in a string if an
 /// `f64` would lose some of its digits.
-void write_json_duration(std::string& out, Duration duration);
+JANUS_NEEDS_STDLIB void write_json_duration(std::string& out, Duration duration);
 // Reformats compact JSON with line breaks and two spaces for each level.
-std::string indented_json(std::string_view compact);
+JANUS_NEEDS_STDLIB std::string indented_json(std::string_view compact);
 // Parses what `write_json` has written. Panics with P008 if that nests too deeply.
-JsonValue parse_written_json(std::string_view text, std::source_location where);
+JANUS_NEEDS_STDLIB JsonValue parse_written_json(std::string_view text, std::source_location where);
 
 template <class T> void write_json(std::string& out, T const& value);
 

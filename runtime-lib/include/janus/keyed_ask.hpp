@@ -6,6 +6,7 @@
 
 #include <janus/actor_ref.hpp>
 #include <janus/bytes.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/option.hpp>
 #include <janus/task.hpp>
@@ -15,7 +16,8 @@ namespace janus {
 namespace detail {
 
 // Encodes the message and frees its envelope at once. The task yields the encoded reply.
-Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout);
+JANUS_NEEDS_GRAINS Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key,
+                                                     Duration timeout);
 // Returns false if the bytes are not a value of that type.
 bool load_reply(std::string_view bytes, void* value, WireType const& type);
 

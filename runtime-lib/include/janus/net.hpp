@@ -12,6 +12,7 @@
 
 #include <janus/actor_ref.hpp>
 #include <janus/bytes.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/error.hpp>
 #include <janus/result.hpp>
 #include <janus/task.hpp>
@@ -305,12 +306,13 @@ struct NetConnectOptions {
 /// port. `accept` runs on the caller's strand, so it may share variables with the caller.
 /// Fails with `AddressInUse`, with `BadUrl` if the port is out of range, and with `Failed` if the
 /// address, the certificates or the framing cannot be used.
-NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept, NetListenOptions options = {});
+JANUS_NEEDS_NET NetTask<NetListener> net_listen(std::int64_t port, NetAccept accept,
+                                                NetListenOptions options = {});
 /// Opens a TCP connection, and calls `accept` to get the owner of its socket.
 /// Fails with `Unreachable` or `Timeout`, with `BadUrl` if the host or port is invalid, and with
 /// `Failed` if TLS or `accept` fails.
-NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
-                               NetConnectOptions options = {});
+JANUS_NEEDS_NET NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
+                                               NetConnectOptions options = {});
 
 /// Used by generated code. These functions have the parameters of Janus's `net.listen` and
 /// `net.connect`, and pass them on as options.

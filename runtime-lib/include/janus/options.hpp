@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <string>
 
+#include <janus/detail/values/components.hpp>
 #include <janus/list.hpp>
 #include <janus/seams.hpp>
 #include <janus/setting_values.hpp>
@@ -100,9 +101,10 @@ struct Options {
     /// is the last component of `argv[0]`. Call it before starting any thread.
     /// `--help`, `--version` and `--print-config` print their output and exit with 0. An invalid
     /// option prints a message to standard error and exits with 2.
-    static Options from_command_line(int argc, char const* const* argv);
+    JANUS_NEEDS_PROGRAM static Options from_command_line(int argc, char const* const* argv);
     /// Reads the options like the other overload, but takes the program's name from `program`.
-    static Options from_command_line(int argc, char const* const* argv, std::string program);
+    JANUS_NEEDS_PROGRAM static Options from_command_line(int argc, char const* const* argv,
+                                                         std::string program);
 };
 
 } // namespace janus

@@ -9,6 +9,7 @@
 
 #include <janus/detail/node/not_simulable.hpp>
 #include <janus/detail/node/run_on.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/error.hpp>
 #include <janus/process.hpp>
 #include <janus/result.hpp>
@@ -17,8 +18,8 @@ namespace janus {
 
 namespace detail {
 
-int run_main(int argc, char const* const* argv, std::string_view name,
-             std::function<std::int64_t(ActorSystem&)> const& run);
+JANUS_NEEDS_PROGRAM int run_main(int argc, char const* const* argv, std::string_view name,
+                                 std::function<std::int64_t(ActorSystem&)> const& run);
 
 // Converts the result of `main` to an exit code. An error is thrown as an EscapedError that carries
 // the location where the error was created.

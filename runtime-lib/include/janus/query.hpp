@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <janus/detail/store/column_value.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/grain.hpp>
 #include <janus/grain_view.hpp>
 
@@ -42,8 +43,8 @@ struct ViewRow {
 };
 
 // Implements `grain_query` without the types of the key and the fields.
-Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
-                                                     Query<ColumnValue, ViewRow> query);
+JANUS_NEEDS_GRAINS Task<Result<std::vector<ViewRow>, Error>> query_rows(
+    GrainType const& type, std::size_t column, Query<ColumnValue, ViewRow> query);
 // Returns the error for a row that another version of the program has written.
 Error unreadable_row_error(GrainType const& type);
 

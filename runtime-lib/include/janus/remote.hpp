@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include <janus/detail/values/components.hpp>
 #include <janus/detail/wire/actor_type.hpp>
 #include <janus/string.hpp>
 #include <janus/supervisor.hpp>
@@ -34,10 +35,12 @@ struct NodeChoice {
 namespace detail {
 
 // Yields a null address if the actor could not be started.
-Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArguments arguments);
+JANUS_NEEDS_CLUSTER Task<Address> spawn_remote(NodeChoice node, ActorType const& type,
+                                               ActorArguments arguments);
 // `arguments` is null for the factory of a pool.
-std::shared_ptr<Factory const> make_remote_factory(NodeChoice node, ActorType const& type,
-                                                   ActorArguments arguments);
+JANUS_NEEDS_CLUSTER std::shared_ptr<Factory const> make_remote_factory(NodeChoice node,
+                                                                       ActorType const& type,
+                                                                       ActorArguments arguments);
 
 template <class M> Task<ActorRef<M>> typed_reference(Task<Address> spawning)
 {

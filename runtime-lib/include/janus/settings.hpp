@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <janus/detail/program/setting_field.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/setting_values.hpp>
 
 namespace janus {
@@ -17,7 +18,7 @@ namespace detail {
 
 void declare_settings(SettingsStruct declared);
 // Returns null if the caller's node has no value for the struct, which then has no required field.
-void const* find_settings(void const* key, std::source_location where);
+JANUS_NEEDS_PROGRAM void const* find_settings(void const* key, std::source_location where);
 
 } // namespace detail
 

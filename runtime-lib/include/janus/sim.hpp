@@ -10,6 +10,7 @@
 #include <type_traits>
 #include <utility>
 
+#include <janus/detail/values/components.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/error.hpp>
 #include <janus/list.hpp>
@@ -60,13 +61,13 @@ private:
 
 // Runs the function on the node, and makes its value valid on the caller's node. Returns false if
 // the node ends before the function does.
-Task<bool> run_on_node(String node, std::shared_ptr<NodeFunction> function,
-                       std::source_location where);
+JANUS_NEEDS_SIM Task<bool> run_on_node(String node, std::shared_ptr<NodeFunction> function,
+                                       std::source_location where);
 
 } // namespace detail
 
 /// Returns whether the program runs in the simulator.
-bool sim_is_running();
+JANUS_NEEDS_SIM bool sim_is_running();
 
 /// Runs `function` on `node` and returns its result, even if that node is cut off. The function
 /// takes no arguments, returns a `Task<Result<T, Error>>`, and must not capture references to
@@ -85,22 +86,24 @@ Task<typename detail::NodeFunctionOf<F>::Returned> sim_on(
 }
 
 /// Ends the process of `node` at once, unless it has already ended. Panics for the first node.
-Task<> sim_kill(String node, std::source_location where = std::source_location::current());
+JANUS_NEEDS_SIM Task<> sim_kill(String node,
+                                std::source_location where = std::source_location::current());
 
 /// Shuts `node` down gracefully, and waits until it has ended. Panics for the first node.
-Task<> sim_drain(String node, std::source_location where = std::source_location::current());
+JANUS_NEEDS_SIM Task<> sim_drain(String node,
+                                 std::source_location where = std::source_location::current());
 
 /// Cuts all links between `nodes` and the other nodes. With `from_store`, `nodes` lose the store
 /// too.
-Task<> sim_partition(List<String> nodes, bool from_store = false,
-                     std::source_location where = std::source_location::current());
+JANUS_NEEDS_SIM Task<> sim_partition(List<String> nodes, bool from_store = false,
+                                     std::source_location where = std::source_location::current());
 
 /// Ends all partitions, and waits until the living nodes agree that exactly they are members.
-Task<> sim_heal(std::source_location where = std::source_location::current());
+JANUS_NEEDS_SIM Task<> sim_heal(std::source_location where = std::source_location::current());
 
 /// Starts a node, waits until it is a member or has ended, and returns its name. The node has the
 /// capabilities in `offers`, or all capabilities if that list is empty.
-Task<String> sim_add_node(List<String> offers = {},
-                          std::source_location where = std::source_location::current());
+JANUS_NEEDS_SIM Task<String> sim_add_node(
+    List<String> offers = {}, std::source_location where = std::source_location::current());
 
 } // namespace janus

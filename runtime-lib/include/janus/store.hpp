@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <janus/detail/values/components.hpp>
 #include <janus/seams.hpp>
 
 namespace janus {
@@ -268,16 +269,17 @@ public:
 };
 
 /// Returns an empty store whose rows are lost when it is destroyed.
-std::unique_ptr<Store> open_memory_store();
+JANUS_NEEDS_GRAINS std::unique_ptr<Store> open_memory_store();
 /// Opens or creates an SQLite file. If it throws StoreError, it has changed nothing.
 /// It needs the component `sqlite`.
-std::unique_ptr<Store> open_sqlite_store(std::string const& path);
+JANUS_NEEDS_SQLITE std::unique_ptr<Store> open_sqlite_store(std::string const& path);
 /// Connects to a PostgreSQL server, and creates the tables if they are missing. Throws StoreError.
 /// It needs the component `postgresql`.
-std::unique_ptr<Store> open_postgresql_store(std::string const& url);
+JANUS_NEEDS_POSTGRESQL std::unique_ptr<Store> open_postgresql_store(std::string const& url);
 /// Opens the store that `where` names: "memory", a `postgresql://` URL, or a path. The empty string
 /// means `$XDG_STATE_HOME/janus/<program>/store.db`. Throws StoreError, also if the component for
 /// that kind of store is not linked.
-std::unique_ptr<Store> open_store(std::string const& where, std::string const& program);
+JANUS_NEEDS_GRAINS std::unique_ptr<Store> open_store(std::string const& where,
+                                                     std::string const& program);
 
 } // namespace janus

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include <janus/detail/values/components.hpp>
 #include <janus/program.hpp>
 #include <janus/system.hpp>
 #include <janus/values/panic.hpp>
@@ -51,7 +52,8 @@ namespace detail {
 using MainFunction = std::function<std::int64_t(ActorSystem&)>;
 
 // `main` is empty if the program has no main function.
-int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main);
+JANUS_NEEDS_PROGRAM int run_tests(int argc, char const* const* argv, std::string_view name,
+                                  MainFunction const& main);
 
 } // namespace detail
 

@@ -17,9 +17,9 @@ configure() { # REQUESTED [LINKED]
         "-DREQUESTED=$1" "-DLINKED=${2:-}"
 }
 make_target() { "$CMAKE" --build "$build" --target "$1"; }
-fails() { # MESSAGE COMMAND...
+fails() { # PATTERN COMMAND...
     local said
-    if said=$("${@:2}" 2>&1 | tr -s ' \n' ' ') || [[ $said != *"$1"* ]]; then
+    if said=$("${@:2}" 2>&1 | tr -s ' \n' ' ') || [[ ! $said =~ $1 ]]; then
         expect "${*:2}" "an error with: $1" "$said"
     fi
 }
@@ -31,7 +31,7 @@ if [[ $1 == package ]]; then
     fails "pass COMPONENTS to janus_add_sources" configure core runtime
     configure program program
     fails 'add `stdlib` to the COMPONENTS of janus_add_sources' make_target identifier
-    fails "link janus::net" make_target fetch
+    fails "link janus::net|link_janus_net" make_target fetch
 else
     fails "janusc needs CLI11" configure core core
     configure core

@@ -15,7 +15,7 @@ endif()
 add_executable(supervised supervised.cpp)
 target_link_libraries(supervised PRIVATE janus::core)
 
-add_library(fetch OBJECT EXCLUDE_FROM_ALL fetch.cpp)
+add_executable(fetch EXCLUDE_FROM_ALL fetch.cpp)
 target_link_libraries(fetch PRIVATE janus::core)
 
 if(LINKED)

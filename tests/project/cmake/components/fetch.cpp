@@ -2,7 +2,7 @@
 
 #include <janus/actor.hpp>
 
-void fetch()
+int main()
 {
     auto request = janus::http_get("http://localhost");
 }

@@ -17,6 +17,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/grain/grain_traits.hpp>
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/values/components.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/grain_ref.hpp>
 #include <janus/mailbox.hpp>
@@ -359,7 +360,7 @@ template <class T> GrainType const& grain_type()
 // Unwraps an encoded key. Panics if encoding has failed because the key nests too deeply.
 std::string encoded_key(Option<std::string> encoded);
 
-Address find_grain(Runtime& runtime, GrainType const& type, std::string key);
+JANUS_NEEDS_GRAINS Address find_grain(Runtime& runtime, GrainType const& type, std::string key);
 
 template <class T, class... Parts> Address grain_address(Runtime& runtime, Parts const&... parts)
 {
