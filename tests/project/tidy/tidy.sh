@@ -4,6 +4,7 @@
 set -euo pipefail
 export LC_ALL=C # awk then counts bytes, and the scripts count characters themselves
 
+scripts=$(cd "$(dirname "$0")" && pwd)
 cd "$1"
 shift
 
@@ -338,6 +339,7 @@ check_architecture() {
 check_layers() {
     check_layers_of transpiler "$transpiler_layers"
     check_runtime_layers
+    bash "$scripts/component_graph.sh" "$runtime_layers" || echo "component_graph.sh:1: it failed"
     own_files transpiler -- .cpp .hpp |
         find_in_code '^ *#include *[<"]janus/' 'the transpiler needs nothing of the runtime'
 }

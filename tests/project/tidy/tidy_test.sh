@@ -10,6 +10,7 @@ mkdir -p "$tree"/transpiler/{source,syntax,emit,odd}
 mkdir -p "$tree"/runtime-lib/{include/janus,src/core/{actor,seams}}
 mkdir -p "$tree"/{tests/compiler/unit,templates/cpp,build,docs/internals,runtime-lib/src/unknown}
 mkdir -p "$tree"/transpiler/{platform,semantics/{program,check/calls}}
+mkdir -p "$tree"/runtime-lib/src/{program,sim,cluster/peer}
 
 put() { # FILE TEXT
     printf '%b\n' "$2" >"$tree/$1"
@@ -50,6 +51,11 @@ put runtime-lib/src/core/actor/public_upwards.cpp '#include <janus/grain.hpp>'
 put runtime-lib/src/core/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
 put runtime-lib/src/core/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
 put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
+# The layer table lets `peer` use the core, which this tree's `cluster` does not declare.
+put runtime-lib/src/program/CMakeLists.txt 'janus_add_component(program USES core PACKAGES sim)'
+put runtime-lib/src/sim/CMakeLists.txt 'janus_add_component(sim USES cluster program)'
+put runtime-lib/src/program/component.cpp '#include "actor/life.hpp"\n#include "sim/world.hpp"'
+put runtime-lib/src/sim/component.cpp '#include "actor/life.hpp"'
 put docs/internals/architecture.md '| Component | |\n| `core` | |\n| `gone` | |'
 put transpiler/syntax/runtime.cpp '#include <janus/actor.hpp>'
 put transpiler/syntax/lexer.cpp '#include <tao/pegtl.hpp>'
@@ -111,7 +117,9 @@ runtime-lib/src/core/seams/fence.cpp:1
 runtime-lib/src/core/seams/linux_call.cpp:1
 runtime-lib/src/core/seams/linux_header.cpp:1
 runtime-lib/src/core/seams/linux_name.cpp:1
+runtime-lib/src/program/component.cpp:2
 templates/cpp/unused.cpp.in:1
+tests/project/tidy/tidy.sh:1
 tests/compiler/unit/pipes.sh:1
 tests/compiler/unit/pipes.sh:4
 tests/compiler/unit/sleep_test.cpp:1
