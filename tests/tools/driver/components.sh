@@ -99,4 +99,20 @@ expect_code 0
 code=$? called="main --admin"
 expect_code 2 component admin janus.toml
 
+start() { # LINE_OF_CONFIG [VARIABLE=VALUE]
+    printf '%b\n' "$1" >options.toml
+    env -u JANUS_STORE "${@:2}" ./main --config options.toml >/dev/null 2>error
+    code=$? called="main with $*"
+}
+start 'store = "shop.db"'
+expect_code 2 "options.toml:1: 'store' needs the component 'grains'"
+start 'offers = ["gpu"]'
+expect_code 2 "'offers' needs the component 'cluster'"
+start '' JANUS_CLUSTER=shop
+expect_code 2 "JANUS_CLUSTER needs the component 'cluster'"
+start 'serve = false\ndrain = "25s"\noffers = []' JANUS_STORE=shop.db
+expect_code 0
+start '' OTEL_TRACES_EXPORTER=otlp
+expect_code 0 "OTEL_TRACES_EXPORTER is ignored, because it needs the component 'admin'"
+
 finish
