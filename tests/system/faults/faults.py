@@ -14,6 +14,8 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "harness"))
+
 import history
 from database import find_programs
 from lab import Lab

@@ -1,6 +1,10 @@
 """Checks that the lab's judges detect each kind of invalid history, and accept valid ones."""
 
+import sys
 import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "harness"))
 
 import group_workload
 import history
