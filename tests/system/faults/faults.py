@@ -17,14 +17,13 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2] / "harness"))
 
 import history
-from database import find_programs
 from lab import Lab
-from processes import Failure
+from postgresql import find_programs
+from processes import SKIPPED, Failure
 from scenarios import SCENARIOS
 
 ISOLATE = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child"]
 SCENARIO_TIMEOUT = 600  # seconds
-SKIPPED = 77  # the exit code that CTest understands
 
 
 def parse_arguments():

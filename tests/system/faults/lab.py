@@ -97,7 +97,7 @@ class Lab:
             wait_until(lambda: self.is_ready(node), f"node {node} is ready")
 
     def process(self, machine):
-        return {**self.processes, **self.database.processes}[machine]
+        return self.processes.get(machine) or self.database.servers[machine].process
 
     def kill(self, *machines):
         for machine in machines:
