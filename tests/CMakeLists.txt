@@ -79,6 +79,10 @@ if(TARGET janus_runtime AND runtime IN_LIST folders)
   add_subdirectory(runtime)
 endif()
 
+# This command runs a Python test that starts nodes. The path of the test follows it.
+set(harness python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/harness/run.py"
+  "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+
 # The other folders have their own CMakeLists.txt.
 foreach(folder IN LISTS folders)
   foreach(group compiler language runtime system tools project)

@@ -69,6 +69,10 @@ command_soak() {
     "$root/build/$preset/bin/soak" --seconds "$seconds" --seed "$seed"
 }
 
+run_system_test() { # PRESET SCRIPT [ARGUMENT...]
+    python3 -B "$root/tests/harness/run.py" "$root/build/$1/bin" "$root/tests/system/$2" "${@:3}"
+}
+
 crash_posts() { # PRESET [--store sqlite|postgresql] [--kills N]
     local preset="$1" kills=20 engine=""
     shift
@@ -85,21 +89,20 @@ crash_posts() { # PRESET [--store sqlite|postgresql] [--kills N]
     [[ "$engine" == sqlite ]] || packages+=(postgresql)
     set_up_for "$preset"
     build "$preset" janus_installed
-    JANUS_KILLS="$kills" bash "$root/tests/system/cluster/posts.sh" \
-        "$root/build/$preset/bin" "$engine"
+    run_system_test "$preset" cluster/posts.py "$kills" ${engine:+"$engine"}
 }
 
 command_crash() {
     local preset=gcc
     ! choose_build "${1:-}" || shift
+    packages+=(python3)
     if [[ "${1:-}" == posts ]]; then
         crash_posts "$preset" "${@:2}"
         return
     fi
-    packages+=(python3)
     set_up_for "$preset"
     build "$preset" crash_ledgers
-    bash "$root/tests/system/crash/crash.sh" "$root/build/$preset/bin/crash_ledgers" "$@"
+    run_system_test "$preset" crash/crash.py "$@"
 }
 
 command_faults() {

@@ -16,7 +16,7 @@ endforeach()
 foreach(page guides/state.md guides/queries.md guides/operating.md guides/settings.md
     tutorial/tour/14-cluster.md)
   add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of ${page}"
-    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/transcript.sh" "$<TARGET_FILE:janusc>"
+    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/transcript.py"
             "${PROJECT_SOURCE_DIR}/docs/${page}")
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}docs/links"

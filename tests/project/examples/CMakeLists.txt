@@ -22,7 +22,7 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/demo survives kill -9"
 add_test(NAME "${JANUS_TEST_PREFIX}examples/job_queue"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/job_queue.sh" "$<TARGET_FILE:job_queue>")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/wallet.sh" "$<TARGET_FILE:wallet>")
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/wallet.py")
 if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
     COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h

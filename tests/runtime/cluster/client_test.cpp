@@ -1,5 +1,5 @@
 // Tests clients in the simulated network: their routes, their failover, and what a node accepts
-// from them and keeps for them. tests/system/cluster/clients.sh tests TLS and `janusc call`.
+// from them and keeps for them. tests/system/cluster/clients.py tests TLS and `janusc call`.
 
 #include <set>
 

@@ -1,4 +1,4 @@
-// Tests situations in which other cluster systems have had bugs. tests/system/cluster/upgrade.sh
+// Tests situations in which other cluster systems have had bugs. tests/system/cluster/upgrade.py
 // covers the sequence of upgrade, write and rollback.
 
 #include <catch2.hpp>

@@ -1,5 +1,5 @@
 // Tests durable messages in simulated clusters. tests/language/scenarios shows single cases in
-// Janus, and tests/system/cluster/posts.sh kills real nodes.
+// Janus, and tests/system/cluster/posts.py kills real nodes.
 
 #include <catch2.hpp>
 

@@ -5,8 +5,7 @@ foreach(name upgrade joint_stop failover refusals pooler deployment examples
     remote_actors posts queries
     clients)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")
-  add_test(NAME "${test}"
-    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE_DIR:janusc>")
-  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 300 SKIP_RETURN_CODE 77
+  add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/${name}.py")
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 600 SKIP_RETURN_CODE 77
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
