@@ -8,7 +8,7 @@ set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
 source "$here/bare_postgresql.sh"
-source "$here/../tests/harness/nodes.sh"
+source "$here/nodes.sh"
 read_comparison --with-json "$@"
 bin="${builds[now]}/bin" work="$(mktemp -d -p /var/tmp)"
 postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }

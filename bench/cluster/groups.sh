@@ -10,7 +10,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/../workloads.sh"
-source "$here/../../tests/harness/nodes.sh"
+source "$here/../nodes.sh"
 read_comparison --with-json "$1" --rounds 3 "${@:2}"
 bin="${builds[now]}/bin" packages="${builds[now]}/bench-packages" work="$(mktemp -d -p /var/tmp)"
 trap 'kill_nodes; rm -rf "$work"' EXIT

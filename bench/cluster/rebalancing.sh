@@ -5,7 +5,7 @@
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
-source "$here/../../tests/harness/nodes.sh"
+source "$here/../nodes.sh"
 bin="$(cd "$1/bin" && pwd)" work="$(mktemp -d -p /var/tmp)"
 parts=("${@:2}") json=/dev/null
 [[ ${2:-} != --json ]] || json="$(realpath "$3")" parts=("${@:4}")

@@ -7,7 +7,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/../workloads.sh"
-source "$here/../../tests/harness/nodes.sh"
+source "$here/../nodes.sh"
 PATH=$(realpath "$1"):$PATH
 rounds=${2:-5}
 work="$(mktemp -d -p /var/tmp)"

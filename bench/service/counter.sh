@@ -3,7 +3,7 @@
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/../workloads.sh"
-source "$here/../../tests/harness/nodes.sh"
+source "$here/../nodes.sh"
 read_comparison --with-json "$1" --rounds 3 "${@:2}"
 seconds=${SECONDS_PER_RUN:-4} timeout_ms=5000 work="$(mktemp -d -p /var/tmp)"
 postgresql_url="postgresql:///postgres?user=janus&host=$work"

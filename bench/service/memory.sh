@@ -8,7 +8,7 @@ set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/../workloads.sh"
-source "$here/../../tests/harness/nodes.sh"
+source "$here/../nodes.sh"
 is_million=false options=()
 for option in "$@"; do
     if [[ $option == --million ]]; then is_million=true; else options+=("$option"); fi

@@ -1,5 +1,5 @@
-# Helpers that run real processes as the nodes of a cluster, for tests and benchmarks. Source this
-# file in an empty folder.
+# Helpers that run real processes as the nodes of a cluster, for the benchmarks. Source this file
+# in an empty folder.
 
 declare -A process=()
 trap 'exit 1' TERM
