@@ -74,7 +74,7 @@ def janus_case_names(protocol):
 def janus_message(kind, number):
     """Returns the name of the message with this number, such as `ChatMsg.Send`."""
     asked = re.search(r"name_of_number<(.*)>\(", janus_symbol(kind["message_name"]), re.DOTALL)
-    if number == 0 or asked is None:
+    if number in (0, 127) or asked is None:
         return ""
     several = re.fullmatch("janus::OneOf<(.*)>", asked[1].strip(), re.DOTALL)
     for protocol in janus_split(several[1]) if several else [asked[1].strip()]:
@@ -160,7 +160,7 @@ class JanusActors:
             state = "ready"
         message = ""
         if kind and phase != "inactive" and waits != "a message":
-            message = janus_message(kind, int(janus_held(cell["handled"])))
+            message = janus_message(kind, int(janus_held(cell["handled"])) & 127)
         name, number = janus_actor(cell)
         return number, name, state, str(self.depth[int(cell)]), message, waits
 

@@ -77,6 +77,16 @@ expect_count 0 seen 'Busy.* in a loop'
 { kill -9 $! && wait $!; } 2>/dev/null
 exec 3<&-
 
+# So are handlers that sleep or ask in an endless loop.
+"${program[@]}" waiting >log 2>&1 &
+exec 3<log
+read_until 3 "stuck: $(job poll) has been handling Msg.Poll * the function at $(place poll)" \
+    "stuck: $(job retry) has been handling Msg.Retry * in a loop at $(place retry)" \
+    "stuck: Poller * the function at $(place poll)"
+expect_count 0 seen 'Busy.* in \(a loop\|the function\)'
+{ kill -9 $! && wait $!; } 2>/dev/null
+exec 3<&-
+
 # A reader that keeps reading gets everything in order. A busy machine adds a warning.
 "${program[@]}" both 2>&1 | grep -v '^stuck: ' | cut -s -d ' ' -f 2 | tail -n 3000 >numbers
 cmp numbers <(seq 0 2999) || fail "merged streams have lost their order"

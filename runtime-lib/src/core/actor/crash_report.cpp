@@ -26,7 +26,7 @@ constexpr std::size_t poison_threshold = 3; // crashes
 std::string handled_message(Cell const& cell)
 {
     ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
-    std::uint8_t const number = cell.handled.load(std::memory_order_relaxed);
+    std::uint8_t const number = message_number(cell);
     return kind.message_name == nullptr ? std::string() : kind.message_name(number);
 }
 
@@ -41,7 +41,7 @@ std::size_t count_crash(Cell& cell)
     if (cold_state->crashes == nullptr) {
         cold_state->crashes = std::make_unique<CrashRecord>();
     }
-    auto& times = cold_state->crashes->times[cell.handled.load(std::memory_order_relaxed)];
+    auto& times = cold_state->crashes->times[message_number(cell)];
     std::int64_t const now = cell.runtime->elapsed_milliseconds();
     std::erase_if(times, [&](std::int64_t time) { return time < now - cold_state->crash_window; });
     times.push_back(now);

@@ -41,7 +41,7 @@ std::size_t describe_message(char* buffer, std::size_t size) noexcept
     if (kind == nullptr || kind->message_name == nullptr) {
         return 0;
     }
-    std::string const name = kind->message_name(cell->handled.load(std::memory_order_relaxed));
+    std::string const name = kind->message_name(message_number(*cell));
     return name.empty() ? 0 : (" handling " + name).copy(buffer, size);
 }
 

@@ -25,8 +25,8 @@ namespace {
 constexpr Duration stack_sample_timeout = milliseconds(250);
 // Optimised code has instructions that belong to no line, so one sample may not be enough.
 constexpr int max_stack_samples = 5;
-// A handler that yields is logged after 1 s, 30 s, 15 min and so on.
-constexpr std::int64_t stuck_report_backoff = 30;
+// A loop may wait several times in one iteration. A loop in a free function never yields.
+constexpr int max_yield_requests = 4;
 // A younger handler may pass its age on to the next message, which saves a suspension.
 constexpr Duration max_inherited_age = milliseconds(10);
 
@@ -40,7 +40,7 @@ bool runs_main(Cell const& cell)
 std::string activity_text(Cell const& cell, Duration age)
 {
     ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
-    std::uint8_t const number = cell.handled.load(std::memory_order_relaxed);
+    std::uint8_t const number = message_number(cell);
     std::string const message = kind.message_name != nullptr ? kind.message_name(number) : "";
     return fmt::format("has been {} for {} ms", message.empty() ? "running" : "handling " + message,
                        age.millis());
@@ -80,9 +80,46 @@ StuckPosition find_stuck_position(StuckTurn const& turn)
     return {};
 }
 
+void report_loop(Cell& cell, Duration age, std::source_location where)
+{
+    cell.runtime->warn(fmt::format("stuck: {} {} in a loop{}", own_name_for_log(cell),
+                                   activity_text(cell, age), at_place(where)));
+}
+
+// Stays silent for an actor that waits in C++, because the runtime's own actors do so for good.
+void report_waiting_function(Cell& cell, Duration age)
+{
+    // In g++ and clang, a coroutine's frame begins with the address of its code. A backtrace holds
+    // addresses that lie behind their instruction.
+    void* const code = *static_cast<char**>(cell.next.address()) + 1;
+    bool const is_grain_handler = address_of(cell).is_grain() && message_number(cell) != 0;
+    std::string const name = name_for_log(address_of(cell));
+    run_on_backtrace_thread([=, &runtime = *cell.runtime, activity = activity_text(cell, age)] {
+        std::string const place = janus_places_text(std::vector{code});
+        if (!place.empty() || is_grain_handler) {
+            runtime.warn(fmt::format("stuck: {} {}{}{}", name, activity,
+                                     place.empty() ? "" : " in the function", place));
+        }
+    });
+}
+
+// An actor that gets no messages may well do all its work in one loop, and so may a task. A grain
+// could then neither migrate nor deactivate.
+bool handler_holds_up_others(Cell const& cell)
+{
+    Owner const owner = cell.owner.load(std::memory_order_relaxed);
+    bool const has_mail =
+        cell.queue != nullptr || cell.inbox.load(std::memory_order_relaxed) > inbox_tags;
+    return owner == Owner::grain ||
+           (has_mail && (owner == Owner::none || owner == Owner::supervisor));
+}
+
 void check_age_at_yield(Cell& cell, Yield& yield)
 {
     std::int64_t const now = cell.runtime->coarse_milliseconds();
+    if (auto const age = cell.runtime->handler_ages.take_overdue(cell, milliseconds(now))) {
+        report_loop(cell, *age, yield.where);
+    }
     if (yield.first_yield_ms < 0) {
         yield.first_yield_ms = now;
     }
@@ -98,9 +135,7 @@ void check_age_at_yield(Cell& cell, Yield& yield)
     if (age_ms >=
         std::max(stuck_report_delay.millis(), yield.reported_age_ms * stuck_report_backoff)) {
         yield.reported_age_ms = age_ms;
-        cell.runtime->warn(fmt::format("stuck: {} {} in a loop{}", own_name_for_log(cell),
-                                       activity_text(cell, milliseconds(age_ms)),
-                                       at_place(yield.where)));
+        report_loop(cell, milliseconds(age_ms), yield.where);
     }
 }
 
@@ -123,6 +158,22 @@ void report_stuck_turn(StuckTurn const& turn)
                         position.places,
                         turn.is_worker_replaced ? "; its worker has been replaced" : ""));
     });
+}
+
+TurnLimits watch_waiting_handler(Cell& cell)
+{
+    Waiter const* const waiter = cell.waiter;
+    if (waiter == nullptr || waiter->receives || waiter->yields || waiter->is_at_send ||
+        !handler_holds_up_others(cell)) {
+        return {};
+    }
+    Duration const now = milliseconds(cell.runtime->coarse_milliseconds());
+    HandlerAges& ages = cell.runtime->handler_ages;
+    int const times_overdue = ages.watch(cell, now);
+    if (times_overdue > max_yield_requests) {
+        report_waiting_function(cell, *ages.take_overdue(cell, now));
+    }
+    return times_overdue > 0 ? TurnLimits{.iterations = 1} : TurnLimits{};
 }
 
 Turn crash_for_held_messages(Cell& cell)

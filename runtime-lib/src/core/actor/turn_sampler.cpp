@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actor/stuck_handlers.hpp"
 #include "message/runtime.hpp"
 #include "seams/cpu_time.hpp"
 
@@ -53,11 +54,12 @@ TurnSampler::TurnSampler(Runtime& runtime, bool sees_every_turn)
 
 std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
 {
+    TurnLimits const limits = watch_waiting_handler(cell);
     TurnTimer::Timing const timing(timer_, cell, step_);
     TurnSamples* const for_rebalancing = runtime_.turn_samples.load(std::memory_order_acquire);
     TurnSamples* const for_dashboard = samples_for_dashboard(runtime_);
     if (for_rebalancing == nullptr && for_dashboard == nullptr) {
-        detail::run_turn(cell);
+        detail::run_turn(cell, limits);
         turns_ = 0;
         is_sampling_ = false;
         return step_ = std::min(max_step_, timer_.gap());
@@ -67,9 +69,9 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
     turns_ += std::exchange(is_sampling_, true) ? step_ : 1;
     if (turns_ < gap_ && milliseconds(runtime_.coarse_milliseconds()) - sampled_at_ <
                              max_sample_interval * slowdown) {
-        detail::run_turn(cell);
+        detail::run_turn(cell, limits);
     } else {
-        TurnSample sample = measure(cell);
+        TurnSample sample = measure(cell, limits);
         choose_gap(sample, slowdown);
         std::vector<MessageParty> receivers = std::exchange(sample.receivers, {});
         if (for_dashboard != nullptr) { // which has no use for the receivers
@@ -85,11 +87,11 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
 
 // The clock of the CPU time is too slow for a short turn, and the ordinary clock would charge a
 // turn for the time in which its thread was preempted.
-TurnSample TurnSampler::measure(Cell& cell)
+TurnSample TurnSampler::measure(Cell& cell, TurnLimits limits)
 {
     Duration const cpu_time_before = thread_cpu_time();
     std::int64_t const begun_ns = runtime_.elapsed_nanoseconds();
-    TurnSample sample = run_sampled_turn(cell);
+    TurnSample sample = run_sampled_turn(cell, limits);
     Duration time = nanoseconds(runtime_.elapsed_nanoseconds() - begun_ns);
     if (time >= min_preempted_time) {
         time = std::min(time, thread_cpu_time() - cpu_time_before);

@@ -21,7 +21,7 @@ public:
     std::uint32_t run_turn(Cell& cell) noexcept;
 
 private:
-    TurnSample measure(Cell& cell);
+    TurnSample measure(Cell& cell, TurnLimits limits);
     void choose_gap(TurnSample const& last, std::int64_t slowdown);
 
     Runtime& runtime_;

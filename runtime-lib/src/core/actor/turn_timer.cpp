@@ -15,8 +15,8 @@ TurnTimer::Timing::Timing(TurnTimer& timer, Cell const& cell, std::uint32_t weig
     if (timer.runtime_.metrics.actor_turn_duration.is_enabled()) {
         timer_ = &timer;
         type_ = actor_type_label(*cell.kind.load(std::memory_order_relaxed));
-        timer.begin(weight);
     }
+    timer.begin(weight); // the search for stuck handlers needs the gap even without metrics
 }
 
 TurnTimer::Timing::~Timing()

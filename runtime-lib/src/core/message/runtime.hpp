@@ -19,6 +19,7 @@
 #include <janus/setting_values.hpp>
 #include <janus/string.hpp>
 
+#include "message/handler_ages.hpp"
 #include "message/mailbox_admission.hpp"
 #include "message/metric_handles.hpp"
 #include "message/node_variables.hpp"
@@ -149,6 +150,7 @@ public:
 
     // -- overload
     MailboxAdmission mailbox_admission;
+    HandlerAges handler_ages;
     OverloadReport overload{*this};
     // While the store is too far behind, this cell stands for it as a full mailbox, for which the
     // senders to inactive grains wait. The cell has no actor. Otherwise the pointer is null.

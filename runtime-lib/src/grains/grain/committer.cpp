@@ -271,7 +271,7 @@ bool Committer::commit(Moment moment, bool includes_changes)
     }
     commit.continues_turn = has_committed_mid_turn_;
     if (handling_ == Handling::send) {
-        commit.send = grain_.cell().handled.load(std::memory_order_relaxed);
+        commit.send = message_number(grain_.cell());
     }
     if (!queue_) {
         Store* const store = is_durable ? &grain_.host().store() : nullptr;

@@ -104,7 +104,7 @@ struct alignas(64) CellFront {
 };
 
 struct Cell : CellFront, Runnable {
-    std::atomic<std::uint8_t> handled{0}; // number of the last message taken, or 0; see ActorKind
+    std::atomic<std::uint8_t> handled{0}; // see `message_number`
     std::atomic<Signal*> signals{nullptr};
     Envelope* queue = nullptr;
     std::coroutine_handle<> next; // resumed by the next step of the turn
@@ -116,6 +116,16 @@ struct Cell : CellFront, Runnable {
 };
 
 static_assert(sizeof(Cell) == 128);
+
+// Set in `Cell::handled` while HandlerAges times the handler.
+inline constexpr std::uint8_t watched_handler_bit = 128;
+inline constexpr std::uint8_t max_message_number = watched_handler_bit - 1;
+
+// Returns the number of the last message taken, or 0; see ActorKind. Any thread may call it.
+inline std::uint8_t message_number(Cell const& cell) noexcept
+{
+    return cell.handled.load(std::memory_order_relaxed) & max_message_number;
+}
 
 // Uses up one message of the turn's budget, and returns false if it was the last. Call it only in
 // the cell's turn.

@@ -1,7 +1,7 @@
 #pragma once
 // Encodes the message that an actor is handling as one byte, which other threads may read at any
 // time. The cases of the actor's protocols are numbered from 1. The number 0 means no message, and
-// 255 covers all remaining cases.
+// `max_message_number` covers all remaining cases.
 
 #include <cstdint>
 #include <iterator>
@@ -50,8 +50,10 @@ template <class M> void note_message(Cell& cell, M const& message) noexcept
 {
     std::size_t const number = number_of_case(message);
     // This is a compile-time constant unless there are several protocols or very many cases.
-    bool const fits = (!is_one_of<M>::value && count_cases<M>() < 255) || number < 255;
-    cell.handled.store(static_cast<std::uint8_t>(fits ? number : 255), std::memory_order_relaxed);
+    bool const fits = (!is_one_of<M>::value && count_cases<M>() < max_message_number) ||
+                      number < max_message_number;
+    cell.handled.store(static_cast<std::uint8_t>(fits ? number : max_message_number),
+                       std::memory_order_relaxed);
 }
 
 template <class M> std::string name_in_protocol(std::size_t number, std::type_identity<M>)
@@ -85,7 +87,9 @@ std::string name_in_protocol(std::size_t number, std::type_identity<OneOf<Messag
 // Returns a name such as `ChatMsg.Send`, or the empty string if the message has no name.
 template <class M> std::string name_of_number(std::uint8_t number)
 {
-    return number == 0 ? std::string() : name_in_protocol(number, std::type_identity<M>{});
+    return number == 0 || number == max_message_number
+               ? std::string()
+               : name_in_protocol(number, std::type_identity<M>{});
 }
 
 } // namespace janus::detail
