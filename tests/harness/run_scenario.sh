@@ -6,6 +6,7 @@
 # In addition to the comments that run_program.sh describes, a program may contain:
 #   runs: real         do not run it in the simulator
 #   runs: simulated    run it only in the simulator, because its output depends on timing
+#   faults: none       inject no faults, for example because a deactivation would end a task
 set -uo pipefail
 
 executable=$2
@@ -26,7 +27,7 @@ fi
 
 for seed in 1 2 3 4 5 6 7 8; do
     faults=none
-    [ $seed -gt 4 ] && faults=mild
+    [ $seed -gt 4 ] && ! grep -qx '// faults: none' "$program" && faults=mild
     "$executable" "$word" --sim --seed $seed --faults $faults >"$work/all" 2>"$work/error"
     code=$?
     # Drop the last line, which the simulator prints and not the program.

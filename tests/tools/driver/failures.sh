@@ -5,7 +5,7 @@ set -uo pipefail
 # shellcheck source=expect.sh
 . "$(dirname "$0")/expect.sh"
 limit=200
-cp "$here/failures.jan" "$here/lost_node.jan" .
+cp "$here/failures.jan" "$here/lost_node.jan" "$here/busy_tasks.jan" .
 
 place() { echo "failures.jan:$(grep -n "// $1\$" failures.jan | cut -d : -f 1)"; }
 job() { echo "Job(\"$1\", <secret>)"; }
@@ -52,6 +52,11 @@ done
 run test --sim --seed 1 --filter fine failures.jan
 expect_code 0
 expect_count 0 error 'index 5'
+
+run test --filter progress busy_tasks.jan -- --store busy.db
+expect_code 0
+run test --sim --seed 1 --faults none --filter 'holds back' busy_tasks.jan
+expect_code 1 "has changed the state and then waited for a minute"
 
 # A grain that sends without end crashes, instead of holding ever more messages back.
 run "${program[@]:1}" sends

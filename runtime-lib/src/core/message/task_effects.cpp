@@ -59,6 +59,14 @@ bool TaskEffectQueue::try_defer()
     return is_deferred_;
 }
 
+void TaskEffectQueue::set_state_frozen(bool is_frozen)
+{
+    LockGuard const guard(lock_);
+    if (std::exchange(is_state_frozen_, is_frozen) && !is_frozen) {
+        wake_paused();
+    }
+}
+
 void TaskEffectQueue::drop_dependent(AskError const& reason)
 {
     EffectBuffer dropped;
@@ -78,6 +86,7 @@ void TaskEffectQueue::close(AskError const& reason)
             return;
         }
         closed_with_ = reason;
+        is_state_frozen_ = false;
         dependent_.append(independent_);
     }
     drop_dependent(reason);
@@ -144,7 +153,8 @@ Level TaskEffects::held_for(Address receiver)
 bool TaskEffects::must_pause(Cell& task)
 {
     LockGuard const guard(queue_->lock_);
-    if (queue_->is_deferred_ || queue_->size() < max_queued_task_effects) {
+    bool const is_full = !queue_->is_deferred_ && queue_->size() >= max_queued_task_effects;
+    if (!is_full && !(sees_state_ && queue_->is_state_frozen_)) {
         return false;
     }
     queue_->paused_.push_back(&task);

@@ -29,6 +29,8 @@ public:
     /// Leaves the effects here, because the atomic turn cannot commit yet. Returns false if the
     /// turn may be unable to end until they have left.
     bool try_defer();
+    /// While this is set, the tasks that share the grain's variables pause at their next wait.
+    void set_state_frozen(bool is_frozen);
     /// Drops the effects that may depend on the atomic turn, because it has been undone.
     void drop_dependent(AskError const& reason);
     /// Drops all present and future effects. The first reason counts.
@@ -51,6 +53,7 @@ private:
     std::optional<AskError> closed_with_;
     bool has_message_of_turn_ = false;
     bool is_deferred_ = false;
+    bool is_state_frozen_ = false;
 };
 
 /// One task's end of the queue. Only the turns of that task use it.
@@ -70,7 +73,8 @@ public:
     void pass_on();
     /// Implements `EffectBuffer::held_for`.
     Level held_for(Address receiver);
-    /// Returns true if the queue is full. The task's cell is then woken when it may continue.
+    /// Returns true if the queue is full or the state is frozen. The task's cell is then woken when
+    /// it may continue.
     bool must_pause(Cell& task);
 
 private:

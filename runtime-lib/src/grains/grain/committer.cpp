@@ -20,6 +20,13 @@
 
 namespace janus::detail {
 
+namespace {
+
+// This is longer than the default timeout of anything else for which a handler may be waiting.
+constexpr Duration max_task_deferral = seconds(60);
+
+} // namespace
+
 Committer::~Committer()
 {
     if (tasks_) {
@@ -42,11 +49,28 @@ bool Committer::take_task_effects()
 
 bool Committer::take_task_effects_at_wait()
 {
-    if (tasks_->empty() || (is_commit_forbidden(Moment::mid_turn) && tasks_->try_defer())) {
+    if (tasks_->empty()) {
+        return false;
+    }
+    if (is_commit_forbidden(Moment::mid_turn) && tasks_->try_defer()) {
+        limit_deferral();
         return false;
     }
     note_values_seen();
     return take_task_effects();
+}
+
+// The handler may be waiting for the result of an effect that waits for the handler.
+void Committer::limit_deferral()
+{
+    if (!deferral_limit_) {
+        deferral_limit_ = std::make_unique<PooledTimer>();
+        arm(*deferral_limit_, grain_.cell(), (grain_.now() + max_task_deferral).millis());
+    } else if (deferral_limit_->fired.load(std::memory_order_acquire)) {
+        panic("P004", "the handler of a post or of a call with a key has changed the state and "
+                      "then waited for a minute, while what the grain's tasks send must wait for "
+                      "its end; do the waiting first");
+    }
 }
 
 void Committer::drop_effects_of_turn(AskError const& reason)
@@ -68,6 +92,7 @@ void Committer::close(AskError const& reason)
 void Committer::set_atomic(bool is_atomic)
 {
     is_atomic_ = is_atomic;
+    deferral_limit_.reset();
     if (is_atomic && tasks_) {
         tasks_->begin_atomic_turn();
     }
@@ -103,7 +128,8 @@ void Committer::begin_message(bool is_send)
 void Committer::end_message(Moment moment)
 {
     // A task that keeps changing the state must not keep the next message out with one commit after
-    // another. An atomic turn, however, has to begin with a committed state.
+    // another. An atomic turn, however, has to begin with a committed state, so in a grain with
+    // posts the tasks pause during the second commit.
     if (is_waiting_with_tasks_ && effects_.empty() && !state_.posts) [[unlikely]] {
         return;
     }
@@ -119,7 +145,9 @@ void Committer::end_message(Moment moment)
         renew_expiry(grain_, state_);
     }
     if (grain_.type().persist != Persist::never || state_.session != nullptr) {
-        commit(moment, take_due_save());
+        if (commit(moment, take_due_save()) && is_waiting_with_tasks_) [[unlikely]] {
+            tasks_->set_state_frozen(true);
+        }
     }
     is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
     effects_.ended_turn.reset();
@@ -140,6 +168,7 @@ void Committer::settle_wait()
         note_values_seen();
     }
     Persist const persist = grain_.type().persist;
+    bool const has_waited = queue_ != nullptr;
     for (collect(); !queue_; collect()) {
         bool const has_task_effects = tasks_ && take_task_effects_at_wait();
         bool const must_save =
@@ -159,6 +188,10 @@ void Committer::settle_wait()
             return;
         }
         has_committed_mid_turn_ = true;
+        // A save would never end if a task changed the state during each of its commits.
+        if (tasks_ && is_save_requested_ && has_waited) {
+            tasks_->set_state_frozen(true);
+        }
     }
 }
 
@@ -195,6 +228,9 @@ void Committer::collect()
         return;
     case CommitQueue::State::stored:
         state_.row.etag = std::exchange(queue_, nullptr)->etag();
+        if (tasks_) [[unlikely]] {
+            tasks_->set_state_frozen(false);
+        }
         if (std::exchange(is_waiting_with_tasks_, false)) {
             wake(grain_.cell()); // to commit what the tasks have done meanwhile
         }
@@ -228,7 +264,7 @@ bool Committer::take_due_save()
     }
     if (persist == Persist::interval && !interval_ &&
         (handling_ != Handling::nothing || (tasks_ && !effects_.empty()))) {
-        interval_ = std::make_unique<Interval>();
+        interval_ = std::make_unique<PooledTimer>();
         arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
     }
     return is_save_requested_;

@@ -66,12 +66,12 @@ public:
     bool has_committed_mid_turn() const { return has_committed_mid_turn_; }
 
 private:
-    // With `@persist(.interval(…))`, this exists from the first message after a commit.
-    struct Interval : Pooled, Timer {};
+    struct PooledTimer : Pooled, Timer {};
 
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
     bool take_task_effects_at_wait();
+    void limit_deferral();
     bool take_due_save();
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;
@@ -83,7 +83,9 @@ private:
     std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
     std::shared_ptr<CommitQueue> queue_;
-    std::unique_ptr<Interval> interval_;
+    // With `@persist(.interval(…))`, this exists from the first message after a commit.
+    std::unique_ptr<PooledTimer> interval_;
+    std::unique_ptr<PooledTimer> deferral_limit_; // while an atomic turn holds up its tasks
     enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
