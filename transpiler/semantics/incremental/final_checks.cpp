@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/backfilled_fields.hpp"
 #include "semantics/analyse/dropped_values.hpp"
+#include "semantics/analyse/early_replies.hpp"
 #include "semantics/analyse/exclusivity.hpp"
 #include "semantics/analyse/function_accesses.hpp"
 #include "semantics/analyse/global_order.hpp"
@@ -232,6 +233,7 @@ void FinalChecks::check_flow_of(OwnerResults& results)
     diagnostics::Diagnostics& diagnostics = environment_.diagnostics;
     warn_of_unread_results(environment_, owner, dropped_by(results));
     check_sent_values(owner, diagnostics);
+    check_early_replies(owner, diagnostics);
     check_posted_messages(owner, diagnostics);
     results.metrics = check_metric_calls(owner, diagnostics);
     check_outside_actors(owner, diagnostics);

@@ -106,6 +106,14 @@ bool holds_secret(Local const* parameter)
            ContainmentSearch(declares_one, true).finds(parameter->type, false);
 }
 
+bool holds_reply(TypeRef type)
+{
+    std::function<bool(TypeRef)> const is_reply = [](TypeRef part) {
+        return is_library_type(part, {"Reply"});
+    };
+    return ContainmentSearch(is_reply, true).finds(type, false);
+}
+
 bool may_hold_reply(TypeRef type)
 {
     std::function<bool(TypeRef)> const is_candidate = [](TypeRef part) {

@@ -23,6 +23,9 @@ bool may_contain(TypeRef whole, TypeRef part);
 /// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field at any depth.
 bool holds_secret(Local const* parameter);
 
+/// Returns whether the type is a `Reply`, or has one among its parts.
+bool holds_reply(TypeRef type);
+
 /// Returns whether a value of the type may keep a `Reply` alive, which a function or a trait object
 /// also can.
 bool may_hold_reply(TypeRef type);
