@@ -29,8 +29,11 @@ public:
     // The default folder is /var/tmp, because /tmp may be held in memory.
     ScratchFile()
     {
-        char const* const folder = std::getenv("TMPDIR");
-        std::string path = std::string(folder != nullptr ? folder : "/var/tmp") + "/janus-XXXXXX";
+        char const* folder = std::getenv("TMPDIR");
+        if (folder == nullptr) {
+            folder = ::access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
+        }
+        std::string path = std::string(folder) + "/janus-XXXXXX";
         descriptor_ = ::mkostemp(path.data(), O_CLOEXEC);
         if (descriptor_ < 0) {
             fail(errno);
