@@ -28,9 +28,9 @@ std::string ModuleContext::spell_in(Module const* owner, std::string const& name
 /// the runtime's templates, where it would hide the namespace of a module.
 static bool may_be_in_runtime(std::string const& name)
 {
-    static NameSet const lower_case{
-        "i128",    "u128",    "characters",  "checked", "http_prelude", "is_one_of", "key",
-        "message", "metrics", "net_prelude", "numeric", "parameters",   "returned",  "saturating"};
+    static NameSet const lower_case{"i128",      "u128",       "characters", "checked",
+                                    "is_one_of", "key",        "message",    "metrics",
+                                    "numeric",   "parameters", "returned",   "saturating"};
     return (name[0] >= 'A' && name[0] <= 'Z') || lower_case.contains(name);
 }
 

@@ -177,7 +177,7 @@ public:
     /// Creates an unbuffered channel.
     Channel() : Channel(0) {}
     /// Creates a channel that buffers up to `capacity` values. Panics if `capacity` is negative.
-    static Channel buffered(std::int64_t capacity,
+    static Channel buffered(std::int64_t capacity = 0,
                             std::source_location where = std::source_location::current())
     {
         detail::check_capacity(capacity, where);

@@ -20,7 +20,7 @@ struct TextOrBytes : std::string_view {
 };
 
 /// Encodes as base64 (RFC 4648). With `for_url`, uses `-` and `_` and omits the padding.
-JANUS_NEEDS_STDLIB String base64_encode(TextOrBytes data, bool for_url);
+JANUS_NEEDS_STDLIB String base64_encode(TextOrBytes data, bool for_url = false);
 /// Decodes either base64 alphabet, with or without padding, and ignores line breaks. Fails for any
 /// other character and for a truncated input.
 JANUS_NEEDS_STDLIB Result<Bytes, DecodeError> base64_decode(String const& text);

@@ -73,7 +73,7 @@ struct Arena {
 
 /// Opens a file. Mode `r` reads the whole file into memory, `w` creates or truncates the file, and
 /// `a` appends to it. Any other mode fails with `Other`.
-IoTask<File> open_file(String path, String mode);
+IoTask<File> open_file(String path, String mode = "r");
 /// Yields the content of a file as a string.
 JANUS_NEEDS_STDLIB IoTask<String> read_file(String path, Allocator = {});
 /// Yields the content of a file as bytes.

@@ -88,13 +88,15 @@ template <class T, class... Parts> auto activate(Parts&&... parts)
 /// the first part of a key must be a string that begins with it.
 ///
 /// The task reads only the store, and activates no grain. It fails with `StorageFailed`.
-template <class K> auto grain_keys(String type, String prefix, Option<K> after, std::int64_t limit)
+template <class K>
+auto grain_keys(String type, String prefix = {}, Option<K> after = {}, std::int64_t limit = 1'000)
 {
     return detail::keys_as<K, std::tuple<K>>(type, prefix, after, limit);
 }
 /// Lists keys as `grain_keys` does, for grains whose key is a tuple of several parts.
 template <class Key>
-auto grain_key_tuples(String type, String prefix, Option<Key> after, std::int64_t limit)
+auto grain_key_tuples(String type, String prefix = {}, Option<Key> after = {},
+                      std::int64_t limit = 1'000)
 {
     return detail::keys_as<Key, Key>(type, prefix, after, limit);
 }

@@ -109,7 +109,7 @@ struct HttpResponse {
     /// Returns a copy that also sets a cookie. The value is percent-encoded, and `attributes` is
     /// appended unchanged.
     HttpResponse with_cookie(String const& name, String const& value,
-                             String const& attributes) const;
+                             String const& attributes = "Path=/; HttpOnly; SameSite=Lax") const;
     /// Returns the percent-decoded value that the response sets last for this name, or null.
     Option<String> cookie(String const& name) const;
 
@@ -193,7 +193,7 @@ private:
 /// Opens a port on a local address. Port 0 selects a free port. Connections wait until
 /// `HttpServer::serve` is called. Fails with `AddressInUse`, with `BadUrl` if the port is out of
 /// range, and with `Failed` if the address, the certificates or a trusted proxy cannot be used.
-JANUS_NEEDS_NET NetTask<HttpServer> http_listen(std::int64_t port, String address,
+JANUS_NEEDS_NET NetTask<HttpServer> http_listen(std::int64_t port, String address = "127.0.0.1",
                                                 HttpServerOptions options = {});
 /// Listens on all addresses and serves requests. See `http_listen` and `HttpServer::serve`.
 JANUS_NEEDS_NET NetTask<> http_serve(std::int64_t port, HttpHandler handler,
@@ -242,11 +242,13 @@ struct HttpWebSocketOptions {
 
 /// Returns a response whose body `produce` writes. If `produce` fails, the connection is closed
 /// without ending the body, so that the client cannot mistake a part for the whole.
-JANUS_NEEDS_NET HttpResponse http_stream(HttpProducer produce, String const& content_type,
-                                         std::int64_t status);
+JANUS_NEEDS_NET HttpResponse http_stream(HttpProducer produce,
+                                         String const& content_type = "text/plain; charset=utf-8",
+                                         std::int64_t status = 200);
 /// Returns a response that turns the connection into a socket whose messages are server-sent
 /// events. `outbox` is the capacity of its send queue in bytes.
-JANUS_NEEDS_NET HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox);
+JANUS_NEEDS_NET HttpResponse http_events(NetAccept accept, NetSlow slow = NetSlow::close,
+                                         std::int64_t outbox = default_outbox);
 /// Returns a response that turns the connection into a WebSocket (RFC 6455). The status is 426 or
 /// 400 if the request is not a valid handshake, and 403 if it comes from a page of another site
 /// that is not in `options.origins`.
@@ -255,9 +257,10 @@ JANUS_NEEDS_NET HttpResponse http_websocket(HttpRequest const& request, NetAccep
 /// Responds with the file in `folder` that the request's path names after `prefix`. Supports etags
 /// and single ranges, serves `index.html` for a directory, and hides names that begin with a dot,
 /// except `.well-known`. The status is 404 if there is no such file.
-JANUS_NEEDS_NET Task<HttpResponse> http_files(String folder, HttpRequest request, String prefix);
+JANUS_NEEDS_NET Task<HttpResponse> http_files(String folder, HttpRequest request,
+                                              String prefix = "/");
 /// Returns a redirect to `location`.
-JANUS_NEEDS_NET HttpResponse http_redirect(String const& location, std::int64_t status);
+JANUS_NEEDS_NET HttpResponse http_redirect(String const& location, std::int64_t status = 303);
 
 /// The settings of a client's request.
 struct HttpClientOptions {
@@ -276,12 +279,13 @@ struct HttpClientOptions {
 /// and credentials are not passed on when a redirect leads to another origin.
 /// Fails with `BadUrl` if the URL, the method or a header is invalid, with `Unreachable` or
 /// `Timeout`, and with `Failed` for other reasons, such as a body of more than 256 MiB.
-JANUS_NEEDS_NET NetTask<HttpResponse> http_request(String method, String url, String body,
+JANUS_NEEDS_NET NetTask<HttpResponse> http_request(String method, String url, String body = {},
                                                    HttpClientOptions options = {});
 /// Sends a GET request; see `http_request`.
 JANUS_NEEDS_NET NetTask<HttpResponse> http_get(String url, HttpClientOptions options = {});
 /// Sends a POST request; see `http_request`.
-JANUS_NEEDS_NET NetTask<HttpResponse> http_post(String url, String body, String content_type,
+JANUS_NEEDS_NET NetTask<HttpResponse> http_post(String url, String body,
+                                                String content_type = "text/plain; charset=utf-8",
                                                 HttpClientOptions options = {});
 
 /// A handle of a streamed request. Call `write`, `response` and `read` in this order, from one task
@@ -344,49 +348,14 @@ JANUS_NEEDS_NET NetTask<NetSocket> http_connect(String url, NetAccept accept,
                                                 HttpConnectOptions options = {});
 
 /// Returns a response with a body and its content type.
-JANUS_NEEDS_NET HttpResponse http_response(std::int64_t status, String const& body,
-                                           String const& content_type);
+JANUS_NEEDS_NET HttpResponse
+http_response(std::int64_t status, String const& body = {},
+              String const& content_type = "text/plain; charset=utf-8");
 
 /// Returns a response whose body is `value` as JSON.
-template <class T> HttpResponse http_json(T const& value, std::int64_t status)
+template <class T> HttpResponse http_json(T const& value, std::int64_t status = 200)
 {
     return http_response(status, json_stringify(value), "application/json");
 }
-
-/// Used by generated code. These functions have the parameters of the functions in Janus's `http`,
-/// and pass them on as options.
-namespace http_prelude {
-
-/// Implements `http.listen`.
-NetTask<HttpServer> listen(std::int64_t port, String address, std::int64_t max_head,
-                           std::int64_t max_body, std::int64_t timeout_ms, String tls,
-                           std::int64_t max_connections);
-/// Implements `http.serve`.
-NetTask<> serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
-                std::int64_t max_body, std::int64_t timeout_ms, String tls,
-                std::int64_t max_connections, Handling handling = {});
-/// Implements `http.request`.
-NetTask<HttpResponse> request(String method, String url, HashMap<String, String> headers,
-                              String body, std::int64_t timeout_ms, String tls,
-                              std::int64_t redirects);
-/// Implements `http.get`.
-NetTask<HttpResponse> get(String url, std::int64_t timeout_ms, String tls);
-/// Implements `http.post`.
-NetTask<HttpResponse> post(String url, String body, String content_type, std::int64_t timeout_ms,
-                           String tls);
-/// Implements `http.open`.
-NetTask<HttpCall> open(String method, String url, HashMap<String, String> headers,
-                       std::int64_t timeout_ms, String tls);
-/// Implements `http.websocket`.
-HttpResponse websocket(HttpRequest const& request, NetAccept accept, List<String> const& protocols,
-                       List<String> const& origins, bool compress, NetSlow slow,
-                       std::int64_t outbox, std::int64_t max_message, std::int64_t idle_ms);
-/// Implements `http.connect`.
-NetTask<NetSocket> connect(String url, NetAccept accept, List<String> protocols,
-                           HashMap<String, String> headers, bool compress, String tls, NetSlow slow,
-                           std::int64_t outbox, std::int64_t max_message, std::int64_t idle_ms,
-                           std::int64_t timeout_ms);
-
-} // namespace http_prelude
 
 } // namespace janus

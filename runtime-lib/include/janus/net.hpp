@@ -198,7 +198,7 @@ public:
     /// Queues a binary message under the same rules.
     void send(Bytes const& data) const;
     /// Queues a server-sent event with a name and an id. Other kinds of socket send only `data`.
-    void send_event(String const& name, String const& data, String const& id) const;
+    void send_event(String const& name, String const& data, String const& id = {}) const;
     /// Waits until the operating system has accepted all queued data. Yields false if the socket is
     /// closed.
     Task<bool> flush() const;
@@ -263,7 +263,7 @@ inline constexpr std::int64_t default_max_connections = 50'000;
 /// The settings of `net_listen`.
 struct NetListenOptions {
     /// How the byte stream is divided into messages.
-    NetFraming framing = {};
+    NetFraming framing = {NetFraming::lines{}};
     /// The local address to listen on. `::` means all addresses.
     String address = "::";
     /// The folder with the server's certificate and key, or empty for plain TCP.
@@ -285,7 +285,7 @@ struct NetListenOptions {
 /// The settings of `net_connect`.
 struct NetConnectOptions {
     /// How the byte stream is divided into messages.
-    NetFraming framing = {};
+    NetFraming framing = {NetFraming::lines{}};
     /// A folder of certificates, `system` for the system's authorities, or empty for plain TCP.
     String tls = {};
     /// What `NetSocket::send` does when the send queue is full.
@@ -313,21 +313,6 @@ JANUS_NEEDS_NET NetTask<NetListener> net_listen(std::int64_t port, NetAccept acc
 /// `Failed` if TLS or `accept` fails.
 JANUS_NEEDS_NET NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
                                                NetConnectOptions options = {});
-
-/// Used by generated code. These functions have the parameters of Janus's `net.listen` and
-/// `net.connect`, and pass them on as options.
-namespace net_prelude {
-
-/// Implements `net.listen`.
-NetTask<NetListener> listen(std::int64_t port, NetAccept accept, NetFraming framing, String address,
-                            String tls, NetSlow slow, std::int64_t outbox, std::int64_t max_message,
-                            std::int64_t idle_ms, bool half_open, std::int64_t max_connections);
-/// Implements `net.connect`.
-NetTask<NetSocket> connect(String host, std::int64_t port, NetAccept accept, NetFraming framing,
-                           String tls, NetSlow slow, std::int64_t outbox, std::int64_t max_message,
-                           std::int64_t idle_ms, bool half_open, std::int64_t timeout_ms);
-
-} // namespace net_prelude
 
 } // namespace janus
 

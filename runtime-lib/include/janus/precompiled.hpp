@@ -109,11 +109,11 @@ template <class T> void use_main(T (*plain)(), Task<T> (*waiting)())
 
 inline Task<Result<HttpResponse, Error>> use_http(HttpRequest request, HttpHandler handler)
 {
-    auto listening = http_prelude::listen(0, "", 0, 0, 0, "", 0);
+    auto listening = http_listen(0);
     Result<HttpServer, HttpError> server = co_await listening;
     auto serving = server->serve(handler);
     Result<Unit, HttpError> served = co_await serving;
-    auto getting = http_prelude::get(request.path, 0, "");
+    auto getting = http_get(request.path);
     Result<HttpResponse, HttpError> response = co_await getting;
     if (served.is_error()) {
         co_return std::move(served).failure();

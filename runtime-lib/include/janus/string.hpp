@@ -128,9 +128,9 @@ public:
     /// Returns `count` copies in a row, or an empty string if `count` is not positive.
     String repeat(std::int64_t count) const;
     /// Pads the start to `width` characters by repeating `fill`.
-    String pad_start(std::int64_t width, std::string_view fill) const;
+    String pad_start(std::int64_t width, std::string_view fill = " ") const;
     /// Pads the end to `width` characters by repeating `fill`.
-    String pad_end(std::int64_t width, std::string_view fill) const;
+    String pad_end(std::int64_t width, std::string_view fill = " ") const;
     /// Returns this string followed by `tail`.
     String concat(std::string_view tail) const { return *this + tail; }
     /// Returns the parts between the separators. An empty separator splits into characters.

@@ -11,6 +11,11 @@ catch_discover_tests(golden_tests
   TEST_PREFIX "${JANUS_TEST_PREFIX}golden/"
   PROPERTIES LABELS golden TIMEOUT 120)
 
+add_test(NAME "${JANUS_TEST_PREFIX}golden/library_defaults"
+  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/library_defaults.py" "${PROJECT_SOURCE_DIR}")
+set_tests_properties("${JANUS_TEST_PREFIX}golden/library_defaults" PROPERTIES
+  LABELS golden TIMEOUT 120)
+
 if(NOT TARGET janus_runtime)
   return()
 endif()

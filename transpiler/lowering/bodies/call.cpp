@@ -2,6 +2,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
+#include "lowering/values/library_arguments.hpp"
 #include "lowering/values/local_usage.hpp"
 #include "lowering/values/written_order.hpp"
 #include "semantics/program/places.hpp"
@@ -335,6 +336,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     if (made.in_parallel) {
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
     }
+    parts = library_arguments(function, made.arguments, std::move(parts));
     // `sim_on` deduces its result from the function, so a plain value must become a `Result` first.
     if (name == "janus::sim_on" && !is_fallible_function(*made.arguments[1])) {
         parts[1] = cpp::construct(
@@ -364,8 +366,8 @@ cpp::Expr Calls::call_builtin(Expr& expression)
         receiver = cpp::method(std::move(receiver), "list", {});
     }
     parts.erase(parts.begin());
-    bool const waits_for_reply = function.suspends && name == "wait" && parts.size() == 1;
-    if (waits_for_reply) {
+    bool const waits_for_reply = function.suspends && is_reply_method(function, "wait");
+    if (waits_for_reply && !parts.empty()) {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
     }
     cpp::Expr called = cpp::method(receiver, name, std::move(parts));
@@ -456,6 +458,7 @@ cpp::Expr Calls::function_value(Expr& expression)
         arguments.erase(arguments.begin());
         lambda.body.push_back(cpp::jump("return", cpp::method(receiver, name, arguments)));
     } else {
+        arguments = library_arguments(function, {}, std::move(arguments));
         lambda.body.push_back(cpp::jump("return", cpp::call(name, std::move(arguments))));
     }
     return cpp::lambda(std::move(lambda));

@@ -149,7 +149,10 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
         }
         bool const literal =
             argument->kind == ExprKind::string || argument->kind == ExprKind::integer;
-        wanted.push_back({argument, prints(made.intrinsic) && literal ? use_pass : use_read});
+        bool const converts = prints(made.intrinsic) || made.intrinsic == Intrinsic::remind ||
+                              made.intrinsic == Intrinsic::remind_cron ||
+                              made.intrinsic == Intrinsic::forget;
+        wanted.push_back({argument, converts && literal ? use_pass : use_read});
     }
     if (std::string_view const name = printer(made.intrinsic); !name.empty()) {
         return cpp::call(std::string(name), operands(wanted, OperandOrder::unspecified, &made));

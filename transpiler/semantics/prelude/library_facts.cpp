@@ -77,6 +77,7 @@ std::string_view name_in_runtime(ast::Decl const& declaration)
 struct LibraryFacts {
     EffectSet effects;
     LibraryRole role{};
+    std::string_view options = {};
 };
 
 } // namespace
@@ -99,7 +100,9 @@ void read_library_facts(Environment& environment)
             }
             EffectSet const effects = read_effects(declared);
             if (declared.kind == ast::DeclKind::extern_) {
-                facts[ast::as<ast::Extern>(declared).function] = {effects, read_role(declared)};
+                facts[ast::as<ast::Extern>(declared).function] = {
+                    effects, read_role(declared),
+                    annotation_text(find_annotation(declared.annotations, "options"))};
             } else if (declared.kind == ast::DeclKind::structure) {
                 for (ast::Function const* method : ast::as<ast::Struct>(declared).methods) {
                     facts[method] = {read_effects(*method, effects), read_role(*method)};
@@ -112,6 +115,7 @@ void read_library_facts(Environment& environment)
             LibraryFacts const& own = facts.at(environment.function_syntax.at(&function).syntax);
             function.declared_effects = own.effects;
             function.role = own.role;
+            function.cpp_options = own.options;
         }
     }
 }

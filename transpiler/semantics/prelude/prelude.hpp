@@ -9,6 +9,10 @@
 //! - `@yields`: the method extends the core of the language, so a program's own
 //!   function of the same name takes precedence.
 //! - `@role("…")`: the compiler has a special rule for the function; see `LibraryRole`.
+//! - `@options("limits.timeout:ms tls")`: the C++ function takes these parameters last, as members
+//!   of one struct, in this order. `:ms` turns a number of milliseconds into a `Duration`.
+//!   Generated code omits default arguments, so C++ must declare the same defaults, with or without
+//!   `@options`. tests/compiler/golden/library_defaults.py compares them.
 //! - `@pure`, or any of `@clock`, `@random`, `@io`, `@output`, `@panics`, `@sends`, `@watches`,
 //!   `@creates_reply`, `@saves`, `@reloads` and `@erases`: all the effects of the function, apart
 //!   from those of the code that it is given; see `EffectKind`. A method without such an attribute

@@ -174,6 +174,8 @@ struct Function : Entity {
     /// What the C++ code of an extern or built-in function does.
     EffectSet declared_effects = {EffectKind::unknown};
     LibraryRole role = LibraryRole::none;
+    /// The parameters that a built-in takes in a struct of options; see `@options` in prelude.hpp.
+    std::string_view cpp_options;
 };
 
 /// Returns whether C++ code implements the function.

@@ -85,6 +85,12 @@ constexpr Duration milliseconds(std::int64_t count, detail::Place where = detail
 {
     return Duration::from_nanoseconds(multiply(count, 1'000'000, where));
 }
+/// Returns a time limit of `count` milliseconds, which is at least zero and at most about 35 years.
+constexpr Duration clamped_milliseconds(std::int64_t count)
+{
+    constexpr std::int64_t max_count = std::int64_t{1} << 40;
+    return milliseconds(count < 0 ? 0 : count > max_count ? max_count : count);
+}
 /// Returns a duration of `count` seconds.
 constexpr Duration seconds(std::int64_t count, detail::Place where = detail::Place::current())
 {
@@ -184,7 +190,8 @@ public:
     /// Returns the time of a date in UTC, or nothing if there is no such date or time of day. The
     /// year must lie between -32767 and 32767.
     static Option<Timestamp> from_date(std::int64_t year, std::int64_t month, std::int64_t day,
-                                       std::int64_t hour, std::int64_t minute, std::int64_t second);
+                                       std::int64_t hour = 0, std::int64_t minute = 0,
+                                       std::int64_t second = 0);
 
     /// Returns the milliseconds since the start of 1970.
     constexpr std::int64_t millis() const { return milliseconds_; }

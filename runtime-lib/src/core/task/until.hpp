@@ -50,12 +50,6 @@ inline auto until_end_of(Countdown const& pause)
 using Deadline = std::int64_t;
 inline constexpr Deadline no_deadline = TimerWheel::never;
 
-/// Converts any number of milliseconds without overflow. The upper limit is about 35 years.
-inline Duration clamped_milliseconds(std::int64_t count)
-{
-    return milliseconds(std::clamp<std::int64_t>(count, 0, 1LL << 40));
-}
-
 /// Returns the deadline that is `time_ms` from now on the calling actor's node.
 inline Deadline deadline_in(std::int64_t time_ms)
 {

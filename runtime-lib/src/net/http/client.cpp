@@ -154,33 +154,6 @@ NetTask<HttpCall> http_open(String method, String url, HttpClientOptions options
                                                options.timeout.millis()));
 }
 
-NetTask<HttpResponse> http_prelude::request(String method, String url,
-                                            HashMap<String, String> headers, String body,
-                                            std::int64_t timeout_ms, String tls,
-                                            std::int64_t redirects)
-{
-    return http_request(method, url, body,
-                        {headers, detail::clamped_milliseconds(timeout_ms), tls, redirects});
-}
-
-NetTask<HttpResponse> http_prelude::get(String url, std::int64_t timeout_ms, String tls)
-{
-    return http_get(url, {.timeout = detail::clamped_milliseconds(timeout_ms), .tls = tls});
-}
-
-NetTask<HttpResponse> http_prelude::post(String url, String body, String content_type,
-                                         std::int64_t timeout_ms, String tls)
-{
-    return http_post(url, body, content_type,
-                     {.timeout = detail::clamped_milliseconds(timeout_ms), .tls = tls});
-}
-
-NetTask<HttpCall> http_prelude::open(String method, String url, HashMap<String, String> headers,
-                                     std::int64_t timeout_ms, String tls)
-{
-    return http_open(method, url, {headers, detail::clamped_milliseconds(timeout_ms), tls});
-}
-
 NetTask<> HttpCall::write(String const& part) const
 {
     return detail::as_result(detail::step_of<void>(

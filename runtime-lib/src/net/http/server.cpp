@@ -129,21 +129,4 @@ NetTask<> http_serve(std::int64_t port, HttpHandler handler, HttpServerOptions o
     co_return done;
 }
 
-NetTask<HttpServer> http_prelude::listen(std::int64_t port, String address, std::int64_t max_head,
-                                         std::int64_t max_body, std::int64_t timeout_ms, String tls,
-                                         std::int64_t max_connections)
-{
-    HttpLimits const limits{max_head, max_body, detail::clamped_milliseconds(timeout_ms)};
-    return http_listen(port, std::move(address), {limits, std::move(tls), max_connections});
-}
-
-NetTask<> http_prelude::serve(std::int64_t port, HttpHandler handler, std::int64_t max_head,
-                              std::int64_t max_body, std::int64_t timeout_ms, String tls,
-                              std::int64_t max_connections, Handling handling)
-{
-    HttpLimits const limits{max_head, max_body, detail::clamped_milliseconds(timeout_ms)};
-    return http_serve(port, std::move(handler), {limits, std::move(tls), max_connections},
-                      handling);
-}
-
 } // namespace janus

@@ -207,37 +207,4 @@ NetTask<NetSocket> http_connect(String url, NetAccept accept, HttpConnectOptions
         detail::dial_websocket(std::move(call), std::move(accept), options.timeout.millis()));
 }
 
-HttpResponse http_prelude::websocket(HttpRequest const& request, NetAccept accept,
-                                     List<String> const& protocols, List<String> const& origins,
-                                     bool compress, NetSlow slow, std::int64_t outbox,
-                                     std::int64_t max_message, std::int64_t idle_ms)
-{
-    return http_websocket(request, std::move(accept),
-                          {.protocols = protocols,
-                           .origins = origins,
-                           .compress = compress,
-                           .slow = slow,
-                           .outbox = outbox,
-                           .max_message = max_message,
-                           .idle = detail::clamped_milliseconds(idle_ms)});
-}
-
-NetTask<NetSocket> http_prelude::connect(String url, NetAccept accept, List<String> protocols,
-                                         HashMap<String, String> headers, bool compress, String tls,
-                                         NetSlow slow, std::int64_t outbox,
-                                         std::int64_t max_message, std::int64_t idle_ms,
-                                         std::int64_t timeout_ms)
-{
-    return http_connect(std::move(url), std::move(accept),
-                        {.protocols = std::move(protocols),
-                         .headers = std::move(headers),
-                         .compress = compress,
-                         .tls = std::move(tls),
-                         .slow = slow,
-                         .outbox = outbox,
-                         .max_message = max_message,
-                         .idle = detail::clamped_milliseconds(idle_ms),
-                         .timeout = detail::clamped_milliseconds(timeout_ms)});
-}
-
 } // namespace janus

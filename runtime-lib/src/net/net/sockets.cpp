@@ -240,39 +240,4 @@ NetTask<NetSocket> net_connect(String host, std::int64_t port, NetAccept accept,
                                                 std::move(accept), options.timeout.millis()));
 }
 
-NetTask<NetListener> net_prelude::listen(std::int64_t port, NetAccept accept, NetFraming framing,
-                                         String address, String tls, NetSlow slow,
-                                         std::int64_t outbox, std::int64_t max_message,
-                                         std::int64_t idle_ms, bool half_open,
-                                         std::int64_t max_connections)
-{
-    return net_listen(port, std::move(accept),
-                      {.framing = framing,
-                       .address = std::move(address),
-                       .tls = std::move(tls),
-                       .slow = slow,
-                       .outbox = outbox,
-                       .max_message = max_message,
-                       .idle = detail::clamped_milliseconds(idle_ms),
-                       .half_open = half_open,
-                       .max_connections = max_connections});
-}
-
-NetTask<NetSocket> net_prelude::connect(String host, std::int64_t port, NetAccept accept,
-                                        NetFraming framing, String tls, NetSlow slow,
-                                        std::int64_t outbox, std::int64_t max_message,
-                                        std::int64_t idle_ms, bool half_open,
-                                        std::int64_t timeout_ms)
-{
-    return net_connect(std::move(host), port, std::move(accept),
-                       {.framing = framing,
-                        .tls = std::move(tls),
-                        .slow = slow,
-                        .outbox = outbox,
-                        .max_message = max_message,
-                        .idle = detail::clamped_milliseconds(idle_ms),
-                        .half_open = half_open,
-                        .timeout = detail::clamped_milliseconds(timeout_ms)});
-}
-
 } // namespace janus
