@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -130,6 +131,19 @@ Task<Result<List<Row>, Error>> grain_query(std::size_t column, Query<V, Row> con
         untyped.after = detail::to_view_row<Key>(*query.after);
     }
     return detail::query_as<Key, Row>(detail::grain_type<T>(), column, std::move(untyped));
+}
+
+/// Works like the overload above, for the column with this name. Panics if `T` has no such column.
+template <class T, class V, class Row>
+Task<Result<List<Row>, Error>> grain_query(std::string_view column, Query<V, Row> const& query)
+{
+    auto const columns = actor_traits<T>::view.columns;
+    for (std::size_t position = 0; position < columns.size(); ++position) {
+        if (columns[position].name == column) {
+            return janus::grain_query<T>(position, query);
+        }
+    }
+    janus::panic("P001", "the grain has no column named " + std::string(column));
 }
 
 } // namespace janus

@@ -2,6 +2,7 @@
 #include "lowering/bodies/intrinsic.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/values/literals.hpp"
 
 #include <algorithm>
 
@@ -110,7 +111,7 @@ cpp::Expr Intrinsics::query(IntrinsicCall& made)
     add(cpp::declare(type + " const", selection, cpp::construct("", std::move(initialisers))));
     cpp::Expr task = cpp::call(
         fmt::format("janus::grain_query<{}>", module_.spell(*made.actor, made.type_arguments)),
-        {cpp::name(std::to_string(field - fields.begin())), cpp::name(selection)});
+        {text_literal(made.text, false, false), cpp::name(selection)});
     return parts_.calls.awaited(std::move(task), "auto", AwaitNames::of_call(method), made.type,
                                 rows);
 }

@@ -129,8 +129,7 @@ void Patterns::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, B
 cpp::Expr Patterns::own_value(CasePattern const& pattern, cpp::Expr const& whole)
 {
     if (pattern.protocol) {
-        return cpp::call(fmt::format("janus::get<{}>", *pattern.protocol),
-                         {cpp::field(whole, "value")});
+        return cpp::call(fmt::format("janus::as<{}>", module_.spell(pattern.type)), {whole});
     }
     return pattern.error
                ? cpp::call(fmt::format("janus::as_error_of<{}>", module_.spell(pattern.error)),
@@ -143,8 +142,7 @@ void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings&
     cpp::Expr const subject = own_value(pattern, whole);
     if (pattern.protocol) {
         append(bindings.conditions,
-               cpp::binary("==", cpp::method(cpp::field(whole, "value"), "index", {}),
-                           number(*pattern.protocol)));
+               cpp::call(fmt::format("janus::holds<{}>", module_.spell(pattern.type)), {whole}));
     }
     TypeRef const owner = pattern.error ? pattern.error : pattern.type;
     std::string const type = module_.spell(owner);

@@ -65,6 +65,14 @@ private:
         }
     }
 
+    /// Reserves a name for the reference to a message of this protocol or case.
+    std::string name_for(std::string_view type)
+    {
+        std::string const plain = snake_case(type);
+        bool const is_free = !locals_.is_taken(plain) && !plain.ends_with('_');
+        return locals_.make(is_free ? plain : temporary_name(type, "message"));
+    }
+
     static cpp::Stmt nothing_to_await() { return cpp::jump("return", cpp::construct("", {})); }
 
     /// Returns the switch over the cases of one protocol. Sets `falls` if a message may match no
@@ -118,11 +126,11 @@ private:
             cpp::SwitchCase entry;
             entry.labels.push_back(std::to_string(at));
             locals_.open();
-            std::string const part = locals_.make("message");
-            entry.body.push_back(
-                cpp::declare("auto&", part,
-                             cpp::call(fmt::format("janus::get<{}>", at),
-                                       {cpp::field(cpp::name(names_.message), "value")})));
+            std::string const part = name_for(actor_.protocols[at]->variants->name);
+            entry.body.push_back(cpp::declare(
+                "auto&", part,
+                cpp::call(fmt::format("janus::as<{}>", module_.spell(actor_.protocols[at])),
+                          {cpp::name(names_.message)})));
             entry.body.push_back(choose_case(actor_.protocols[at], part, falls));
             locals_.close();
             entry.body.push_back(cpp::statement(cpp::StmtKind::break_));

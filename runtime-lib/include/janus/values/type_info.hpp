@@ -88,6 +88,12 @@ template <Sum T> constexpr typename T::Case which(T const& sum)
     return static_cast<typename T::Case>(sum.value.index());
 }
 
+/// Returns whether `sum` holds this case, or whether a `OneOf` holds a message of this protocol.
+template <class Case, class T> bool holds(T const& sum)
+{
+    return get_if<Case>(&sum.value) != nullptr;
+}
+
 /// Returns the payload of a case. The behaviour is undefined if `sum` holds another case.
 template <class Case, class T> Case& as(T& sum)
 {
