@@ -53,7 +53,8 @@ class JanusCall:
         have no code, so the line before is included."""
         first, last = min(self.function.lines), max(self.function.lines)
         lines = janus_source_lines(self.function.path)[max(first - 2, 0) : last]
-        return set(re.findall(r"\w+", "".join(lines)))
+        # Members are left out, because a temporary may be named after one.
+        return set(re.findall(r"\b(?<![^.]\.)\w+", "".join(lines)))
 
     def variables(self):
         """Returns the arguments and the local variables that are in scope, as two dictionaries. The

@@ -40,7 +40,7 @@ class JanusFunction:
         if self.is_closure:
             return "closure"
         *owners, name = re.split("[(<]", self.cpp_name)[0].split("::")
-        arm = re.fullmatch(r"on_([A-Z]\w*?)(_\d+)?", name)
+        arm = re.fullmatch(r"on_([A-Z]\w*?)(_when_\w+|_\d+)?", name)
         name = arm[1] if arm else name.rstrip("_")
         return f"{owners[-1]}.{name}" if owners and owners[-1][:1].isupper() else name
 

@@ -19,8 +19,7 @@ void ControlFlow::if_(Expr& expression, Target const& target)
     bool copy = false;
     cpp::Expr condition;
     if (made.pattern) {
-        cpp::Expr const matched =
-            parts_.matches.subject(*made.condition, snake_case(to_string(made.condition->type)));
+        cpp::Expr const matched = parts_.matches.subject(*made.condition);
         parts_.patterns.test(*made.pattern, matched, bindings);
         copy = is_mutable_place(*made.condition) || may_change(*made.then, *made.condition);
         condition = all_of(bindings.conditions);

@@ -148,8 +148,7 @@ void Loops::while_(Stmt& statement)
     Stmts body = block_of([&] {
         Bindings bindings;
         if (made.pattern) {
-            cpp::Expr const matched = parts_.matches.subject(
-                *made.condition, snake_case(to_string(made.condition->type)));
+            cpp::Expr const matched = parts_.matches.subject(*made.condition);
             parts_.patterns.test(*made.pattern, matched, bindings);
             condition = all_of(bindings.conditions);
         } else if (made.condition) {

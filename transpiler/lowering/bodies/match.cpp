@@ -58,11 +58,11 @@ bool ends(std::vector<cpp::Stmt> const& body)
 
 } // namespace
 
-cpp::Expr Matches::subject(Expr& expression, std::string_view hint, bool is_changed)
+cpp::Expr Matches::subject(Expr& expression, bool is_changed)
 {
     cpp::Expr made = value(expression, use_read);
     if (is_changed) {
-        return cpp::name(temporary(hint, expression.type,
+        return cpp::name(temporary(hint_for(expression), expression.type,
                                    parts_.operands.snapshot(expression, std::move(made))));
     }
     bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index &&
@@ -71,7 +71,7 @@ cpp::Expr Matches::subject(Expr& expression, std::string_view hint, bool is_chan
     if (path || held) {
         return made;
     }
-    return cpp::name(temporary(hint, expression.type, std::move(made)));
+    return cpp::name(temporary(hint_for(expression), expression.type, std::move(made)));
 }
 
 bool Matches::can_switch(Match const& match) const
@@ -104,8 +104,7 @@ void Matches::match(Expr& expression, Target const& target)
     bool const is_changed = std::ranges::any_of(made.arms, [&](MatchArm const& arm) {
         return arm.guard && may_change(*arm.guard, *made.value);
     });
-    cpp::Expr const matched =
-        subject(*made.value, snake_case(to_string(made.value->type)), is_changed);
+    cpp::Expr const matched = subject(*made.value, is_changed);
     bool const never = expression.type->kind == TypeKind::never;
     Target const arms = never || target.kind == Target::Kind::discard
                             ? target

@@ -16,7 +16,7 @@ public:
                    Target const& target);
     /// Returns the value to match. It is stored in a temporary unless it is a simple place.
     /// `is_changed` says that a guard may change the place between two tests.
-    cpp::Expr subject(semantics::Expr& expression, std::string_view hint, bool is_changed = false);
+    cpp::Expr subject(semantics::Expr& expression, bool is_changed = false);
     /// Declares the bindings that are `used`, as copies if `copy` and otherwise as references.
     void declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used);
 

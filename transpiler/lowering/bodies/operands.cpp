@@ -118,8 +118,8 @@ void Operands::keep(Operand const& operand, Lowered& lowered)
 {
     TypeRef const type = operand.expression->type;
     // Later operands are already lowered, so the name must not clash with their variables.
-    cpp::Expr const held = cpp::name(
-        declare_temporary(names_.make_for_outer_scope("value"), type, std::move(lowered.text)));
+    cpp::Expr const held = cpp::name(declare_temporary(
+        names_.make_for_outer_scope(hint_for(*operand.expression)), type, std::move(lowered.text)));
     lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};
 }
 

@@ -1,6 +1,7 @@
 #include "lowering/bodies/part.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/spelling/value_names.hpp"
 #include "semantics/analyse/overlap.hpp"
 
 namespace janus::lowering {
@@ -51,6 +52,19 @@ void BodyPart::add_all(Stmts statements)
 {
     body_.out->insert(body_.out->end(), std::make_move_iterator(statements.begin()),
                       std::make_move_iterator(statements.end()));
+}
+
+std::string BodyPart::hint_for(Expr const& value) const
+{
+    return unused_hint(value_name(value));
+}
+
+std::string BodyPart::unused_hint(std::string const& name) const
+{
+    bool const is_needed = name == "old" || // the parameter of a schema migration
+                           (names_.is_taken(name) && !body_.temporaries.contains(name)) ||
+                           std::ranges::count(body_.usage.bound, name, &Local::name) != 0;
+    return is_needed ? temporary_name(name, "value") : name;
 }
 
 std::string BodyPart::temporary(std::string_view hint, TypeRef type, cpp::Expr value)

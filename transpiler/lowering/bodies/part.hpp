@@ -67,6 +67,10 @@ protected:
     {
         body_.bind(local, std::move(spelled), owned);
     }
+    /// Returns a hint for the name of a temporary that holds `value`.
+    std::string hint_for(semantics::Expr const& value) const;
+    /// Returns `name`, with a suffix if the program's own variables need that name.
+    std::string unused_hint(std::string const& name) const;
     /// Stores the value in a new variable that is named after `hint`, and returns the name.
     std::string temporary(std::string_view hint, semantics::TypeRef type, cpp::Expr value);
     /// Works like `temporary`, with a name that the caller has already reserved.

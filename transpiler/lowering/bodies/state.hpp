@@ -88,6 +88,9 @@ struct BodyState {
     /// Makes `spelled` the C++ expression for a local. If `is_owned`, it may be moved from.
     void bind(semantics::Local const* local, cpp::Expr spelled, bool is_owned)
     {
+        if (spelled.kind == cpp::ExprKind::name) {
+            temporaries.erase(spelled.text); // a temporary of a closed scope may have had the name
+        }
         locals[local] = std::move(spelled);
         if (is_owned) {
             owned.insert(local);

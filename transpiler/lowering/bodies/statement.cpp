@@ -148,8 +148,10 @@ void Statements::let(Stmt& statement)
         return declare_cell(local, std::move(initial));
     }
     bool const used = body_.usage.uses(&local);
-    std::string const hint =
-        local.name.empty() || local.name == "_" ? "value" : std::string(local.name);
+    bool const is_named = !local.name.empty() && local.name != "_";
+    std::string const hint = is_named     ? std::string(local.name)
+                             : made.value ? hint_for(*made.value)
+                                          : "value";
     std::string const name = names_.take(hint);
     bool const constant = !local.mutable_ && !local.assigned && is_small(local.type) && made.value;
     std::string const type =
@@ -200,8 +202,7 @@ void Statements::let_reference(Let& let)
 void Statements::let_pattern(Let& let)
 {
     Bindings bindings;
-    cpp::Expr const whole =
-        parts_.matches.subject(*let.value, snake_case(to_string(let.value->type)));
+    cpp::Expr const whole = parts_.matches.subject(*let.value);
     parts_.patterns.test(*let.pattern, whole, bindings);
     if (!bindings.conditions.empty()) {
         Stmts otherwise;
@@ -233,7 +234,8 @@ void Statements::assign(Stmt& statement)
     if (!is_small(made.value->type) && !is_void(made.value->type) && can_move(*made.target) &&
         disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))) {
         cpp::Expr result = value(*made.value, use_store);
-        cpp::Expr early = cpp::name(temporary("value", made.target->type, std::move(result)));
+        cpp::Expr early =
+            cpp::name(temporary(hint_for(*made.value), made.target->type, std::move(result)));
         return add(cpp::assign(target, cpp::move(std::move(early))));
     }
     // Without a copy, C++ would read `tree.children[0]` while it overwrites `tree`.
@@ -271,7 +273,7 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
     if (joins && can_move(*made.target) &&
         (effect_of(*made.value) == Effect::any ||
          disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target)))) {
-        operand = cpp::name(temporary("value", made.value->type, std::move(operand)));
+        operand = cpp::name(temporary(hint_for(*made.value), made.value->type, std::move(operand)));
     }
     if (joins && is_list(type)) {
         return add(cpp::expression(cpp::method(target, "extend", {std::move(operand)})));

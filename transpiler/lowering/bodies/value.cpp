@@ -219,7 +219,7 @@ cpp::Expr Values::branching_value(Expr& expression, Use use)
     Target target;
     target.kind = Target::Kind::declare;
     target.type = module_.spell(expression.type);
-    target.name = names_.make("value");
+    target.name = names_.make(hint_for(expression));
     body_.temporaries.insert(target.name);
     into(expression, target);
     cpp::Expr made = cpp::name(target.name);

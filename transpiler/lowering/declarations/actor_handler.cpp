@@ -3,6 +3,8 @@
 #include "lowering/declarations/actor_dispatch.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
+#include "lowering/spelling/arm_names.hpp"
+#include "semantics/program/containment.hpp"
 
 #include <algorithm>
 
@@ -27,8 +29,9 @@ public:
 
     void run()
     {
-        for (Arm& arm : actor_.arms) {
-            add_arm(arm);
+        std::vector<std::string> const names = arm_names(module_, actor_);
+        for (std::size_t at = 0; at < names.size(); ++at) {
+            add_arm(actor_.arms[at], names[at]);
         }
         if (!actor_.arms.empty()) {
             made_.functions.push_back(handle());
@@ -57,22 +60,11 @@ private:
         return name;
     }
 
-    static std::string arm_name(Pattern const& pattern)
-    {
-        if (pattern.kind == PatternKind::either) {
-            return arm_name(*as<ManyPattern>(pattern).elements[0]);
-        }
-        if (pattern.kind != PatternKind::case_) {
-            return "on_other";
-        }
-        return "on_" + std::string(as<CasePattern>(pattern).case_->name);
-    }
-
-    void add_arm(Arm& arm)
+    void add_arm(Arm& arm, std::string const& function)
     {
         LoweredArm lowered;
         lowered.arm = &arm;
-        lowered.function = free_name(spell_name(arm_name(*arm.pattern)));
+        lowered.function = free_name(spell_name(function));
         LocalNames names = names_around(module_, &actor_);
         names.open();
         cpp::Function made;
@@ -89,8 +81,12 @@ private:
         }
         Bindings bindings;
         body.test(*arm.pattern, cpp::name("message"), bindings);
+        LocalUsage const in_guard = arm.guard ? local_usage_in(*arm.guard) : LocalUsage{};
         for (auto const& [local, path] : bindings.locals) {
-            add_parameter(*local, usage, body, names, made, lowered);
+            // A reply is passed even if only the guard uses it, so that it ends with the arm.
+            if (usage.uses(local) || !in_guard.uses(local) || may_hold_reply(local->type)) {
+                add_parameter(*local, usage, body, names, made, lowered);
+            }
         }
         if (arm.acknowledgement) {
             std::string const name = names.take(arm.acknowledgement->name);
