@@ -35,6 +35,8 @@ struct Expr {
     std::vector<Expr> parts;
     std::shared_ptr<Lambda const> lambda;
     Literal literal = Literal::none;
+
+    bool operator==(Expr const&) const = default;
 };
 
 inline Expr name(std::string text)

@@ -148,4 +148,7 @@ inline Expr lambda(Lambda made)
     return expression;
 }
 
+/// Returns whether the code uses the variable. The capture lists of lambdas are not searched.
+bool mentions(std::vector<Stmt> const& statements, std::string_view variable);
+
 } // namespace janus::lowering::cpp

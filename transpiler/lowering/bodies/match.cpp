@@ -46,6 +46,15 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
            std::all_of(made.elements.begin(), made.elements.end(), is_plain);
 }
 
+/// Returns whether the pattern never needs a tuple as a whole.
+bool takes_tuple_apart(Pattern const* pattern)
+{
+    if (pattern->kind == PatternKind::either) {
+        return std::ranges::all_of(as<ManyPattern>(*pattern).elements, takes_tuple_apart);
+    }
+    return pattern->kind == PatternKind::tuple || pattern->kind == PatternKind::wildcard;
+}
+
 bool ends(std::vector<cpp::Stmt> const& body)
 {
     if (body.empty()) {
@@ -72,6 +81,31 @@ cpp::Expr Matches::subject(Expr& expression, bool is_changed)
         return made;
     }
     return cpp::name(temporary(hint_for(expression), expression.type, std::move(made)));
+}
+
+cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
+{
+    std::vector<cpp::Expr> elements;
+    if (tuple.kind == ExprKind::tuple && !tuple.copies_objects &&
+        std::ranges::none_of(as<Many>(tuple).elements, is_void, &Expr::type)) {
+        for (Expr* element : as<Many>(tuple).elements) {
+            cpp::Expr made = value(*element, use_store);
+            bool const is_constant = element->kind == ExprKind::local && is_small(element->type) &&
+                                     effect_of(*element) == Effect::none;
+            elements.push_back(
+                is_constant ? made : cpp::name(temporary(hint_for(*element), element->type, made)));
+        }
+        return cpp::construct("", std::move(elements));
+    }
+    constexpr char const* ordinals[] = {"first", "second", "third", "fourth"};
+    cpp::Expr const whole = subject(tuple, is_changed);
+    for (std::size_t at = 0; at < tuple.type->arguments.size(); ++at) {
+        std::string const name =
+            names_.make(unused_hint(at < std::size(ordinals) ? ordinals[at] : "element"));
+        add(cpp::declare("auto const&", name, cpp::call(fmt::format("std::get<{}>", at), {whole})));
+        elements.push_back(cpp::name(name));
+    }
+    return cpp::construct("", std::move(elements));
 }
 
 bool Matches::can_switch(Match const& match) const
@@ -104,16 +138,25 @@ void Matches::match(Expr& expression, Target const& target)
     bool const is_changed = std::ranges::any_of(made.arms, [&](MatchArm const& arm) {
         return arm.guard && may_change(*arm.guard, *made.value);
     });
-    cpp::Expr const matched = subject(*made.value, is_changed);
+    bool const is_split = made.value->type->kind == TypeKind::tuple &&
+                          std::ranges::all_of(made.arms, takes_tuple_apart, &MatchArm::pattern);
+    cpp::Expr const matched =
+        is_split ? tuple_elements(*made.value, is_changed) : subject(*made.value, is_changed);
     bool const never = expression.type->kind == TypeKind::never;
     Target const arms = never || target.kind == Target::Kind::discard
                             ? target
                             : parts_.targets.declare_first(target);
     if (can_switch(made)) {
-        match_switch(made, matched, arms);
-    } else {
-        match_chain(made, matched, arms);
+        return match_switch(made, matched, arms);
     }
+    Stmts chain = collected([&] { match_chain(made, matched, arms); });
+    for (std::size_t at = 0; is_split && at < matched.parts.size(); ++at) {
+        cpp::Expr const& element = matched.parts[at];
+        if (element.kind == cpp::ExprKind::name && !cpp::mentions(chain, element.text)) {
+            add(cpp::expression(cpp::call("static_cast<void>", {element})));
+        }
+    }
+    add_all(std::move(chain));
 }
 
 std::vector<cpp::Stmt> Matches::arm_body(Expr& body, Bindings const& bindings, bool copy,
@@ -126,9 +169,39 @@ std::vector<cpp::Stmt> Matches::arm_body(Expr& body, Bindings const& bindings, b
     });
 }
 
+Bindings Matches::with_named_cases(Bindings bindings, LocalUsage const& used)
+{
+    for (auto const& first : bindings.locals) {
+        cpp::Expr const& path = first.second;
+        if (path.kind != cpp::ExprKind::member || path.parts[0].kind != cpp::ExprKind::call ||
+            !path.parts[0].parts[0].text.starts_with("janus::as<")) {
+            continue;
+        }
+        cpp::Expr const payload = path.parts[0];
+        auto const is_its_field = [&](auto const& binding) {
+            return used.uses(binding.first) && binding.second.kind == cpp::ExprKind::member &&
+                   binding.second.parts[0] == payload;
+        };
+        if (std::ranges::count_if(bindings.locals, is_its_field) < 2) {
+            continue;
+        }
+        std::string const& cast = payload.parts[0].text;
+        std::string const name =
+            names_.make(unused_hint(snake_case(cast.substr(cast.rfind(':') + 1))));
+        add(cpp::declare("auto const&", name, payload));
+        for (auto& binding : bindings.locals) {
+            if (is_its_field(binding)) {
+                binding.second.parts[0] = cpp::name(name);
+            }
+        }
+    }
+    return bindings;
+}
+
 void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used)
 {
-    for (auto const& [local, path] : bindings.locals) {
+    Bindings const named = with_named_cases(bindings, used);
+    for (auto const& [local, path] : named.locals) {
         if (!used.uses(local)) {
             bind(local, path);
             continue;

@@ -21,6 +21,11 @@ public:
     void declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used);
 
 private:
+    /// Declares a variable for each element of a matched tuple, and returns them as a braced list.
+    cpp::Expr tuple_elements(semantics::Expr& tuple, bool is_changed);
+    /// Declares a reference to each case of which several fields are used, and returns the bindings
+    /// in terms of those references.
+    Bindings with_named_cases(Bindings bindings, LocalUsage const& used);
     bool can_switch(semantics::Match const& match) const;
     void match_switch(semantics::Match& match, cpp::Expr const& subject, Target const& target);
     void match_chain(semantics::Match& match, cpp::Expr const& subject, Target const& target);

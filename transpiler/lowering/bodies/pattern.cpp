@@ -61,7 +61,11 @@ void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindin
     case PatternKind::tuple: {
         auto& made = as<ManyPattern>(pattern);
         for (std::size_t i = 0; i < made.elements.size(); ++i) {
-            test(*made.elements[i], cpp::call(fmt::format("std::get<{}>", i), {subject}), bindings);
+            test(*made.elements[i],
+                 subject.kind == cpp::ExprKind::construct
+                     ? subject.parts[i]
+                     : cpp::call(fmt::format("std::get<{}>", i), {subject}),
+                 bindings);
         }
         return;
     }

@@ -19,7 +19,7 @@ public:
     using BodyPart::BodyPart;
 
     /// Appends the conditions under which the pattern matches `subject`, and the names that it
-    /// binds.
+    /// binds. The subject of a tuple pattern may be a braced list of its elements.
     void test(semantics::Pattern& pattern, cpp::Expr const& subject, Bindings& bindings);
     void test_fields(semantics::CasePattern const& pattern, cpp::Expr const& payload,
                      Bindings& bindings);

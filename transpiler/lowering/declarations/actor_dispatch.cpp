@@ -19,6 +19,21 @@ bool is_plain_binding(Pattern const* pattern)
     return pattern && pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner;
 }
 
+/// Returns whether the pattern needs the same code for each case that it matches.
+bool ignores_fields(Pattern const& pattern)
+{
+    if (pattern.kind == PatternKind::either) {
+        return std::ranges::all_of(as<ManyPattern>(pattern).elements,
+                                   [](Pattern const* one) { return ignores_fields(*one); });
+    }
+    if (pattern.kind == PatternKind::case_) {
+        return std::ranges::all_of(as<CasePattern>(pattern).elements, [](Pattern const* field) {
+            return !field || field->kind == PatternKind::wildcard;
+        });
+    }
+    return pattern.kind == PatternKind::wildcard || is_plain_binding(&pattern);
+}
+
 /// A case of a protocol, and the name of the C++ variable that holds the message.
 struct Subject {
     TypeRef protocol = nullptr;
@@ -84,6 +99,7 @@ private:
         cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
         choice.value = cpp::call("janus::which", {cpp::name(message)});
         cpp::SwitchCase unmatched;
+        std::vector<LoweredArm const*> previous; // the arms of the last entry of the switch
         for (Case const& one : protocol.cases) {
             std::string const label = fmt::format("{}::Case::{}", type, case_name(one, protocol));
             std::vector<LoweredArm const*> matching;
@@ -97,6 +113,13 @@ private:
                 unmatched.labels.push_back(label);
                 continue;
             }
+            if (matching == previous && std::ranges::all_of(matching, [](LoweredArm const* arm) {
+                    return ignores_fields(*arm->arm->pattern);
+                })) {
+                choice.cases.back().labels.push_back(label);
+                continue;
+            }
+            previous = matching;
             cpp::SwitchCase entry;
             entry.labels.push_back(label);
             locals_.open();
@@ -185,9 +208,21 @@ private:
                 fields.push_back(cpp::name(name));
             }
             body.push_back(cpp::declare("auto&", fmt::format("[{}]", names_text), payload));
+            return try_arms(subject, matching, payload, fields, body);
         }
+        std::string const name = name_for(one.name);
+        bool const always_matches = try_arms(subject, matching, cpp::name(name), {}, body);
+        if (cpp::mentions(body, name)) {
+            body.insert(body.begin(), cpp::declare("auto&", name, payload));
+        }
+        return always_matches;
+    }
+
+    bool try_arms(Subject const& subject, std::vector<LoweredArm const*> const& matching,
+                  cpp::Expr const& payload, std::vector<cpp::Expr> const& fields, Stmts& body)
+    {
         for (LoweredArm const* arm : matching) {
-            for (Pattern* pattern : alternatives(one, *arm->arm->pattern)) {
+            for (Pattern* pattern : alternatives(subject.one, *arm->arm->pattern)) {
                 Body tester(module_, locals_, shape_of_guards());
                 bind_members(module_, actor_, tester);
                 Bindings bindings;
