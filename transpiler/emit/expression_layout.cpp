@@ -144,6 +144,12 @@ void add_call(Layout& layout, Expr const& expression)
 
 void add_construct(Layout& layout, Expr const& expression)
 {
+    if (expression.text.empty() && expression.parts.size() == 1 &&
+        expression.parts[0].text == "=") { // a single designated initialiser
+        layout.text("{");
+        add_expression(layout, expression.parts[0]);
+        return layout.text("}");
+    }
     layout.open_fill();
     layout.text(expression.text);
     layout.text("{");
@@ -174,10 +180,7 @@ void add_binary(Layout& layout, Expr const& expression)
         add_operand(layout, expression, expression.parts[0], conditional_level);
         layout.text(" ");
         layout.text(expression.text);
-        layout.open_group();
-        layout.soft_break(" ");
-        add_operand(layout, expression, expression.parts[1], assignment_level);
-        layout.close();
+        add_assigned(layout, expression.parts[1]);
         return;
     }
     layout.open_group();
@@ -234,7 +237,7 @@ std::string head_text(Lambda const& lambda)
 
 void add_lambda(Layout& layout, Lambda const& lambda)
 {
-    Lines const body = body_lines(lambda.body, layout.column + 4);
+    Lines const body = body_lines(lambda.body, layout.column + 4 * (layout.nesting() + 1));
     std::size_t const count = body.count();
     if (count == 0) {
         return layout.text(head_text(lambda) + " {}");
@@ -314,6 +317,18 @@ void add_expression(Layout& layout, Expr const& expression)
     case ExprKind::lambda:
         return add_lambda(layout, *expression.lambda);
     }
+}
+
+void add_assigned(Layout& layout, Expr const& value)
+{
+    if (value.kind == ExprKind::call || value.kind == ExprKind::construct) {
+        layout.open_hanging();
+    } else {
+        layout.open_group();
+    }
+    layout.soft_break(" ");
+    add_expression(layout, value);
+    layout.close();
 }
 
 std::string expression_text(Expr const& expression)

@@ -10,6 +10,8 @@
 namespace janus::emit {
 
 void add_expression(Layout& layout, lowering::cpp::Expr const& expression);
+/// Adds the value after a `=`, with a space or a line break before it.
+void add_assigned(Layout& layout, lowering::cpp::Expr const& value);
 /// Returns the expression on one line, whatever its length.
 std::string expression_text(lowering::cpp::Expr const& expression);
 

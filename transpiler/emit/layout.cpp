@@ -90,9 +90,41 @@ private:
         return part.end - from + mode.rest;
     }
 
+    /// Returns whether all from the soft break `at` to the part's next one fits on this line.
+    [[nodiscard]] bool piece_fits(std::size_t at, Part const& part, Mode const& mode) const
+    {
+        std::size_t end = part.end + mode.rest;
+        for (std::size_t i = at + 1; i < part.last; i = layout_.items_[i].next) {
+            Item const& item = layout_.items_[i];
+            if (item.first_line != Layout::never) {
+                return false;
+            }
+            if (item.kind != Kind::group) {
+                end = item.begin;
+                break;
+            }
+        }
+        return column() + end - layout_.items_[at].begin <= width;
+    }
+
+    /// Returns whether a hanging group, which takes `columns`, should begin on this line.
+    [[nodiscard]] bool hangs(Part const& part, int depth, std::size_t columns) const
+    {
+        std::size_t const next_line = indent_ + spaces_ + 4 * static_cast<std::size_t>(depth + 1);
+        if (next_line + columns - 1 <= width) {
+            return false;
+        }
+        std::size_t arguments = part.first;
+        while (layout_.items_[arguments].next < part.last) {
+            arguments = layout_.items_[arguments].next;
+        }
+        return arguments + 1 < part.last &&
+               column() + layout_.items_[arguments + 1].begin - part.begin <= width;
+    }
+
     void print_parts(Part const& part, Mode const& mode)
     {
-        bool first = true;
+        std::size_t piece_line = 0; // the line on which the last piece began, counted from 1
         std::size_t begin = part.begin;
         for (std::size_t i = part.first; i < part.last; i = layout_.items_[i].next) {
             Item const& item = layout_.items_[i];
@@ -107,14 +139,15 @@ private:
                 break;
             case Kind::soft_break: {
                 bool taken = mode.broken;
-                if (mode.fill && mode.broken && !std::exchange(first, false)) {
-                    taken = column() + item.end - item.begin + columns_after(i, part, mode) > width;
+                if (mode.fill && mode.broken && piece_line == lines_.count()) {
+                    taken = !piece_fits(i, part, mode);
                 }
                 if (taken) {
                     new_line(mode.depth);
                 } else {
                     copy(item.begin, item.end);
                 }
+                piece_line = lines_.count();
                 break;
             }
             case Kind::group:
@@ -136,11 +169,15 @@ private:
             return copy(group.begin, group.end);
         }
         Part const part{at + 1, group.next, group.begin, group.end};
+        if (!fits && group.style == Layout::Style::hanging && hangs(part, depth, columns)) {
+            return print_parts(part, {depth, false, false, rest});
+        }
         int const base = base_;
         if (!fits) {
             base_ = depth + 1;
         }
-        print_parts(part, {fits ? depth : depth + 1, !fits, group.fill, rest});
+        print_parts(part,
+                    {fits ? depth : depth + 1, !fits, group.style == Layout::Style::fill, rest});
         base_ = base;
     }
 
@@ -156,7 +193,7 @@ void Layout::soft_break(std::string_view otherwise)
     std::size_t const begin = text_.size();
     text_ += otherwise;
     items_.push_back(
-        {Kind::soft_break, false, 0, {}, begin, text_.size(), items_.size() + 1, never});
+        {Kind::soft_break, Style::all, 0, {}, begin, text_.size(), items_.size() + 1, never});
 }
 
 void Layout::forced_break(int indent, source::Span origin)
@@ -166,14 +203,20 @@ void Layout::forced_break(int indent, source::Span origin)
         items_[group].first_line = std::min(items_[group].first_line, begin);
     }
     items_.push_back(
-        {Kind::forced_break, false, indent, origin, begin, begin, items_.size() + 1, never});
+        {Kind::forced_break, Style::all, indent, origin, begin, begin, items_.size() + 1, never});
     forced_ = true;
 }
 
-void Layout::open(bool fill)
+void Layout::open(Style style)
 {
     open_.push_back(items_.size());
-    items_.push_back({Kind::group, fill, 0, {}, text_.size(), 0, 0, never});
+    items_.push_back({Kind::group, style, 0, {}, text_.size(), 0, 0, never});
+}
+
+std::size_t Layout::nesting() const
+{
+    return static_cast<std::size_t>(std::ranges::count_if(
+        open_, [&](std::size_t group) { return items_[group].style != Style::hanging; }));
 }
 
 void Layout::close()

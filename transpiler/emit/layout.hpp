@@ -67,10 +67,15 @@ public:
     /// Ends the line. `indent` is relative to the statement, and `origin` is the Janus statement
     /// from which the next line is generated.
     void forced_break(int indent, source::Span origin = {});
-    void open_group() { open(false); }
+    void open_group() { open(Style::all); }
     /// Opens a group that fills its lines. If the group does not fit, its first break is taken, and
-    /// each further break only if the next piece would not fit.
-    void open_fill() { open(true); }
+    /// each further break only if the whole next piece would not fit, or the last one has not.
+    void open_fill() { open(Style::fill); }
+    /// Opens a group for the call or braced list after a `=`. Its only break is not taken if the
+    /// arguments need lines of their own anyway.
+    void open_hanging() { open(Style::hanging); }
+    /// Returns by how many levels the open groups are likely to indent the next text.
+    [[nodiscard]] std::size_t nesting() const;
     void close();
     void clear();
 
@@ -88,12 +93,13 @@ private:
     friend class LayoutPrinter;
 
     enum class Kind : std::uint8_t { soft_break, forced_break, group };
+    enum class Style : std::uint8_t { all, fill, hanging };
     static constexpr std::size_t never = SIZE_MAX;
 
     /// A break or a group. Plain text has no item, and is whatever lies between the items.
     struct Item {
         Kind kind = Kind::group;
-        bool fill = false;        // for a group: its breaks are taken only as needed
+        Style style = Style::all; // for a group
         int indent = 0;           // for a forced break
         source::Span origin = {}; // for a forced break
         std::size_t begin = 0;    // the offset in `text_`
@@ -102,7 +108,7 @@ private:
         std::size_t first_line = never; // for a group: the offset of its first forced break
     };
 
-    void open(bool fill);
+    void open(Style style);
 
     std::string text_;
     std::vector<Item> items_;

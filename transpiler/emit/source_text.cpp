@@ -100,7 +100,9 @@ std::string tables_text(cpp::Unit const& unit)
         }
     }
     for (cpp::Actor const& actor : unit.actors) {
-        text += grain_type_text(actor);
+        if (std::string const table = grain_type_text(actor); !table.empty()) {
+            text += text.empty() ? table : "\n" + table;
+        }
         if (!actor.schema.empty() && actor.template_head.empty()) {
             text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
                                                           {"grain", actor.name},

@@ -171,10 +171,7 @@ private:
             return wrapped(statement.value, ";");
         }
         layout_.text(" =");
-        layout_.open_group();
-        layout_.soft_break(" ");
-        add_expression(layout_, statement.value);
-        layout_.close();
+        add_assigned(layout_, statement.value);
         layout_.text(";");
         print_layout();
     }
