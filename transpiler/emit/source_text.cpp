@@ -40,7 +40,7 @@ void define(Writer& writer, cpp::Actor const& actor)
 void define(Writer& writer, cpp::Supervisor const& supervisor)
 {
     writer.blank();
-    writer.text(fmt::format("{}// {}\n", lines_text(supervisor.comments), supervisor.section));
+    writer.text(fmt::format("// {}\n{}", supervisor.section, lines_text(supervisor.comments)));
     writer.text(supervisor_children_text(supervisor));
     for (cpp::Function const& function : supervisor.functions) {
         define(writer, function);
@@ -151,7 +151,7 @@ void define_actor(Writer& writer, cpp::Actor const& actor)
 {
     writer.blank();
     if (actor.template_head.empty()) {
-        writer.text(fmt::format("{}// {}\n", lines_text(actor.comments), actor.section));
+        writer.text(fmt::format("// {}\n{}", actor.section, lines_text(actor.comments)));
     }
     writer.text(actor_run_text(actor));
     for (cpp::Function const& hook : actor.hooks) {
@@ -182,7 +182,11 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
 {
     std::string const source_name = lines.enabled ? lines.source : unit.module_path + ".jan";
     Writer writer(sources, lines);
-    writer.text(source_head(includes, unit, version) + "\nnamespace " + unit.name_space + " {\n");
+    writer.text(source_head(includes, unit, version));
+    if (!unit.opening_comments.empty()) {
+        writer.text("\n" + lines_text(unit.opening_comments));
+    }
+    writer.text("\nnamespace " + unit.name_space + " {\n");
     for (cpp::Definition const& definition : unit.definitions) {
         switch (definition.kind) {
         case cpp::Definition::Kind::function:

@@ -21,6 +21,10 @@ public:
         for (std::string const& comment : statement.comments) {
             comment_line(comment);
         }
+        bool const trails = !statement.trailing.empty() && trailing_fits(statement);
+        if (!statement.trailing.empty() && !trails) {
+            comment_line(statement.trailing);
+        }
         // A statement without a source position belongs to the statement before it.
         if (!statement.span.empty()) {
             lines_.set_place(statement.span);
@@ -33,13 +37,28 @@ public:
         if (lines_.count() == first) {
             return;
         }
-        if (!statement.trailing.empty()) {
+        if (trails) {
             lines_.set_trailing(mark_ ? *mark_ : lines_.count() - 1, statement.trailing);
         }
     }
 
 private:
     [[nodiscard]] std::size_t spaces() const { return 4 * depth_; }
+
+    /// Returns whether the statement, or its head, fits on one line together with its comment.
+    [[nodiscard]] bool trailing_fits(Stmt statement) const
+    {
+        statement.body.clear();
+        statement.otherwise.clear();
+        statement.cases.clear();
+        Lines trial;
+        Text(trial, indent_ + spaces()).add_kind(statement);
+        if (trial.count() == 0 || (trial.count() > 1 && trial.text(1) != "}")) {
+            return false;
+        }
+        trial.set_trailing(0, statement.trailing);
+        return indent_ + spaces() + trial.size(0) <= 100;
+    }
 
     template <class... Parts> void line(Parts const&... parts)
     {

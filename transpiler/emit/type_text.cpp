@@ -215,6 +215,17 @@ std::string enum_text(cpp::DataType const& type)
         wide = wide || one.number.size() > 9;
     }
     std::string const number = wide ? "std::int64_t" : "std::int32_t";
+    if (std::ranges::any_of(type.cases, [](cpp::Case const& one) { return !one.doc.empty(); })) {
+        std::string body;
+        for (std::size_t at = 0; at < items.size(); ++at) {
+            for (std::string const& line : type.cases[at].doc) {
+                body += line.empty() ? "\n" : fmt::format("    {}\n", line);
+            }
+            body += fmt::format("    {},\n", items[at]);
+        }
+        return fmt::format("{}enum class {} : {} {{\n{}}};\n", lines_text(type.doc), type.name,
+                           number, body);
+    }
     return lines_text(type.doc) +
            list_text(fmt::format("enum class {} : {} {{ ", type.name, number), items, " };", 0);
 }

@@ -240,6 +240,7 @@ struct Unit {
     std::vector<Actor> actors;
     std::vector<Supervisor> supervisors;
     std::vector<Definition> definitions;
+    Lines opening_comments;  // at the top of the file
     Lines closing_comments;  // after the last declaration
     std::string main;        // qualified name of the function `main` runs; empty: no main
     bool runs_tests = false; // `int main` runs the tests

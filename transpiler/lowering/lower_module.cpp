@@ -39,6 +39,7 @@ public:
         unit_.module_path = module.path;
         unit_.name_space = module_.names.name_space(&module);
         unit_.doc = module_.comments.module_doc();
+        unit_.opening_comments = module_.comments.take_opening();
         ForeignNeeds needs = foreign_needs(module_.program, module, module_.names);
         unit_.includes = std::move(needs.header_includes);
         unit_.late_includes = std::move(needs.late_includes);
@@ -65,7 +66,7 @@ public:
             function(*module.main, {});
         }
         tests();
-        unit_.closing_comments = module_.comments.take(from_, ~std::uint32_t{0});
+        unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;
         if (module.main && options_.main) {
@@ -89,7 +90,10 @@ private:
                 function(*made, {});
                 settings.push_back(module_.names.simple(made));
             }
-            function(*test.function, {fmt::format("// test \"{}\"", test.title)});
+            cpp::Lines comments = module_.comments.take_around(
+                {test.span.file, test.span.begin, test.span.begin + 1});
+            comments.push_back(fmt::format("// test \"{}\"", test.title));
+            function(*test.function, std::move(comments));
             std::uint32_t const line =
                 module_.file ? module_.file->position(test.span.begin).line : 0;
             unit_.tests.push_back(
@@ -101,17 +105,9 @@ private:
     {
         if (declared.structure) {
             type(*declared.structure);
-            defaults(*declared.structure);
         }
         if (declared.variants) {
             type(*declared.variants);
-            defaults(*declared.variants);
-        }
-        if (declared.structure) {
-            methods(declared.structure->methods);
-        }
-        if (declared.variants) {
-            methods(declared.variants->methods);
         }
         if (declared.impl) {
             methods(declared.impl->methods);
@@ -140,11 +136,16 @@ private:
         }
     }
 
-    /// Takes the ordinary comments before a declaration.
+    /// Takes the ordinary comments before a declaration, and the one after its end.
     cpp::Lines leading(Entity const& entity)
     {
-        cpp::Lines comments = module_.comments.take(std::min(from_, entity.declaration.begin),
-                                                    entity.declaration.begin);
+        cpp::Lines comments = module_.comments.take_outside_tests(
+            std::min(from_, module_.comments.gap_before(entity.declaration.begin)),
+            entity.declaration.begin);
+        if (std::string trailing = module_.comments.take_trailing(entity.declaration.end);
+            !trailing.empty()) {
+            comments.push_back(std::move(trailing));
+        }
         from_ = std::max(from_, entity.declaration.end);
         return comments;
     }
@@ -160,16 +161,14 @@ private:
         unit_.definitions.push_back({kind, index});
     }
 
-    /// Puts the comments of a type above its definition in the header.
-    void type(Entity const& entity)
+    /// Defines the functions of a type, and puts its remaining comments above it in the header.
+    template <class Type> void type(Type const& entity)
     {
         cpp::Lines comments = leading(entity);
+        defaults(entity);
+        methods(entity.methods);
         cpp::Lines inside = module_.comments.take(entity.declaration.begin, entity.declaration.end);
         comments.insert(comments.end(), inside.begin(), inside.end());
-        std::string const trailing = module_.comments.take_trailing(entity.declaration.end);
-        if (!trailing.empty()) {
-            comments.push_back(trailing);
-        }
         std::ranges::copy(doc(entity), std::back_inserter(comments));
         for (std::size_t const at : types_by_name_[std::string(entity.name)]) {
             unit_.types[at].doc = comments;
@@ -245,6 +244,11 @@ private:
         module_.file = file;
         bool const documented = written_here && !declared.declaration.empty();
         made.doc = documented ? doc(declared) : cpp::Lines{};
+        if (documented) {
+            std::ranges::move(
+                module_.comments.take(declared.declaration.begin, declared.declaration.end),
+                std::back_inserter(comments));
+        }
         made.comments = std::move(comments);
         made.declared = !is_main || declared.named;
         define(std::move(made));
@@ -263,8 +267,10 @@ private:
     void global(Global& declared)
     {
         cpp::Lines comments = leading(declared);
-        std::ranges::copy(doc(declared), std::back_inserter(comments));
         lower_global(module_, declared, unit_);
+        std::ranges::move(module_.comments.take_around(declared.declaration),
+                          std::back_inserter(comments));
+        std::ranges::copy(doc(declared), std::back_inserter(comments));
         unit_.globals.back().doc = std::move(comments);
     }
 

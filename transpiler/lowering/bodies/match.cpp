@@ -366,6 +366,11 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
     for (MatchArm& arm : match.arms) {
         Bindings bindings;
         Branch branch;
+        cpp::Stmt above = cpp::statement(cpp::StmtKind::comment);
+        if (arm.span.file == module_.module.file) {
+            above.comments =
+                module_.comments.take(module_.comments.gap_before(arm.span.begin), arm.span.begin);
+        }
         parts_.patterns.test(*arm.pattern, subject, bindings);
         if (arm.guard) {
             for (auto const& [local, path] : bindings.locals) {
@@ -378,6 +383,9 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
         }
         branch.body = branch.passes ? guard_with_jump(arm, bindings, copy, target, taken)
                                     : arm_body(*arm.body, bindings, copy, target);
+        if (!above.comments.empty()) {
+            branch.body.insert(branch.body.begin(), std::move(above));
+        }
         branch.conditions = std::move(bindings.conditions);
         bool const last = &arm == &match.arms.back();
         if (last && match.exhaustive && !arm.guard && branches.size() > 0) {

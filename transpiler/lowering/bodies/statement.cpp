@@ -32,6 +32,10 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
         if (body_.out->size() == before) {
             return;
         }
+        if (span.file == module_.module.file) { // the comments between the statement's lines
+            std::ranges::move(module_.comments.take(span.begin, span.end),
+                              std::back_inserter((*body_.out)[before].comments));
+        }
         std::string trailing = module_.comments.take_trailing(span.end);
         if (trailing.empty()) {
             return;

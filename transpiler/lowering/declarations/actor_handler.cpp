@@ -93,10 +93,9 @@ private:
             body.bind(arm.acknowledgement, cpp::name(name), true);
             made.parameters.push_back({"janus::Reply<void>", name, false});
         }
-        made.comments =
-            module_.comments.take(module_.comments.gap_before(arm.span.begin), arm.span.begin);
-        made.comments.push_back(fmt::format("// | {} =>", module_.comments.text(arm.head)));
         made.body = body.lower(*arm.body, std::move(usage));
+        made.comments = module_.comments.take_around(arm.span);
+        made.comments.push_back(fmt::format("// | {} =>", module_.comments.text(arm.head)));
         functions_.push_back(std::move(made));
         arms_.push_back(std::move(lowered));
     }

@@ -102,7 +102,9 @@ private:
     void state(Field const& field, Local const& local, std::uint32_t& from)
     {
         cpp::Field member;
-        member.doc = module_.comments.doc(from, field.span.begin);
+        member.doc = module_.comments.take_around(field.span);
+        std::ranges::move(module_.comments.doc(from, field.span.begin),
+                          std::back_inserter(member.doc));
         from = field.span.end;
         member.name = module_.names.member(&local);
         member.stored_name = std::string(field.name);
@@ -153,7 +155,6 @@ private:
         made.owner = made_.name;
         made.name = names.make("initial_" + member.name);
         made.result = member.type;
-        made.comments = module_.comments.take(actor_.span.end, field.span.begin);
         made.body = std::move(before);
         made.body.push_back(cpp::jump("return", return_operand(std::move(value))));
         cpp::Expr call = cpp::call(made.name, {});
@@ -244,8 +245,7 @@ private:
     void place(cpp::Function& function, Span declaration)
     {
         function.place = declaration.begin;
-        std::vector<std::string> comments = module_.comments.take(
-            module_.comments.gap_before(declaration.begin), declaration.begin);
+        std::vector<std::string> comments = module_.comments.take_around(declaration);
         function.comments.insert(function.comments.begin(), comments.begin(), comments.end());
     }
 

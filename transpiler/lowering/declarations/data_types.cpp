@@ -62,6 +62,9 @@ public:
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, module_.hidden));
             cpp::Field& member = made.fields.back();
+            if (!declared.is_row && !declared.implied) { // these are not written as declarations
+                member.doc = comments_of(one.span);
+            }
             if (!member.initial) {
                 member.initial =
                     one.boxed ? cpp::call(member.type + "::of_default", {}) : zero_value(one.type);
@@ -175,7 +178,9 @@ private:
             return {};
         }
         Comments& comments = module_.comments;
-        cpp::Lines lines = comments.take(comments.gap_before(member.begin), member.begin);
+        cpp::Lines lines = comments.begins_line(member.begin)
+                               ? comments.take_around({member.file, member.begin, member.begin + 1})
+                               : comments.take(comments.gap_before(member.begin), member.begin);
         if (std::string trailing = comments.take_trailing(member.end); !trailing.empty()) {
             lines.push_back(std::move(trailing));
         }
@@ -186,7 +191,6 @@ private:
     {
         module_.place = declared.span;
         cpp::Field made;
-        made.doc = comments_of(declared.span);
         made.name = module_.field(declared);
         made.stored_name = std::string(declared.name);
         made.type = field_type(module_, declared);
@@ -204,9 +208,7 @@ private:
     cpp::Case variant(Case const& declared, Variants const& owner)
     {
         cpp::Case made;
-        if (!owner.payload_free) {
-            made.doc = comments_of(declared.span);
-        }
+        made.doc = comments_of(declared.span);
         made.name = case_name(declared, owner);
         made.stored_name = std::string(declared.name);
         made.stored_as = std::string(declared.stored_as);
@@ -216,6 +218,7 @@ private:
         module_.hidden.insert(siblings.begin(), siblings.end());
         for (Field const& one : declared.fields) {
             made.fields.push_back(field(one, siblings));
+            made.fields.back().doc = comments_of(one.span);
         }
         module_.hidden = outer;
         if (declared.reply_field >= 0) {

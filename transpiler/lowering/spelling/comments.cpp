@@ -21,7 +21,17 @@ std::size_t first_from(std::vector<ast::Comment> const& all, std::uint32_t from)
 
 Comments::Comments(ast::Module const* module, source::SourceFile const* file)
     : module_(module), file_(file), taken_(module ? module->comments.size() : 0, false)
-{}
+{
+    if (!module || !file) {
+        return;
+    }
+    for (ast::Body const& body : module->bodies) {
+        if (std::holds_alternative<ast::Test const*>(body.owner)) {
+            tests_.push_back(body.extent);
+            tests_.back().begin = gap_before(start_with_annotations(body.extent.begin));
+        }
+    }
+}
 
 void Comments::add_lines(ast::Comment const& comment, std::string_view mark,
                          std::vector<std::string>& lines) const
@@ -70,6 +80,79 @@ std::vector<std::string> Comments::take(std::uint32_t from, std::uint32_t to)
             is_empty_line(all[i].span.end, end)) {
             lines.emplace_back();
         }
+    }
+    return lines;
+}
+
+/// Returns the start of the line of `at`, or of the lines above it that hold only an annotation.
+std::uint32_t Comments::start_with_annotations(std::uint32_t at) const
+{
+    std::string_view const text = file_->text();
+    std::size_t start = text.substr(0, at).rfind('\n') + 1; // npos + 1 is 0
+    while (start > 0) {
+        std::size_t const above = text.substr(0, start - 1).rfind('\n') + 1;
+        std::string_view line = text.substr(above, start - above);
+        line.remove_prefix(line.find_first_not_of(" \t"));
+        std::size_t const end = line.find_first_of(" (\r\n");
+        std::size_t const rest = line[end] == '(' ? line.find(')') + 1 : end;
+        if (!line.starts_with('@') || line.find_first_not_of(" \r\n", rest) != line.npos) {
+            break;
+        }
+        start = above;
+    }
+    return static_cast<std::uint32_t>(start);
+}
+
+bool Comments::begins_line(std::uint32_t at) const
+{
+    if (!file_) {
+        return false;
+    }
+    std::string_view line = file_->text().substr(0, at);
+    line.remove_prefix(line.rfind('\n') + 1);
+    line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
+    return line.empty() || (line.starts_with('@') && line.find('{') == line.npos);
+}
+
+std::vector<std::string> Comments::take_around(source::Span declaration)
+{
+    if (!module_ || declaration.empty() || declaration.file != module_->file) {
+        return {};
+    }
+    std::size_t const line_end =
+        std::min(file_->text().find('\n', declaration.end), file_->text().size());
+    return take(gap_before(start_with_annotations(declaration.begin)),
+                static_cast<std::uint32_t>(line_end));
+}
+
+std::vector<std::string> Comments::take_outside_tests(std::uint32_t from, std::uint32_t to)
+{
+    std::vector<std::string> lines;
+    for (source::Span const test : tests_) {
+        if (test.end > from && test.begin < to) {
+            std::ranges::move(take(from, test.begin), std::back_inserter(lines));
+            from = test.end;
+        }
+    }
+    std::ranges::move(take(from, to), std::back_inserter(lines));
+    return lines;
+}
+
+std::vector<std::string> Comments::take_opening()
+{
+    if (!module_ || module_->items.empty()) {
+        return {};
+    }
+    ast::Item const& first = module_->items[0];
+    std::uint32_t end = first.span.begin;
+    auto const& all = module_->comments;
+    for (std::size_t i = first_from(all, end);
+         first.statement && i > 0 && !is_empty_line(all[i - 1].span.end, end); --i) {
+        end = all[i - 1].span.begin;
+    }
+    std::vector<std::string> lines = take(0, end);
+    if (!lines.empty() && lines.back().empty()) {
+        lines.pop_back();
     }
     return lines;
 }

@@ -20,16 +20,25 @@ public:
     std::vector<std::string> take(std::uint32_t from, std::uint32_t to);
     /// Returns the comment after the code that ends at `end`, on the same line, or an empty string.
     std::string take_trailing(std::uint32_t end);
+    /// Returns the comments above a declaration and its annotations, and those on its lines.
+    std::vector<std::string> take_around(source::Span declaration);
+    /// Works like `take`, but leaves the comments above and inside `test` blocks.
+    std::vector<std::string> take_outside_tests(std::uint32_t from, std::uint32_t to);
+    /// Returns the comments at the top of the file that do not describe its first declaration.
+    std::vector<std::string> take_opening();
     /// Returns the `///` comments that begin in [from, to). They may be requested more than once.
     std::vector<std::string> doc(std::uint32_t from, std::uint32_t to) const;
     /// Returns the start of the comments directly before `at`, or `at` if there are none.
     std::uint32_t gap_before(std::uint32_t at) const;
+    /// Returns whether only annotations precede the field or case at `at` on its line.
+    bool begins_line(std::uint32_t at) const;
     /// Returns a piece of the source text, joined into one line.
     std::string text(source::Span span) const;
     /// Returns the `//!` comments.
     std::vector<std::string> module_doc() const;
 
 private:
+    std::uint32_t start_with_annotations(std::uint32_t at) const;
     bool is_empty_line(std::uint32_t from, std::uint32_t to) const;
     void add_lines(ast::Comment const& comment, std::string_view mark,
                    std::vector<std::string>& lines) const;
@@ -37,6 +46,7 @@ private:
     ast::Module const* module_;
     source::SourceFile const* file_;
     std::vector<bool> taken_;
+    std::vector<source::Span> tests_; // with the comments above them
 };
 
 } // namespace janus::lowering
