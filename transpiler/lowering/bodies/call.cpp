@@ -174,7 +174,11 @@ cpp::Expr Calls::call(Expr& expression)
     } else {
         callee = cpp::name(trait_method(made));
     }
-    auto arguments = in_written_order(made);
+    auto arguments = in_written_order(made, arguments_of(function, made.arguments));
+    // Among overloads, C++ would prefer a template to converting a lambda to `janus::Function`.
+    if (module_.names.is_overloaded(&function)) {
+        annotate_function_types(made, TypeKind::function, arguments);
+    }
     // A method that waits keeps a reference to its receiver, which would outlive a temporary.
     if (function.suspends && function.owner && !function.is_static &&
         !is_small(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
@@ -208,9 +212,8 @@ void Calls::annotate_function_types(Call const& call, TypeKind wanted,
     }
 }
 
-std::vector<cpp::Expr> Calls::in_written_order(Call& call)
+std::vector<cpp::Expr> Calls::in_written_order(Call& call, std::vector<Operand> const& wanted)
 {
-    auto const wanted = arguments_of(*call.function, call.arguments);
     std::uint32_t last = 0;
     bool in_order = true;
     for (Expr const* argument : call.arguments) {
@@ -221,12 +224,7 @@ std::vector<cpp::Expr> Calls::in_written_order(Call& call)
         last = argument->span.begin;
     }
     if (in_order) {
-        auto parts = operands(wanted, OperandOrder::unspecified, &call);
-        // Among overloads, C++ would prefer a template to converting a lambda to `janus::Function`.
-        if (module_.names.is_overloaded(call.function)) {
-            annotate_function_types(call, TypeKind::function, parts);
-        }
-        return parts;
+        return operands(wanted, OperandOrder::unspecified, &call);
     }
     auto const order = written_order(call.arguments, call.span);
     std::vector<Operand> written;
@@ -330,7 +328,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
         bool const changed = (receiver && function.mutates_self) || borrows(function, i);
         wanted_operands.push_back({made.arguments[i], use, receiver, changed});
     }
-    auto parts = operands(wanted_operands, OperandOrder::unspecified, &made);
+    auto parts = in_written_order(made, wanted_operands);
     annotate_function_types(made, TypeKind::parameter, parts); // for the initial value of `fold`
     spread_functions(made, parts);
     if (made.in_parallel) {

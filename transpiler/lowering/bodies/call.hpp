@@ -55,7 +55,8 @@ private:
     void annotate_function_types(semantics::Call const& call, semantics::TypeKind wanted,
                                  std::vector<cpp::Expr>& parts) const;
     /// Evaluates named arguments in source order and returns them in parameter order.
-    std::vector<cpp::Expr> in_written_order(semantics::Call& call);
+    std::vector<cpp::Expr> in_written_order(semantics::Call& call,
+                                            std::vector<Operand> const& wanted);
     /// Reserves the name of the task early if an argument is a closure that waits. That closure is
     /// part of the task's initialiser, so its own temporaries must not shadow the task.
     void name_task(semantics::Call const& call, ResultVariable& wanted);

@@ -12,6 +12,12 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+/// C++ evaluates the receiver of a method first, but several arguments in any order.
+static OperandOrder order_of_sending(std::vector<Operand> const& wanted)
+{
+    return wanted.size() > 2 ? OperandOrder::unspecified : OperandOrder::left_to_right;
+}
+
 cpp::Expr Intrinsics::send(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
@@ -22,7 +28,7 @@ cpp::Expr Intrinsics::send(Expr& expression)
     }
     // The case is sent by itself, without the variant around it.
     body_.bare_case = made.arguments.back();
-    parts = operands(wanted, OperandOrder::left_to_right);
+    parts = operands(wanted, order_of_sending(wanted));
     if (made.intrinsic == Intrinsic::send_after) {
         parts[0] = as_time(*made.arguments[0], parts[0]);
         return cpp::call("janus::send_after", std::move(parts));
@@ -56,7 +62,7 @@ cpp::Expr Intrinsics::ask(Expr& expression)
         wanted.push_back({timeout, use_pass});
     }
     body_.bare_case = made.arguments[1];
-    auto parts = operands(wanted, OperandOrder::left_to_right);
+    auto parts = operands(wanted, order_of_sending(wanted));
     if (timeout) {
         parts.back() = as_time(*timeout, parts.back());
     }

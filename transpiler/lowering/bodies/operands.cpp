@@ -118,8 +118,13 @@ void Operands::keep(Operand const& operand, Lowered& lowered)
 {
     TypeRef const type = operand.expression->type;
     // Later operands are already lowered, so the name must not clash with their variables.
-    cpp::Expr const held = cpp::name(declare_temporary(
-        names_.make_for_outer_scope(hint_for(*operand.expression)), type, std::move(lowered.text)));
+    cpp::Expr const held = cpp::name(names_.make_for_outer_scope(hint_for(*operand.expression)));
+    // A case that is sent has its own C++ type, and not that of its protocol.
+    bool const is_case = operand.expression->kind == ExprKind::construct_case &&
+                         lowered.text.kind == cpp::ExprKind::construct;
+    std::string const spelled = is_case ? lowered.text.text : module_.spell(type);
+    body_.temporaries.insert(held.text);
+    add(declaration(spelled, held.text, std::move(lowered.text)));
     lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};
 }
 
@@ -130,7 +135,12 @@ bool Operands::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered
     Expr& expression = *wanted[at].expression;
     Effect const effect = lowered[at].effect;
     bool const has_moving_place = std::ranges::any_of(lowered, &Lowered::can_move);
-    if (has_moving_place && effect == Effect::any) {
+    // An element of an array cannot move, but its lookup may panic, and so comes last too.
+    auto const may_be_missing = [](Lowered const& one) {
+        return one.is_place && one.effect == Effect::panics;
+    };
+    if (effect == Effect::any &&
+        (has_moving_place || std::ranges::any_of(lowered, may_be_missing))) {
         return true;
     }
     bool const is_ordered = order == OperandOrder::left_to_right && !has_moving_place;

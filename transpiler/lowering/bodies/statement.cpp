@@ -218,6 +218,13 @@ void Statements::let_pattern(Let& let)
     parts_.matches.declare_bindings(bindings, true, body_.usage);
 }
 
+/// Returns whether looking up the target may panic, and the right side has an effect.
+static bool lookup_order_matters(Assign& assignment)
+{
+    return effect_of(*assignment.target) >= Effect::panics &&
+           effect_of(*assignment.value) == Effect::any;
+}
+
 void Statements::assign(Stmt& statement)
 {
     auto& made = as<Assign>(statement);
@@ -235,8 +242,12 @@ void Statements::assign(Stmt& statement)
         return compound_assign(made, target);
     }
     // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
-    if (!is_small(made.value->type) && !is_void(made.value->type) && can_move(*made.target) &&
-        disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))) {
+    bool const is_call =
+        made.value->kind == ExprKind::call || made.value->kind == ExprKind::interpolation;
+    if (!is_small(made.value->type) && !is_void(made.value->type) &&
+        ((!is_call && lookup_order_matters(made)) ||
+         (can_move(*made.target) &&
+          disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))))) {
         cpp::Expr result = value(*made.value, use_store);
         cpp::Expr early =
             cpp::name(temporary(hint_for(*made.value), made.target->type, std::move(result)));
@@ -264,11 +275,18 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
         return add(cpp::expression(cpp::prefix("++", target)));
     }
     TypeRef const type = made.target->type;
-    if (may_change(*made.value, *made.target)) {
+    bool const reads_first = lookup_order_matters(made);
+    if (may_change(*made.value, *made.target) || (reads_first && is_small(type))) {
         cpp::Expr old = cpp::name(temporary("before", type, target));
         return add(
             cpp::assign(target, parts_.operators.compute(made.op, std::move(old),
                                                          value(*made.value, use_pass), type)));
+    }
+    if (reads_first) {
+        // A copy of the old value would make each append take linear time.
+        cpp::Stmt lookup = cpp::expression(cpp::call("static_cast<void>", {target}));
+        lookup.comments.push_back("// A missing element panics before the right side runs.");
+        add(std::move(lookup));
     }
     bool const joins = type->kind == TypeKind::structure &&
                        (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);

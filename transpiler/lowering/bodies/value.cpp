@@ -78,8 +78,10 @@ cpp::Expr Values::written(Expr& expression, Use use)
         if (body_.hoisted.contains(&made)) {
             return parts_.tight_loops.hoisted_element(made, "at", value(*made.index, use_pass));
         }
+        // `janus::element` takes an array and its index as the arguments of one call.
+        bool const is_array = made.base->type->kind == TypeKind::array;
         auto parts = operands({{made.base, use_read, true}, {made.index, use_pass}},
-                              OperandOrder::left_to_right);
+                              is_array ? OperandOrder::unspecified : OperandOrder::left_to_right);
         return element(made, parts[0], parts[1], !is_constant(*made.base));
     }
     case ExprKind::slice:
