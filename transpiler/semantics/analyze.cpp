@@ -5,6 +5,7 @@
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/recursion.hpp"
 #include "semantics/analyse/shared_variables.hpp"
+#include "semantics/analyse/stack_use.hpp"
 #include "semantics/analyse/stored_objects.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
 #include "semantics/analyse/varying_state.hpp"
@@ -19,10 +20,10 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     Analysis analysis{modules, options};
     analysis.read_diagnostics([&](Diagnostic const& problem) { diagnostics.add(problem); });
     std::unique_ptr<Program> program = std::move(analysis).take_program();
-    // These passes report nothing. Only lowering needs their results.
+    // These passes walk the whole program to prepare its lowering, so an editor does not run them.
     if (!diagnostics.has_errors()) {
         mask_logged_secrets(*program);
-        find_recursion(*program);
+        check_stack_use(*program, find_recursion(*program), diagnostics);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);

@@ -27,7 +27,7 @@ expect_panics() {
 }
 
 expect_panics calls tail nested value callback iterator parameter field dyn bound display ord large
-expect_panics calls waits waits_callback waits_large waits_nested nurseries tasks
+expect_panics calls waits waits_callback waits_large waits_nested nurseries tasks largest
 expect_panics values print hash json json_value list box generic map
 expect_panics values closures objects adapters chained zipped
 

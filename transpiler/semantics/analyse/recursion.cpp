@@ -41,7 +41,8 @@ public:
         return found;
     }
 
-private:
+    Edges take_edges() { return std::move(edges_); }
+
     std::size_t number_of(Node node)
     {
         std::size_t const number = numbers_.try_emplace(node, numbers_.size()).first->second;
@@ -49,6 +50,7 @@ private:
         return number;
     }
 
+private:
     std::unordered_map<Node, std::size_t> numbers_;
     Edges edges_;
 };
@@ -104,9 +106,7 @@ public:
             if (field.initial) {
                 graph_.link(&owner, &field);
                 graph_.link(&any_type_, &field);
-                Node const outer = std::exchange(caller_, &field);
-                visit(field.initial);
-                caller_ = outer;
+                visit_body(&field, field.initial);
             }
         });
         graph_.link(&any_type_, &kept_callbacks_);
@@ -136,9 +136,19 @@ public:
         }
     }
 
+    CallGraph take() { return {graph_.take_edges(), std::move(bodies_)}; }
+
 private:
     using Node = AddressGraph::Node;
     using Visitor::visit;
+
+    void visit_body(Node node, Expr*& code, Function const* function = nullptr)
+    {
+        bodies_.push_back({graph_.number_of(node), code, function});
+        Node const outer = std::exchange(caller_, node);
+        visit(code);
+        caller_ = outer;
+    }
 
     void visit_function(Function& function) override
     {
@@ -146,9 +156,7 @@ private:
             return;
         }
         // The defaults of parameters are visited among the arguments of each call.
-        Node const outer = std::exchange(caller_, &function);
-        visit(function.body);
-        caller_ = outer;
+        visit_body(&function, function.body, &function);
     }
 
     void visit(Stmt*& slot) override
@@ -171,6 +179,9 @@ private:
 
     void visit(Expr*& slot) override
     {
+        if (!caller_) {
+            return visit_body(&roots_.emplace_back(), slot);
+        }
         Expr& node = *slot;
         if (is_operand_) {
             use_type(caller_, node.type);
@@ -343,7 +354,8 @@ private:
     Program& program_;
     bool const is_whole_ = program_.is_whole();
     AddressGraph graph_;
-    NodeSet roots_; // the code that nothing calls, such as arms and hooks
+    std::vector<CallGraph::Body> bodies_;
+    std::deque<NodeSet> roots_; // the code that nothing calls, such as arms and hooks
     NodeSet any_type_;
     NodeSet kept_callbacks_;
     NodeSet unknown_code_;
@@ -353,7 +365,7 @@ private:
     std::unordered_map<Local const*, Function const*> constants_;
     std::unordered_set<Function const*> functions_;
     std::vector<Expr const*> calls_;
-    Node caller_ = &roots_;
+    Node caller_ = nullptr;
     bool is_operand_ = false; // `operates_on_values` holds for the parent of the visited node
 };
 
@@ -395,10 +407,12 @@ void find_nesting_fields(Program& program)
 
 } // namespace
 
-void find_recursion(Program& program)
+CallGraph find_recursion(Program& program)
 {
-    RecursionGraph(program).record(program.recursion);
+    RecursionGraph graph(program);
+    graph.record(program.recursion);
     find_nesting_fields(program);
+    return graph.take();
 }
 
 } // namespace janus::semantics

@@ -30,9 +30,10 @@ namespace {
 
 constexpr std::size_t stack_unit = std::size_t{1} << 20; // a multiple of every page size
 
-// The reserve is large because one frame may hold large arrays. Until it is used, it takes only
-// address space.
-constexpr std::size_t program_stack_reserve = 16 * stack_unit;
+// janusc allows 16 MiB of values in a chain of calls (S2050). The reserve holds the chain that has
+// passed the last check, the frame that fails the next one, and the copies that the library makes.
+// Until it is used, it takes only address space.
+constexpr std::size_t program_stack_reserve = 48 * stack_unit;
 
 // Returns how many bytes of stack a recursion may use. `ulimit -s` can only raise the number.
 std::size_t recursion_allowance() noexcept
