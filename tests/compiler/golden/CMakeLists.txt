@@ -1,6 +1,6 @@
 # What janusc writes, as a reader sees it: NAME.jan beside NAME.jan.hpp and NAME.jan.cpp (with
 # --no-line; lines_*.jan with #line). `JANUS_BLESS=1 ctest -L golden` rewrites them. Each golden
-# is also compiled, so that none can rot.
+# is also compiled, so that none can rot. The files in wallet/ come from examples/wallet.
 
 add_executable(golden_tests "${CMAKE_CURRENT_SOURCE_DIR}/golden_test.cpp")
 janus_own_target(golden_tests)
@@ -19,13 +19,14 @@ set_tests_properties("${JANUS_TEST_PREFIX}golden/library_defaults" PROPERTIES
 if(NOT TARGET janus_runtime)
   return()
 endif()
-file(GLOB goldens CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.jan.cpp")
+file(GLOB_RECURSE goldens CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.jan.cpp")
 foreach(golden IN LISTS goldens)
-  cmake_path(GET golden FILENAME name)
+  cmake_path(GET golden PARENT_PATH folder)
+  cmake_path(RELATIVE_PATH golden OUTPUT_VARIABLE name)
   string(REPLACE ".jan.cpp" "" name "${name}")
   set(test "${JANUS_TEST_PREFIX}golden/${name} compiles")
   add_test(NAME "${test}" COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only
     -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror
-    -I "${CMAKE_CURRENT_SOURCE_DIR}" -I "${PROJECT_SOURCE_DIR}/runtime-lib/include" "${golden}")
+    -I "${folder}" -I "${PROJECT_SOURCE_DIR}/runtime-lib/include" "${golden}")
   set_tests_properties("${test}" PROPERTIES LABELS golden TIMEOUT 120)
 endforeach()

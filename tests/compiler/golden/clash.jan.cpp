@@ -67,8 +67,8 @@ void clash::on_Message(::clash::Message m, janus::Reply<::clash::Message> reply)
     std::int64_t const count_2 = m.Message_;
     reply.send(m);
     Message = m.text;
-    std::int64_t value_2 = janus::add(count_2, run_());
-    message = janus::add(value_2, serialize_(3));
+    std::int64_t number = janus::add(count_2, run_());
+    message = janus::add(number, serialize_(3));
 }
 
 // | Case { value } =>
@@ -171,13 +171,15 @@ janus::Task<> main_()
     janus::println(message_reply);
     a.send(Clash::clash{Clash2{3, "x"}});
     a.send(Clash::value_{3});
-    Message value_2 = message(m);
-    std::int64_t value_3 = color(3);
-    janus::String value_4 = ::clash::janus_("s");
-    std::int64_t value_5 = ::clash::T<std::int64_t>(4);
-    std::int64_t value_6 = item(1, 2);
-    std::int64_t value_7 = shadow(0);
-    janus::println(value_2, value_3, value_4, value_5, value_6, value_7, shadow(5));
+    Message message_result = message(m);
+    std::int64_t color_result = color(3);
+    janus::String janus_result = ::clash::janus_("s");
+    std::int64_t t_result = ::clash::T<std::int64_t>(4);
+    std::int64_t item_result = item(1, 2);
+    std::int64_t shadow_result = shadow(0);
+    janus::println(
+        message_result, color_result, janus_result, t_result, item_result, shadow_result,
+        shadow(5));
     janus::println(Color::name, " ", Color::cases);
     Err e{Err::Error{3}};
     janus::println(e);

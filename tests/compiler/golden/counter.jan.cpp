@@ -6,8 +6,8 @@
 
 namespace counter {
 
-// Counts.
 // actor Counter
+// Counts.
 janus::Behaviour Counter::run(janus::Mailbox<CounterMsg>& inbox)
 {
     for (;;) {

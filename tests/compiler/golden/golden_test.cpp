@@ -20,9 +20,17 @@ namespace {
 
 fs::path const folder = JANUS_GOLDEN_DIR;
 
+/// Returns the Janus file of a program. The golden files of an example are in a subfolder.
+fs::path source_of(std::string const& name)
+{
+    bool const is_example = fs::path(name).has_parent_path();
+    return ((is_example ? folder / "../../../examples" : folder) / (name + ".jan"))
+        .lexically_normal();
+}
+
 std::vector<std::string> programs()
 {
-    std::vector<std::string> names;
+    std::vector<std::string> names{"wallet/main"};
     for (fs::directory_entry const& entry : fs::directory_iterator(folder)) {
         if (entry.path().extension() == ".jan")
             names.push_back(entry.path().stem().string());
@@ -42,7 +50,7 @@ std::string read(fs::path const& path)
 std::unique_ptr<driver::Result> checked(std::string const& name)
 {
     driver::Options options;
-    options.load.files.push_back((folder / (name + ".jan")).string());
+    options.load.files.push_back(source_of(name).string());
     return driver::compile(driver::Disk(), options);
 }
 
@@ -170,7 +178,7 @@ TEST_CASE("every line directive names a line that exists")
 {
     std::regex const directive(R"(^#line (\d+) \"(.*)\"$)");
     for (std::string const& name : programs()) {
-        std::string const source = read(folder / (name + ".jan"));
+        std::string const source = read(source_of(name));
         auto const lines = std::count(source.begin(), source.end(), '\n');
         auto result = checked(name);
         std::string const made = emitted(*result, true).source;
@@ -182,7 +190,7 @@ TEST_CASE("every line directive names a line that exists")
             if (!std::regex_match(line, match, directive))
                 continue;
             INFO(name << ": " << line);
-            if (match[2] == name + ".jan")
+            if (match[2] == source_of(name).filename().string())
                 CHECK(std::stoi(match[1]) <= lines);
             else
                 CHECK(std::stoi(match[1]) == number + 1);

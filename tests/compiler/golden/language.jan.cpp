@@ -33,8 +33,8 @@ std::int64_t depth(Node const& n)
     janus::StackCheck const stack_check;
     std::int64_t most = 0;
     for (Node const& c : n.children) {
-        std::int64_t value = most;
-        most = janus::max(value, depth(c));
+        std::int64_t most_copy = most;
+        most = janus::max(most_copy, depth(c));
     }
     return janus::add(most, 1);
 }
@@ -146,14 +146,16 @@ void Act::on_Bad()
 
 janus::String classify2(std::tuple<std::int64_t, janus::Option<janus::String>> const& t)
 {
-    if (std::get<0>(t) == 0) {
+    auto const& first = std::get<0>(t);
+    auto const& second = std::get<1>(t);
+    if (first == 0) {
         return "zero";
-    } else if (std::get<1>(t).is_some() && std::get<0>(t) > 5) {
-        janus::String const& s = *std::get<1>(t);
+    } else if (second.is_some() && first > 5) {
+        janus::String const& s = *second;
         return s;
-    } else if (std::get<1>(t).is_some() && *std::get<1>(t) == "x") {
+    } else if (second.is_some() && *second == "x") {
         return "ex";
-    } else if (std::get<1>(t).is_none()) {
+    } else if (second.is_none()) {
         return "none";
     } else {
         return "other";
@@ -176,9 +178,8 @@ std::int64_t lists(janus::List<std::int64_t> const& xs)
 
 std::int64_t grid()
 {
-    janus::List<janus::List<std::int64_t>> cells =
-        janus::List<janus::List<std::int64_t>>::repeated(
-            janus::List<std::int64_t>::repeated(0, 3), 3);
+    janus::List<janus::List<std::int64_t>> cells = janus::List<janus::List<std::int64_t>>::repeated(
+        janus::List<std::int64_t>::repeated(0, 3), 3);
     for (std::int64_t i = 0; i < 3; ++i) {
         {
             janus::Hoisted cells_i{cells, i};
@@ -217,8 +218,8 @@ void chars()
     std::uint64_t const big = 18446744073709551615U;
     std::int8_t const neg = -128;
     janus::println(
-        c, " ", f, " ", big, " ", neg, " ", janus::remainder(std::int64_t{7}, 3), " ", janus::power(
-            std::int64_t{2}, 10), " ", janus::remainder(7.5, 2.0));
+        c, " ", f, " ", big, " ", neg, " ", janus::remainder(std::int64_t{7}, 3), " ",
+        janus::power(std::int64_t{2}, 10), " ", janus::remainder(7.5, 2.0));
     janus::println(
         janus::convert<double>(std::int64_t{3}) / 2.0, " ", janus::convert<std::int64_t>(3.99), " ",
         300);
@@ -230,42 +231,43 @@ void chars()
 
 janus::Task<> main_()
 {
-    std::int32_t value = language::show<Sq>(Sq{3});
-    std::int32_t value_2 = twice(Sq{2});
-    janus::println(value, " ", value_2, " ", twice(Rc{2, 3}));
-    janus::Option<std::int64_t> value_3 =
+    std::int32_t show_result = language::show<Sq>(Sq{3});
+    std::int32_t twice_result = twice(Sq{2});
+    janus::println(show_result, " ", twice_result, " ", twice(Rc{2, 3}));
+    janus::Option<std::int64_t> total_result =
         language::total<std::int64_t>(janus::List<std::int64_t>{3, 9, 2});
-    janus::println(value_3, language::total<janus::String>(janus::List<janus::String>{"b", "a"}));
+    janus::println(
+        total_result, language::total<janus::String>(janus::List<janus::String>{"b", "a"}));
     janus::println(depth(Node{"r", janus::List<Node>{Node{"c", janus::List<Node>{}}}}));
     Stack<std::int64_t> s{janus::List<std::int64_t>{1}};
     language::put<std::int64_t>(s, std::int64_t{5});
-    janus::Option<std::int64_t> value_4 = language::top<std::int64_t>(s);
-    janus::println(value_4, s);
+    janus::Option<std::int64_t> top_result = language::top<std::int64_t>(s);
+    janus::println(top_result, s);
     janus::Result<std::int64_t, janus::Error> open_result = open(7);
-    std::int64_t value_5{};
+    std::int64_t number{};
     if (open_result.is_ok()) {
-        value_5 = *open_result;
+        number = *open_result;
     } else {
         janus::Error const& e = open_result.error();
         janus::println("open: ", e);
-        value_5 = -1;
+        number = -1;
     }
-    janus::println(value_5);
+    janus::println(number);
     janus::Result<std::int64_t, janus::Error> open_result_2 = open(-1);
-    std::int64_t value_6{};
+    std::int64_t number_2{};
     if (open_result_2.is_ok()) {
-        value_6 = *open_result_2;
+        number_2 = *open_result_2;
     } else {
         janus::Error const& e = open_result_2.error();
         janus::println("open: ", e);
-        value_6 = -1;
+        number_2 = -1;
     }
-    janus::println(value_6);
-    janus::Option<std::uint8_t> value_7 = language::first_char("abc");
-    janus::println(value_7, language::first_char(""));
+    janus::println(number_2);
+    janus::Option<std::uint8_t> first_char_result = language::first_char("abc");
+    janus::println(first_char_result, language::first_char(""));
     janus::Function<std::int64_t()> next = maker(5);
-    std::int64_t value_8 = next();
-    janus::println(value_8, next());
+    std::int64_t number_3 = next();
+    janus::println(number_3, next());
     janus::ActorRef<M> a = janus::spawn<Act>(std::int64_t{1});
     janus::Asking<std::int64_t> go_request = a.ask(M::Go{2, {}});
     janus::Result<std::int64_t> go_reply = co_await go_request;
@@ -274,43 +276,44 @@ janus::Task<> main_()
     janus::Asking<std::int64_t> go_request_2 = a.ask(M::Go{20, {}});
     janus::Result<std::int64_t> go_reply_2 = co_await go_request_2;
     janus::println(go_reply_2);
-    janus::String value_9 =
+    janus::String classify2_result =
         language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{0, janus::none});
-    janus::String value_10 =
+    janus::String classify2_result_2 =
         language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{9, "nine"});
-    janus::String value_11 =
+    janus::String classify2_result_3 =
         language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, "x"});
-    janus::String value_12 =
+    janus::String classify2_result_4 =
         language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, janus::none});
     janus::println(
-        value_9, value_10, value_11, value_12, language::classify2(
-            std::tuple<std::int64_t, janus::Option<janus::String>>{1, "y"}));
-    std::int64_t value_13 = language::lists(janus::List<std::int64_t>{});
-    std::int64_t value_14 = language::lists(janus::List<std::int64_t>{4});
-    janus::println(value_13, value_14, language::lists(janus::List<std::int64_t>{1, 2, 3}));
-    std::int64_t value_15 = grid();
-    janus::println(value_15, " ", cleanup(4));
+        classify2_result, classify2_result_2, classify2_result_3, classify2_result_4,
+        language::classify2(std::tuple<std::int64_t, janus::Option<janus::String>>{1, "y"}));
+    std::int64_t lists_result = language::lists(janus::List<std::int64_t>{});
+    std::int64_t lists_result_2 = language::lists(janus::List<std::int64_t>{4});
+    janus::println(
+        lists_result, lists_result_2, language::lists(janus::List<std::int64_t>{1, 2, 3}));
+    std::int64_t grid_result = grid();
+    janus::println(grid_result, " ", cleanup(4));
     chars();
     janus::Option<Sq> o = Sq{4};
-    janus::Option<std::int32_t> value_16{};
+    janus::Option<std::int32_t> side{};
     if (o.is_some()) {
-        value_16 = o->side;
+        side = o->side;
     }
-    janus::Option<std::int32_t> value_17{};
+    janus::Option<std::int32_t> area_result{};
     if (o.is_some()) {
-        value_17 = area(*o);
+        area_result = area(*o);
     }
-    janus::println(value_16, " ", value_17);
+    janus::println(side, " ", area_result);
     janus::List<std::int64_t> both = janus::List<std::int64_t>{1, 2} + janus::List<std::int64_t>{3};
     janus::println(both, both.len(), limit, ratio, names);
     janus::Deque<std::int64_t> q;
     q.push_back(1);
     q.push_front(0);
-    janus::Option<std::int64_t> value_18 = q.pop_back();
-    janus::println(value_18, q.len());
+    janus::Option<std::int64_t> pop_back_result = q.pop_back();
+    janus::println(pop_back_result, q.len());
     janus::List<std::tuple<janus::String, std::int64_t>> pairs{
-        std::tuple<janus::String, std::int64_t>{"a", 1}, std::tuple<janus::String, std::int64_t>{
-            "b", 2}};
+        std::tuple<janus::String, std::int64_t>{"a", 1},
+        std::tuple<janus::String, std::int64_t>{"b", 2}};
     for (auto const& [k, v] : pairs) {
         janus::println(k, v);
     }

@@ -7,6 +7,8 @@
 #include <janus/values/fused.hpp>
 #include <janus/values/indexed.hpp>
 
+// Shows strip-mined loops, hoisted lists, loops over views, and fused pipelines.
+
 namespace loops {
 
 std::int64_t weighted(janus::List<std::int64_t> const& xs)
@@ -15,9 +17,10 @@ std::int64_t weighted(janus::List<std::int64_t> const& xs)
     for (auto const& [i, x] : janus::enumerated(xs)) {
         sum = janus::add(sum, janus::multiply(i, x));
     }
-    std::int64_t value = sum;
+    std::int64_t sum_copy = sum;
     return janus::add(
-        value, janus::fused(xs).map(
+        sum_copy,
+        janus::fused(xs).map(
             [](std::int64_t x) -> std::int64_t { return janus::multiply(x, x); }).filter(
             [](std::int64_t x) -> bool { return x > 9; }).sum());
 }

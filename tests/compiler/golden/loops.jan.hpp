@@ -5,8 +5,6 @@
 
 namespace loops {
 
-// Shows strip-mined loops, hoisted lists, loops over views, and fused pipelines.
-
 struct GridMsg {
     struct Add {
         janus::List<std::int64_t> row;

@@ -70,8 +70,8 @@ std::int64_t std_(std::int64_t x, [[maybe_unused]] std::int64_t y)
 void main_()
 {
     template_ t{1, "c"};
-    std::int64_t value = auto_(t.int_);
-    janus::println(value, t.class_, std_(1, 2));
+    std::int64_t auto_result = auto_(t.int_);
+    janus::println(auto_result, t.class_, std_(1, 2));
 }
 
 }  // namespace names

@@ -7,7 +7,6 @@
 
 namespace queries {
 
-// in the view, without an index
 // grain Account
 janus::Behaviour Account::run(janus::Mailbox<AccountMsg>& inbox)
 {
@@ -41,7 +40,7 @@ janus::Task<janus::Result<janus::List<AccountRow>, janus::Error>> richest(
 {
     janus::Query<std::int64_t, AccountRow> const by_balance_query =
         {.from = 1000, .descending = true, .limit = 10, .after = after};
-    auto by_balance_task = janus::grain_query<Account>(3, by_balance_query);
+    auto by_balance_task = janus::grain_query<Account>("balance", by_balance_query);
     janus::Result<janus::List<AccountRow>, janus::Error> by_balance_result =
         co_await by_balance_task;
     co_return by_balance_result;
@@ -51,7 +50,7 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> main_()
 {
     janus::Query<janus::Option<janus::String>, AccountRow> const by_city_query =
         {.equals = janus::Option<janus::String>(janus::String("Oslo"))};
-    auto by_city_task = janus::grain_query<Account>(2, by_city_query);
+    auto by_city_task = janus::grain_query<Account>("city", by_city_query);
     janus::Result<janus::List<AccountRow>, janus::Error> by_city_result = co_await by_city_task;
     if (by_city_result.is_error()) {
         co_return std::move(by_city_result).failure();
@@ -62,27 +61,27 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> main_()
     }
     janus::Query<janus::Option<janus::String>, AccountRow> const by_city_query_2 =
         {.equals = janus::Option<janus::String>{}};
-    auto by_city_task_2 = janus::grain_query<Account>(2, by_city_query_2);
+    auto by_city_task_2 = janus::grain_query<Account>("city", by_city_query_2);
     janus::Result<janus::List<AccountRow>, janus::Error> by_city_result_2 = co_await by_city_task_2;
     if (by_city_result_2.is_error()) {
         co_return std::move(by_city_result_2).failure();
     }
-    janus::List<AccountRow> value = *std::move(by_city_result_2);
+    janus::List<AccountRow> list = *std::move(by_city_result_2);
     janus::Query<janus::Option<janus::String>, AccountRow> const by_city_query_3 =
         {.to = janus::String("B")};
-    auto by_city_task_3 = janus::grain_query<Account>(2, by_city_query_3);
+    auto by_city_task_3 = janus::grain_query<Account>("city", by_city_query_3);
     janus::Result<janus::List<AccountRow>, janus::Error> by_city_result_3 = co_await by_city_task_3;
     if (by_city_result_3.is_error()) {
         co_return std::move(by_city_result_3).failure();
     }
-    janus::List<AccountRow> value_2 = *std::move(by_city_result_3);
+    janus::List<AccountRow> list_2 = *std::move(by_city_result_3);
     janus::Query<Tier, AccountRow> const by_tier_query = {.equals = Tier::Gold};
-    auto by_tier_task = janus::grain_query<Account>(4, by_tier_query);
+    auto by_tier_task = janus::grain_query<Account>("tier", by_tier_query);
     janus::Result<janus::List<AccountRow>, janus::Error> by_tier_result = co_await by_tier_task;
     if (by_tier_result.is_error()) {
         co_return std::move(by_tier_result).failure();
     }
-    janus::println(value, value_2, *std::move(by_tier_result));
+    janus::println(list, list_2, *std::move(by_tier_result));
     janus::Task<janus::Result<janus::List<AccountRow>, janus::Error>> richest_task =
         queries::richest(janus::none);
     janus::Result<janus::List<AccountRow>, janus::Error> richest_result = co_await richest_task;
@@ -97,6 +96,7 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> main_()
 
 janus::WireMessage const janus::type_info<queries::AccountMsg>::wire =
     janus::wire_message<queries::AccountMsg>();
+
 template struct janus::grain_table<queries::Account>;
 
 namespace queries::janus_schemas {

@@ -100,6 +100,7 @@ private:
     janus::Option<janus::String> city;
     std::int64_t balance = 0;
     Tier tier = Tier::Free;
+    // in the view, without an index
     std::uint64_t visits = 0;
     janus::List<janus::String> notes;
 };

@@ -26,8 +26,8 @@ std::int64_t weight(Point const& point)
 std::int64_t total(Tree const& tree)
 {
     janus::StackCheck const stack_check;
-    std::int64_t value = weight(tree.at);
-    return janus::add(value, tree.children.map(&total).sum());
+    std::int64_t weight_result = weight(tree.at);
+    return janus::add(weight_result, tree.children.map(&total).sum());
 }
 
 janus::Task<> pause()

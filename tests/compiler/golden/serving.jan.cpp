@@ -11,14 +11,14 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> serve_alone(
     janus::HttpServer server,
     janus::String greeting)
 {
-    auto serve_task =
-        server.serve(
-            janus::bind_coroutine(
-                [](janus::String greeting_2, janus::HttpRequest)
-                    -> janus::Task<janus::Result<janus::HttpResponse, janus::Error>> {
-                    co_return janus::http_response(200, greeting_2, "text/plain; charset=utf-8");
-                },
-                greeting), janus::Handling::in_parallel);
+    auto serve_task = server.serve(
+        janus::bind_coroutine(
+            [](janus::String greeting_2, janus::HttpRequest)
+                -> janus::Task<janus::Result<janus::HttpResponse, janus::Error>> {
+                co_return janus::http_response(200, greeting_2);
+            },
+            greeting),
+        janus::Handling::in_parallel);
     janus::Result<janus::Unit, janus::NetError> serve_result = co_await serve_task;
     if (serve_result.is_error()) {
         co_return std::move(serve_result).failure();
@@ -29,15 +29,14 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> serve_alone(
 janus::Task<janus::Result<janus::Unit, janus::Error>> serve_counting(janus::HttpServer server)
 {
     auto requests = std::make_shared<std::int64_t>(0);
-    auto serve_task =
-        server.serve(
-            janus::bind_coroutine(
-                [](std::shared_ptr<std::int64_t> requests_2, janus::HttpRequest)
-                    -> janus::Task<janus::Result<janus::HttpResponse, janus::Error>> {
-                    *requests_2 = janus::add(*requests_2, 1);
-                    co_return janus::http_json(*requests_2, std::int64_t{200});
-                },
-                requests));
+    auto serve_task = server.serve(
+        janus::bind_coroutine(
+            [](std::shared_ptr<std::int64_t> requests_2, janus::HttpRequest)
+                -> janus::Task<janus::Result<janus::HttpResponse, janus::Error>> {
+                *requests_2 = janus::add(*requests_2, 1);
+                co_return janus::http_json(*requests_2);
+            },
+            requests));
     janus::Result<janus::Unit, janus::NetError> serve_result = co_await serve_task;
     if (serve_result.is_error()) {
         co_return std::move(serve_result).failure();

@@ -42,8 +42,8 @@ void Audit::on_Count(janus::Reply<std::int64_t> reply)
     reply.send(count);
 }
 
-// One shop in every town.
 // grain Shop
+// One shop in every town.
 janus::Behaviour Shop::run(janus::Mailbox<StockMsg>& inbox)
 {
     for (;;) {
@@ -136,7 +136,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
     if (count_reply.is_error()) {
         co_return std::move(count_reply).failure();
     }
-    std::int64_t value = *count_reply;
+    std::int64_t number = *count_reply;
     janus::Asking<janus::List<std::tuple<janus::String, std::int64_t>>> list_request =
         shop.ask(StockMsg::List{});
     janus::Result<janus::List<std::tuple<janus::String, std::int64_t>>> list_reply =
@@ -144,7 +144,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
     if (list_reply.is_error()) {
         co_return std::move(list_reply).failure();
     }
-    janus::println(value, " sold, left: ", *std::move(list_reply));
+    janus::println(number, " sold, left: ", *std::move(list_reply));
     co_return janus::ok;
 }
 
@@ -154,6 +154,7 @@ janus::WireMessage const janus::type_info<shop::StockMsg>::wire =
     janus::wire_message<shop::StockMsg>();
 janus::WireMessage const janus::type_info<shop::AuditMsg>::wire =
     janus::wire_message<shop::AuditMsg>();
+
 template struct janus::grain_table<shop::Shop>;
 
 namespace shop::janus_schemas {

@@ -84,22 +84,25 @@ janus::Task<> Till::handle(TillMsg& message)
 // | Pay { amount, reply } =>
 void Till::on_Pay(std::int64_t amount, janus::Reply<std::int64_t> reply)
 {
-    janus::Result<std::int64_t, PayError> i64 = price(amount);
-    if (i64.is_ok()) {
-        std::int64_t const rest = *i64;
+    janus::Result<std::int64_t, PayError> price_result = price(amount);
+    if (price_result.is_ok()) {
+        std::int64_t const rest = *price_result;
         sum = janus::add(sum, janus::subtract(amount, rest));
         by.set(
-            "all", by.get("all").unwrap_or(janus::List<std::int64_t>{})
+            "all",
+            by.get("all").unwrap_or(janus::List<std::int64_t>{})
                 + janus::List<std::int64_t>{amount});
         last = std::tuple<janus::String, std::int64_t>{"paid", amount};
         log.send(LogMsg::Line{janus::concat("paid ", amount, ", rest ", rest)});
         reply.send(rest);
-    } else if (i64.is_error() && janus::which(i64.error()) == PayError::Case::TooLittle) {
-        std::int64_t const have = janus::as<PayError::TooLittle>(i64.error()).have;
-        std::int64_t const need = janus::as<PayError::TooLittle>(i64.error()).need;
+    } else if (price_result.is_error()
+        && janus::which(price_result.error()) == PayError::Case::TooLittle) {
+        auto const& too_little = janus::as<PayError::TooLittle>(price_result.error());
+        std::int64_t const have = too_little.have;
+        std::int64_t const need = too_little.need;
         reply.fail(janus::Error{"too_little", janus::concat(janus::subtract(need, have))});
     } else {
-        PayError const& e = i64.error();
+        PayError const& e = price_result.error();
         reply.fail(e);
     }
 }
@@ -191,15 +194,14 @@ janus::Task<janus::Result<janus::Unit>> main_()
         counts.set(w, janus::add(counts.get_or(w, 0), 1));
     }
     janus::println(counts, " ", counts.at("a"));
-    std::tuple<janus::String, std::int64_t> best =
-        counts.entries().fold(
-            std::tuple<janus::String, std::int64_t>{"", 0},
-            [](
-                    std::tuple<janus::String, std::int64_t> const& acc,
-                    std::tuple<janus::String, std::int64_t> const& e)
-                -> std::tuple<janus::String, std::int64_t> {
-                return std::get<1>(e) > std::get<1>(acc) ? e : acc;
-            });
+    std::tuple<janus::String, std::int64_t> best = counts.entries().fold(
+        std::tuple<janus::String, std::int64_t>{"", 0},
+        [](
+                std::tuple<janus::String, std::int64_t> const& acc,
+                std::tuple<janus::String, std::int64_t> const& e)
+            -> std::tuple<janus::String, std::int64_t> {
+            return std::get<1>(e) > std::get<1>(acc) ? e : acc;
+        });
     janus::println(std::get<0>(best), std::get<1>(best));
     co_return janus::ok;
 }

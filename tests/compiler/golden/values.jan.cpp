@@ -31,8 +31,8 @@ std::int64_t sum(Tree const& t)
     }
     case Tree::Case::Node: {
         auto const& [l, r] = janus::as<Tree::Node>(t);
-        std::int64_t value = sum(*l);
-        return janus::add(value, sum(*r));
+        std::int64_t sum_result = sum(*l);
+        return janus::add(sum_result, sum(*r));
     }
     case Tree::Case::Nil:
         return 0;
@@ -47,8 +47,9 @@ std::int32_t area(Shape const& s)
         std::int32_t const w = janus::as<Shape::Rect>(s).w;
         return janus::multiply(w, w);
     } else if (janus::which(s) == Shape::Case::Rect) {
-        std::int32_t const w = janus::as<Shape::Rect>(s).w;
-        std::int32_t const h = janus::as<Shape::Rect>(s).h;
+        auto const& rect = janus::as<Shape::Rect>(s);
+        std::int32_t const w = rect.w;
+        std::int32_t const h = rect.h;
         return janus::multiply(w, h);
     } else if (janus::which(s) == Shape::Case::Circle) {
         std::int32_t const radius = janus::as<Shape::Circle>(s).r;
@@ -157,18 +158,18 @@ void main_()
     Point q = p;
     move_by(q, 1.5);
     janus::println(p, " ", len2(q));
-    std::int64_t value = values::pick<std::int64_t>(1, 2, false);
-    janus::println(value, values::pick<janus::String>("a", "b", true));
+    std::int64_t pick_result = values::pick<std::int64_t>(1, 2, false);
+    janus::println(pick_result, values::pick<janus::String>("a", "b", true));
     janus::println(
         values::swap_<std::int64_t, janus::String>(Pair<std::int64_t, janus::String>{1, "x"}));
     janus::println(
         sum(
             Tree{
                 Tree::Node{
-                    Tree{Tree::Leaf{3}}, Tree{
-                        Tree::Node{Tree{Tree::Leaf{4}}, Tree{Tree::Nil{}}}}}}));
-    std::int32_t value_2 = area(Shape{Shape::Rect{3, 3}});
-    janus::println(value_2, " ", area(Shape{Shape::Circle{2}}));
+                    Tree{Tree::Leaf{3}},
+                    Tree{Tree::Node{Tree{Tree::Leaf{4}}, Tree{Tree::Nil{}}}}}}));
+    std::int32_t area_result = area(Shape{Shape::Rect{3, 3}});
+    janus::println(area_result, " ", area(Shape{Shape::Circle{2}}));
     janus::Result<std::int64_t, CalcError> div_result = div(1, 0);
     std::int64_t a{};
     if (div_result.is_ok()) {
@@ -198,8 +199,8 @@ void main_()
     for (auto const& [k, v] : m) {
         janus::println(k, "=", v);
     }
-    std::int64_t value_3 = values::find(m, "k").unwrap_or(-1);
-    janus::println(value_3, " ", values::find(m, "nope").unwrap_or(-1));
+    std::int64_t find_result = values::find(m, "k").unwrap_or(-1);
+    janus::println(find_result, " ", values::find(m, "nope").unwrap_or(-1));
     Level const lv = Level::Mid;
     janus::println(lv, " ", static_cast<std::int32_t>(lv));
     for (std::int64_t const n : janus::List<std::int64_t>{0, 2, 5, -3, 100}) {
@@ -214,21 +215,20 @@ void main_()
     janus::Deferred const deferred{[&]() { janus::println("bye"); }};
     janus::List<std::int64_t> items{3, 1, 2};
     items.sort();
-    janus::List<std::int64_t> value_4 = items;
-    janus::List<std::int64_t> value_5 =
+    janus::List<std::int64_t> items_copy = items;
+    janus::List<std::int64_t> map_result =
         items.map([](std::int64_t v) -> std::int64_t { return janus::multiply(v, 2); });
     janus::println(
-        value_4, value_5, items.fold(
-            std::int64_t{0},
-            [](std::int64_t acc, std::int64_t v) -> std::int64_t {
-                return janus::add(acc, v);
-            }));
+        items_copy, map_result,
+        items.fold(std::int64_t{0}, [](std::int64_t acc, std::int64_t v) -> std::int64_t {
+            return janus::add(acc, v);
+        }));
     for (;;) {
-        janus::Option<std::int64_t> value_6 = items.pop();
-        if (!value_6.is_some()) {
+        janus::Option<std::int64_t> pop_result = items.pop();
+        if (!pop_result.is_some()) {
             break;
         }
-        std::int64_t const top = *value_6;
+        std::int64_t const top = *pop_result;
         janus::println("pop ", top);
     }
     janus::String s = x > 0 ? janus::String("pos") : janus::String("neg");

@@ -47,13 +47,15 @@ void Box::remember(janus::String text)
 janus::Task<> Box::handle(BoxMsg& message)
 {
     switch (janus::which(message)) {
-    case BoxMsg::Case::put:
+    case BoxMsg::Case::put: {
+        auto& put = janus::as<BoxMsg::put>(message);
         if (!full()) {
-            on_put(janus::as<BoxMsg::put>(message).value);
+            on_put_when_not_full(put.value);
             return {};
         }
-        on_put_2(janus::as<BoxMsg::put>(message).value);
+        on_put(put.value);
         return {};
+    }
     case BoxMsg::Case::get: {
         auto& [reply] = janus::as<BoxMsg::get>(message);
         on_get(std::move(reply));
@@ -81,13 +83,13 @@ janus::Task<> Box::handle(BoxMsg& message)
 }
 
 // | put { value } when not full() =>
-void Box::on_put(std::int64_t value_2)
+void Box::on_put_when_not_full(std::int64_t value_2)
 {
     self_put(value_2);
 }
 
 // | put { value } =>
-void Box::on_put_2(std::int64_t value_2)
+void Box::on_put(std::int64_t value_2)
 {
     janus::log::warn("dropped", {{"value", value_2}});
 }
@@ -254,26 +256,26 @@ janus::Task<> main_()
     janus::Task<janus::Result<std::int64_t, BoxError>> checked_task =
         waiting_::checked(std::move(a));
     janus::Result<std::int64_t, BoxError> checked_result = co_await checked_task;
-    std::int64_t value{};
+    std::int64_t number{};
     if (checked_result.is_ok()) {
-        value = *checked_result;
+        number = *checked_result;
     } else {
         BoxError const& e = checked_result.error();
         janus::println("checked: ", e);
-        value = 0;
+        number = 0;
     }
-    janus::println(value);
+    janus::println(number);
     janus::Task<janus::Result<std::int64_t, BoxError>> checked_task_2 = waiting_::checked(b);
     janus::Result<std::int64_t, BoxError> checked_result_2 = co_await checked_task_2;
-    std::int64_t value_2{};
+    std::int64_t number_2{};
     if (checked_result_2.is_ok()) {
-        value_2 = *checked_result_2;
+        number_2 = *checked_result_2;
     } else {
         BoxError const& e = checked_result_2.error();
         janus::println("checked: ", e);
-        value_2 = 0;
+        number_2 = 0;
     }
-    janus::println(value_2);
+    janus::println(number_2);
     janus::Task<janus::Result<std::int64_t>> fetch_task_2 = waiting_::fetch(b);
     janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
     std::int64_t n{};
@@ -283,15 +285,15 @@ janus::Task<> main_()
         n = 2;
     }
     janus::println(n);
-    janus::Task<std::int64_t> twice_task =
-        waiting_::twice(
-            janus::bind_coroutine(
-                [](janus::ActorRef<BoxMsg> b_2, std::int64_t x) -> janus::Task<std::int64_t> {
-                    janus::Task<janus::Result<std::int64_t>> fetch_task_3 = waiting_::fetch(b_2);
-                    janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
-                    co_return janus::add(x, fetch_result_3.unwrap_or(0));
-                },
-                b), 1);
+    janus::Task<std::int64_t> twice_task = waiting_::twice(
+        janus::bind_coroutine(
+            [](janus::ActorRef<BoxMsg> b_2, std::int64_t x) -> janus::Task<std::int64_t> {
+                janus::Task<janus::Result<std::int64_t>> fetch_task_3 = waiting_::fetch(b_2);
+                janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
+                co_return janus::add(x, fetch_result_3.unwrap_or(0));
+            },
+            b),
+        1);
     std::int64_t twice_result = co_await twice_task;
     janus::println(twice_result);
     b.send(BoxMsg::note{"hi"});

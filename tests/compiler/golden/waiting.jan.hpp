@@ -141,8 +141,8 @@ private:
     bool full();
     void remember(janus::String text);
     janus::Task<> handle(BoxMsg& message);
+    void on_put_when_not_full(std::int64_t value_2);
     void on_put(std::int64_t value_2);
-    void on_put_2(std::int64_t value_2);
     void on_get(janus::Reply<std::int64_t> reply);
     void on_swap(std::int64_t next, janus::Reply<std::int64_t> reply);
     janus::Task<> on_check(std::int64_t limit_2, janus::Reply<bool> reply);
