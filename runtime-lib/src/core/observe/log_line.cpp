@@ -4,19 +4,10 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/text.hpp>
-
 #include "observe/span_context.hpp"
 #include "seams/real_world.hpp"
 
 namespace janus::detail {
-
-std::string json_quoted(std::string_view text)
-{
-    std::string quoted;
-    write_json_text(quoted, text);
-    return quoted;
-}
 
 std::string span_fields()
 {

@@ -5,9 +5,10 @@
 
 #include <janus/seams.hpp>
 
+#include "values/json_string.hpp"
+
 namespace janus::detail {
 
-std::string json_quoted(std::string_view text);
 /// Returns the fields that name the current span, for the end of a line of plain text. Returns an
 /// empty string if there is no current span.
 std::string span_fields();

@@ -130,33 +130,6 @@ void write_quoted(std::string& out, std::string_view text)
     out += '"';
 }
 
-void write_json_text(std::string& out, std::string_view text)
-{
-    if (!is_utf8(text)) {
-        write_json_text(out, as_utf8(text));
-        return;
-    }
-    // RFC 8259, section 7, has a short escape for each of these characters.
-    constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
-    constexpr std::string_view letters = "\"\\bfnrt";
-    out += '"';
-    std::size_t written = 0;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        auto const byte = static_cast<unsigned char>(text[at]);
-        if (byte >= 0x20 && byte != '"' && byte != '\\') {
-            continue;
-        }
-        out.append(text, written, at - written) += '\\';
-        written = at + 1;
-        if (std::size_t const index = escaped.find(text[at]); index != escaped.npos) {
-            out += letters[index];
-        } else {
-            fmt::format_to(std::back_inserter(out), "u{:04x}", byte);
-        }
-    }
-    out.append(text, written) += '"';
-}
-
 void write_bytes(std::string& out, std::string_view bytes)
 {
     out += "b\"";

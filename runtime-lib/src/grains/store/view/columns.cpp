@@ -11,6 +11,7 @@
 #include "store/checksum.hpp"
 #include "store/view/flat_json.hpp"
 #include "values/assertion.hpp"
+#include "values/json_string.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {
@@ -170,7 +171,7 @@ std::string column_json(ColumnValue const& value)
         if constexpr (std::is_same_v<T, std::monostate>) {
             return "null";
         } else if constexpr (std::is_same_v<T, std::string>) {
-            return quote_json(held);
+            return json_quoted(held, ControlEscapes::numeric);
         } else {
             return fmt::to_string(held);
         }

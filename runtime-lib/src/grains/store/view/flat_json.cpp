@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include <fmt/format.h>
-
 namespace janus::detail {
 
 namespace {
@@ -61,21 +59,6 @@ void add_json_member(std::string& object, std::string_view name, std::string_vie
     object.pop_back();
     object.append(object.size() == 1 ? "\"" : ",\"").append(name).append("\":").append(value);
     object += '}';
-}
-
-std::string quote_json(std::string_view text)
-{
-    std::string json(1, '"');
-    for (char const byte : text) {
-        if (static_cast<unsigned char>(byte) < ' ') {
-            json += fmt::format("\\u{:04x}", static_cast<int>(byte));
-        } else if (byte == '"' || byte == '\\') {
-            json.append(1, '\\').append(1, byte);
-        } else {
-            json += byte;
-        }
-    }
-    return json += '"';
 }
 
 std::optional<std::string> unquote_json(std::string_view json)

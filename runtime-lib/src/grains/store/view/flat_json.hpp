@@ -20,10 +20,8 @@ std::optional<std::string_view> find_json_member(std::string_view object, std::s
 /// Appends a member to `object`, which must be `{}` or end with a member and `}`.
 void add_json_member(std::string& object, std::string_view name, std::string_view value);
 
-/// Returns the JSON string for a text that is valid UTF-8.
-std::string quote_json(std::string_view text);
 /// Returns the text of a JSON string. It returns nothing if an escape stands for a character
-/// outside ASCII, because neither `quote_json` nor PostgreSQL writes such an escape.
+/// outside ASCII, because neither `json_quoted` nor PostgreSQL writes such an escape.
 std::optional<std::string> unquote_json(std::string_view json);
 
 } // namespace janus::detail
