@@ -99,7 +99,7 @@ TEST_CASE("a query finds, orders and pages the grains by an indexed field", "[qu
 TEST_CASE("a program with an index refuses an engine without views", "[query]")
 {
     Run<1> run("toy://box"); // store_engine_test.cpp registers this engine
-    CHECK_THROWS_WITH(run.system.node().grains().store(),
+    CHECK_THROWS_WITH(janus::detail::host_of(run.system.runtime()).store(),
                       Catch::Matchers::ContainsSubstring("does not support `@index`"));
 }
 
