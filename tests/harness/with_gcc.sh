@@ -7,7 +7,7 @@ arguments=()
 while shift && (($# > 0)); do
     case "$1" in
     -Xclang) shift ;;
-    -fpch-instantiate-templates) ;;
+    -fpch-instantiate-templates | -fstandalone-debug) ;;
     *) arguments+=("$1") ;;
     esac
 done
