@@ -2,9 +2,11 @@
 
 A list, such as tests/long_tests.txt, has one regular expression for a whole test name on each line.
 A line that begins with `program ` matches BUILD/NAME of executables that only those tests need.
+A line of the form `in PROGRAM: NAME` matches only the tests of that executable.
 """
 
 import argparse
+import json
 import re
 import subprocess
 import sys
@@ -41,15 +43,16 @@ def choose_tests(options):
     """Returns the numbers of the tests to run, and the names of those that a list excludes."""
     excluded = NameList(options.without)
     done = {name for report in options.after for name, _ in read_report(report)}
-    listing = output_of("ctest", "--test-dir", options.folder, "--show-only")
+    listing = output_of("ctest", "--test-dir", options.folder, "--show-only=json-v1")
     numbers, left_out = [], []
-    for number, name in re.findall(r"^ *Test +#(\d+): (.*)$", listing, re.MULTILINE):
+    for number, test in enumerate(json.loads(listing)["tests"], start=1):
+        name, executable = test["name"], Path(test.get("command", [""])[0]).name
         # Catch2 registers one placeholder for the tests of a program that was not built.
         program, is_placeholder, _ = name.partition("_NOT_BUILT")
-        if is_placeholder or name in excluded:
+        if is_placeholder or name in excluded or f"in {executable}: {name}" in excluded:
             left_out.append(program)
         elif name not in done:
-            numbers.append(number)
+            numbers.append(str(number))
     return numbers, left_out
 
 

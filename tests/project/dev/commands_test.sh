@@ -13,7 +13,7 @@ cp -R "$1/cmake/dev" "$1/cmake/toolchains" cmake
 echo 'set_up() { :; }' >>cmake/dev/setup.sh
 printf '%s\n' 'a/long' 'program dev/long' >tests/long_tests.txt
 printf '%s\n' '(.*/)?a/rare' 'program .*/rare' 'program (address|thread)/janusc' \
-    >tests/not_in_ci.txt
+    'in long: thread/.*' >tests/not_in_ci.txt
 echo '(.*/)?a/needs a tool' >tests/allowed_skips.txt
 unset JANUS_TOOLCHAIN
 
@@ -71,6 +71,7 @@ for name in a/short a/long address/a/short thread/a/short; do
     ran 1 "$name"
 done
 not_built dev/bin/rare
+ran 0 thread/a/long
 not_built address/bin/janusc
 prints 'run the other tests +[0-9]+ s wall +[0-9]+ s CPU  ok'
 grep -q '^JANUS_WERROR.*=ON' build/dev/CMakeCache.txt || fail "warnings are not errors"
