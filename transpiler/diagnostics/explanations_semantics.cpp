@@ -111,9 +111,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "keys name two grains, or unequal keys name one. Use a plainer type, such as a sorted list.",
      "grain Chat(members: Set[String]) do end\n"},
     {Code::S2050,
-     "An array is stored inside its variable, on a stack of limited size. One value may take 2 "
-     "MiB,\n"
-     "and the values of nested calls 16 MiB. A list keeps its elements on the heap.",
+     "An array is stored inside its variable, on a stack of limited size. One value may take\n"
+     "2 MiB, and the values of nested calls 16 MiB. A list keeps its elements on the heap.",
      "struct Image { pixels: [2000][2000]u32 }\n"},
     {Code::S3001,
      "The compiler cannot prove that the context has the required capability, and the function\n"
