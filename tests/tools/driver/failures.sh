@@ -57,6 +57,8 @@ run test --filter progress busy_tasks.jan -- --store busy.db
 expect_code 0
 run test --sim --seed 1 --faults none --filter 'holds back' busy_tasks.jan
 expect_code 1 "has changed the state and then waited for a minute"
+run test --sim --seed 1 --faults none --filter sleeps busy_tasks.jan
+expect_code 0
 
 # A grain that sends without end crashes, instead of holding ever more messages back.
 run "${program[@]:1}" sends

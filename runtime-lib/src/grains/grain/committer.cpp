@@ -60,10 +60,14 @@ bool Committer::take_task_effects_at_wait()
     return take_task_effects();
 }
 
-// The handler may be waiting for the result of an effect that waits for the handler.
+// The handler may be waiting for the result of an effect that waits for the handler. A sleep or a
+// blocking call ends by itself.
 void Committer::limit_deferral()
 {
-    if (!deferral_limit_) {
+    Waiter const& waiter = *grain_.cell().waiter;
+    if (!waiter.joins && waiter.waits_for != WaitsFor::others) {
+        deferral_limit_.reset();
+    } else if (!deferral_limit_) {
         deferral_limit_ = std::make_unique<PooledTimer>();
         arm(*deferral_limit_, grain_.cell(), (grain_.now() + max_task_deferral).millis());
     } else if (deferral_limit_->fired.load(std::memory_order_acquire)) {
