@@ -3,6 +3,8 @@
 
 #include <catch2.hpp>
 
+#include <set>
+
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "../sim/sample_cluster.hpp"
@@ -111,6 +113,7 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
         char const* complaint;
         std::uint64_t first_seed; // is known to find the bug, which saves the search
     };
+    std::set<std::uint64_t> failing_seeds;
     for (Planted const& planted :
          {Planted{bugs::ignores_call_key, "keys have committed", 2},
           Planted{bugs::ignores_post_mark, "credited twice", 2},
@@ -128,6 +131,9 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
         while (run_posts(seed, planted.bug).find(planted.complaint) == std::string::npos) {
             REQUIRE(++seed <= 200);
         }
+        failing_seeds.insert(seed);
+    }
+    for (std::uint64_t const seed : failing_seeds) {
         CAPTURE(seed);
         CHECK(run_posts(seed) == "");
     }
