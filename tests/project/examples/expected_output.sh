@@ -9,7 +9,7 @@ source=$2
 work=$(mktemp -d) || exit 2
 trap 'rm -rf "$work"' EXIT
 
-"$program" --store memory >"$work/output" 2>"$work/error" </dev/null
+JANUS_STORE=memory "$program" >"$work/output" 2>"$work/error" </dev/null
 code=$?
 
 failed=0
