@@ -10,7 +10,9 @@
 #include <janus/spawn.hpp>
 
 #include "actor/cold_state.hpp"
+#include "message/after_commit.hpp"
 #include "message/dead_letter.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "values/assertion.hpp"
@@ -38,15 +40,27 @@ public:
     }
 
     void start(Cell& sender, Duration time) { arm(*this, sender, due_after(sender, time)); }
+    // Makes the message also wait for the commit of the sender's turn. Call it before `start`.
+    void hold_back(EffectBuffer& effects)
+    {
+        share();
+        awaited_events_.store(2, std::memory_order_relaxed);
+        auto const finish = [this] {
+            count_event();
+            release();
+        };
+        effects.hold_sending(*new AfterCommit(finish, [this, finish] {
+            abandon(*this);
+            finish();
+        }));
+    }
     void share() noexcept { owners.fetch_add(1, std::memory_order_relaxed); }
     void release() noexcept { drop_owner(*this); }
     void cancel() noexcept
     {
         abandon(*this);
         disarm(*this);
-        if (armed_.exchange(false, std::memory_order_acq_rel)) {
-            release();
-        }
+        release_if_armed();
     }
     // Makes the envelope the owner instead of the timer wheel, and returns the envelope. Returns
     // null if the message has been cancelled.
@@ -69,8 +83,26 @@ private:
     {
         auto& self = static_cast<DelayedSend&>(timer);
         self.cell = nullptr; // keeps the destructor from disarming the timer
-        if (Envelope* const envelope = self.attach_to_envelope()) {
-            post(self.to_, envelope);
+        self.count_event();
+    }
+
+    // Sends the message after the last event for which it waits. This object may then be gone.
+    void count_event() noexcept
+    {
+        if (awaited_events_.fetch_sub(1, std::memory_order_acq_rel) != 1) {
+            return;
+        }
+        if (is_abandoned()) {
+            release_if_armed();
+        } else if (Envelope* const envelope = attach_to_envelope()) {
+            post(to_, envelope);
+        }
+    }
+
+    void release_if_armed() noexcept
+    {
+        if (armed_.exchange(false, std::memory_order_acq_rel)) {
+            release();
         }
     }
 
@@ -79,6 +111,7 @@ private:
     Address to_;
     Envelope* envelope_;
     std::atomic<bool> armed_{true};
+    std::atomic<std::uint8_t> awaited_events_{1}; // the timer, and perhaps a commit
 };
 
 namespace {
@@ -105,9 +138,6 @@ void add_resource(Cell& cell, std::unique_ptr<IncarnationResource> resource)
 
 void bind_to_incarnation(DelayedSend& sending, Address to)
 {
-    if (to != own_address()) {
-        return;
-    }
     if (to.cell != &current_cell()) { // the sender is one of the actor's tasks
         post_resource(to, std::make_unique<OwnTimer>(sending));
     } else {
@@ -141,7 +171,11 @@ void bind_message_to_incarnation(Cell& cell, Envelope& envelope)
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 {
     auto* const sending = new DelayedSend(to, envelope);
-    bind_to_incarnation(*sending, to);
+    if (to == own_address()) {
+        bind_to_incarnation(*sending, to);
+    } else if (EffectBuffer* const effects = current().effects) {
+        sending->hold_back(*effects);
+    }
     sending->start(current_cell(), time);
     return sending;
 }

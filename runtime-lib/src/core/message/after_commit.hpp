@@ -11,8 +11,9 @@ namespace janus::detail {
 
 class AfterCommit final : public ReplySlot, ReplyListener {
 public:
-    explicit AfterCommit(std::function<void()> work)
-        : ReplySlot(own_operations), work_(std::move(work))
+    /// `on_drop` runs instead of `work` if the effects are dropped. Both may run on any thread.
+    explicit AfterCommit(std::function<void()> work, std::function<void()> on_drop = {})
+        : ReplySlot(own_operations), work_(std::move(work)), on_drop_(std::move(on_drop))
     {
         listener = this;
         owners = 0;
@@ -20,11 +21,17 @@ public:
 
 private:
     void answered() noexcept override { work_(); }
-    static void ignore(ReplySlot&, AskError) {}
+    static void drop(ReplySlot& slot, AskError)
+    {
+        if (auto const& on_drop = static_cast<AfterCommit&>(slot).on_drop_) {
+            on_drop();
+        }
+    }
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
-    static constexpr ReplyOperations own_operations{&ignore, &destroy, false};
+    static constexpr ReplyOperations own_operations{&drop, &destroy, false};
 
     std::function<void()> const work_;
+    std::function<void()> const on_drop_;
 };
 
 } // namespace janus::detail

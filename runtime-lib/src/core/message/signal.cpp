@@ -2,8 +2,12 @@
 
 #include <utility>
 
+#include <janus/detail/scheduler/current.hpp>
+
+#include "message/after_commit.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/end_marker.hpp"
 #include "message/node_directory.hpp"
 #include "message/receiving.hpp"
@@ -86,6 +90,14 @@ void refuse_signal(Signal& signal) noexcept
 
 void request_stop(Address address, ExitReason reason) noexcept
 {
+    // The stop must not overtake what a grain has sent. A crash does not cancel it, because the
+    // next incarnation would not know the actor.
+    if (EffectBuffer* const effects = current().effects;
+        effects != nullptr && !address.is_grain()) {
+        auto const stop = [address, reason] { request_stop(address, reason); };
+        effects->hold_sending(*new AfterCommit(stop, stop));
+        return;
+    }
     // The marker separates earlier messages from later ones, and the signal starts the stop
     // timeout.
     void* const block = allocate_stable_block(sizeof(Envelope));
