@@ -31,7 +31,7 @@ bool TaskEffectQueue::move_to(EffectBuffer& own)
     EffectBuffer taken;
     {
         LockGuard const guard(lock_);
-        has_message_of_turn_ = is_deferred_ = false;
+        has_message_of_turn_ = may_show_state_ = is_deferred_ = false;
         taken.append(dependent_);
         taken.append(independent_);
         wake_paused();
@@ -47,7 +47,7 @@ void TaskEffectQueue::begin_atomic_turn()
 {
     LockGuard const guard(lock_);
     ++atomic_turn_;
-    has_message_of_turn_ = false;
+    has_message_of_turn_ = may_show_state_ = false;
     independent_.append(dependent_);
 }
 
@@ -67,12 +67,19 @@ void TaskEffectQueue::set_state_frozen(bool is_frozen)
     }
 }
 
+bool TaskEffectQueue::may_show_state()
+{
+    LockGuard const guard(lock_);
+    return may_show_state_;
+}
+
 void TaskEffectQueue::drop_dependent(AskError const& reason)
 {
     EffectBuffer dropped;
     {
         LockGuard const guard(lock_);
         dropped.append(dependent_);
+        may_show_state_ = false;
         wake_paused();
     }
     dropped.drop(reason);
@@ -133,6 +140,7 @@ void TaskEffects::pass_on()
             bool const is_first_of_turn = is_of_turn && buffer_.holds_message() &&
                                           !std::exchange(queue.has_message_of_turn_, true);
             (is_of_turn || sees_state_ ? queue.dependent_ : queue.independent_).append(buffer_);
+            queue.may_show_state_ |= sees_state_;
             must_wake =
                 is_first_of_turn || queue.size() == 1 || queue.size() == max_deferred_task_effects;
         }

@@ -31,7 +31,9 @@ public:
     bool try_defer();
     /// While this is set, the tasks that share the grain's variables pause at their next wait.
     void set_state_frozen(bool is_frozen);
-    /// Drops the effects that may depend on the atomic turn, because it has been undone.
+    /// Returns whether a task that shares the grain's variables has made one of the effects.
+    bool may_show_state();
+    /// Drops the effects that may depend on the turn, because it has been undone.
     void drop_dependent(AskError const& reason);
     /// Drops all present and future effects. The first reason counts.
     void close(AskError const& reason);
@@ -52,6 +54,7 @@ private:
     std::vector<Cell*> paused_;
     std::optional<AskError> closed_with_;
     bool has_message_of_turn_ = false;
+    bool may_show_state_ = false;
     bool is_deferred_ = false;
     bool is_state_frozen_ = false;
 };

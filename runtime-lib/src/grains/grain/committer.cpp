@@ -11,6 +11,7 @@
 #include "grain/grain_host.hpp"
 #include "grain/grain_reminders.hpp"
 #include "grain/state_observer.hpp"
+#include "message/actor_name.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
@@ -83,6 +84,17 @@ void Committer::drop_effects_of_turn(AskError const& reason)
     if (tasks_) {
         tasks_->drop_dependent(reason);
     }
+}
+
+void Committer::reload()
+{
+    if (tasks_ && grain_.type().persist == Persist::turn && tasks_->may_show_state() &&
+        (state_.is_erased() || state_.has_changed(Moment::mid_turn))) {
+        tasks_->drop_dependent(AskError{AskError::Cancelled{}});
+        grain_.runtime().warn("reload() in " + name_for_log(address_of(grain_.cell())) +
+                              " has dropped what its tasks had sent since the last commit");
+    }
+    state_.reload();
 }
 
 void Committer::close(AskError const& reason)

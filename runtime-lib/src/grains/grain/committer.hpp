@@ -31,6 +31,8 @@ public:
     bool take_task_effects();
     /// Drops the effects of an atomic turn that has been undone.
     void drop_effects_of_turn(AskError const& reason);
+    /// Discards the uncommitted changes, and the effects of tasks that may have seen them.
+    void reload();
     /// Drops all effects that are not yet part of a commit, and any that tasks make later.
     void close(AskError const& reason);
 

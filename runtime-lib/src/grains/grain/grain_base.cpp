@@ -201,7 +201,7 @@ void reload()
 {
     if (detail::GrainActivation& grain = detail::own_activation();
         grain.type().persist != Persist::never) {
-        grain.incarnation().state().reload();
+        grain.incarnation().committer().reload();
     }
 }
 
