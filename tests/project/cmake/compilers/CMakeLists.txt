@@ -7,6 +7,10 @@ set(CMAKE_CXX_COMPILER_ID "${PRETEND_ID}")
 set(CMAKE_CXX_COMPILER_VERSION "${PRETEND_VERSION}")
 if(JANUS_SOURCE)
   add_subdirectory("${JANUS_SOURCE}" janus)
+  # Only a project with Janus sources needs the libraries of janusc.
+  add_executable(counter)
+  janus_add_sources(counter MODULE_ROOT "${JANUS_SOURCE}/examples/counter"
+    SOURCES "${JANUS_SOURCE}/examples/counter/main.jan")
 else()
   find_package(Janus 0.1 CONFIG REQUIRED)
 endif()
