@@ -156,7 +156,7 @@ public:
             failure = TestFailure{time_limit_text(), failure ? failure->place : job_.place};
         }
         if (!recorder_.first_panic.empty()) {
-            failure = TestFailure{recorder_.first_panic, "in an actor"};
+            failure = TestFailure{recorder_.first_panic, job_.place};
         }
         if (!failure && world_.exit_code() != 0) {
             failure = TestFailure{"a root supervisor gave up", job_.place};
