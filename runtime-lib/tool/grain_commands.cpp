@@ -9,10 +9,10 @@
 #include <fmt/format.h>
 #include <janus/values/text.hpp>
 
+#include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
-#include "grain/posts/stored_posts.hpp"
-#include "grain/schemas.hpp"
-#include "grain/stored_state.hpp"
+#include "commit/stored_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "schema/state_json.hpp"
 #include "seams/real_world.hpp"
 

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "grain/schemas.hpp"
-#include "grain/stored_state.hpp"
+#include "activation/schemas.hpp"
+#include "commit/stored_state.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
 #include "store/store_address.hpp"

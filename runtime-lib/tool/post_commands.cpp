@@ -9,10 +9,10 @@
 
 #include <janus/detail/codec/old_state.hpp>
 
+#include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
-#include "grain/posts/post_state.hpp"
-#include "grain/posts/stored_message.hpp"
-#include "grain/schemas.hpp"
+#include "delivery/post_state.hpp"
+#include "delivery/stored_message.hpp"
 #include "seams/real_world.hpp"
 
 namespace janus::tool {

@@ -8,7 +8,7 @@
 
 #include "admin/api_error.hpp"
 #include "admin/grain_json.hpp"
-#include "grain/posts/dead_letter_command.hpp"
+#include "parts/posts/dead_letter_command.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {

@@ -7,8 +7,8 @@
 #include "admin/api_parameters.hpp"
 #include "admin/dashboard_files.hpp"
 #include "admin/grain_inspection.hpp"
-#include "grain/posts/grain_ids.hpp"
 #include "observe/log_line.hpp"
+#include "parts/posts/grain_ids.hpp"
 
 namespace janus::detail {
 

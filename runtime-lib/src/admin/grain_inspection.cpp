@@ -4,10 +4,10 @@
 
 #include <janus/codec.hpp>
 
+#include "activation/incarnation.hpp"
 #include "admin/grain_json.hpp"
 #include "admin/inspector.hpp"
 #include "admin/stored_rows.hpp"
-#include "grain/incarnation.hpp"
 #include "message/inbox_level.hpp"
 #include "message/signal.hpp"
 #include "schema/state_json.hpp"

@@ -1,8 +1,8 @@
 #include "admin/grain_json.hpp"
 
-#include "grain/posts/grain_ids.hpp"
-#include "grain/posts/returned_posts.hpp"
-#include "grain/schemas.hpp"
+#include "activation/schemas.hpp"
+#include "parts/posts/grain_ids.hpp"
+#include "parts/posts/returned_posts.hpp"
 #include "schema/state_json.hpp"
 
 namespace janus::detail {

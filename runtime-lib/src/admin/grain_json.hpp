@@ -2,8 +2,8 @@
 // Describes grains and their dead letters in the JSON of the dashboard's API. Secret fields and
 // secret keys are masked. Any thread may call these functions.
 
-#include "grain/grain_host.hpp"
-#include "grain/posts/stored_posts.hpp"
+#include "activation/grain_host.hpp"
+#include "delivery/stored_posts.hpp"
 #include "observe/recent_events.hpp"
 #include "schema/schema.hpp"
 

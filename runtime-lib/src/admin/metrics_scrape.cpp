@@ -8,7 +8,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
-#include "grain/grain_metrics.hpp"
+#include "commit/grain_metrics.hpp"
 #include "message/inbox_level.hpp"
 #include "message/runtime.hpp"
 #include "observe/exposition.hpp"

@@ -8,7 +8,7 @@
 
 #include "admin/grain_json.hpp"
 #include "admin/tree_json.hpp"
-#include "grain/grain_metrics.hpp"
+#include "commit/grain_metrics.hpp"
 #include "group/group_survey.hpp"
 #include "group/groups.hpp"
 #include "observe/metric_values.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "grain/grain_host.hpp"
+#include "activation/grain_host.hpp"
 #include "membership/membership_view.hpp"
 #include "message/runtime.hpp"
 

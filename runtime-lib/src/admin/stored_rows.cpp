@@ -2,9 +2,9 @@
 
 #include <janus/codec.hpp>
 
+#include "activation/grain_host.hpp"
 #include "admin/api_error.hpp"
-#include "grain/grain_host.hpp"
-#include "grain/stored_state.hpp"
+#include "commit/stored_state.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {

@@ -7,7 +7,7 @@
 #include <janus/store.hpp>
 #include <janus/task.hpp>
 
-#include "grain/posts/stored_posts.hpp"
+#include "delivery/stored_posts.hpp"
 
 namespace janus::detail {
 

@@ -1,14 +1,14 @@
 #include <array>
 
-#include "grain/grain_host.hpp"
-#include "grain/grain_metrics.hpp"
-#include "grain/reminder_scan.hpp"
-#include "grain/shutdown.hpp"
-#include "grain/type_names.hpp"
+#include "activation/due_scan.hpp"
+#include "activation/grain_host.hpp"
+#include "activation/shutdown.hpp"
+#include "activation/type_names.hpp"
+#include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "query/backfill.hpp"
+#include "parts/queries/backfill.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::detail {

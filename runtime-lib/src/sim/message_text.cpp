@@ -7,7 +7,7 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/values/text.hpp>
 
-#include "grain/grain_host.hpp"
+#include "activation/grain_host.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 #include <janus/cluster.hpp>
 
+#include "activation/grain_route.hpp"
 #include "actor/cold_state.hpp"
-#include "grain/grain_route.hpp"
 #include "message/runtime.hpp"
 #include "sim/message_text.hpp"
 

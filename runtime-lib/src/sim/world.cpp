@@ -1,6 +1,6 @@
 #include "sim/world.hpp"
 
-#include "grain/shutdown.hpp"
+#include "activation/shutdown.hpp"
 #include "node/node.hpp"
 #include "roles/cluster_member.hpp"
 #include "roles/cluster_module.hpp"

@@ -178,13 +178,12 @@ json: values encoding wire
 calendar: values
 wire: values seams codec observe memory scheduler message actor task
 peer: values codec seams observe scheduler message actor task wire
-store: values platform seams codec memory
+store: values platform seams codec memory message task
 sqlite: values platform seams memory store
 postgresql: values platform seams store
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
 grain: spans node
-query: values seams scheduler message actor task store grain
 transport: platform seams
 membership: values codec seams message task store grain peer
 placement: values seams observe message actor task grain peer membership
@@ -202,7 +201,7 @@ sim: values seams scheduler message actor store grain supervision peer membershi
 sim: codec task wire session roles program
 node: values platform seams observe scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
-roles: placement rebalancing group session client store query
+roles: placement rebalancing group session client store
 admin: values platform codec seams observe message actor task encoding json store schema grain
 admin: supervision transport http peer membership rebalancing group client node roles otlp
 remote: values message actor wire supervision peer node roles
@@ -223,8 +222,7 @@ message: actor_ref mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
 store: grain_view store
-query: query
-grain: grain grain_ref keyed_ask
+grain: grain grain_ref keyed_ask query
 group: group
 supervision: os_process supervisor
 files: files
@@ -280,6 +278,9 @@ check_runtime_layers() {
     own_files runtime-lib/src runtime-lib/include -- .cpp .hpp |
         xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" \
             -v reexports=" $reexports " '
+        function merged(folder) {
+            return folder ~ /^(commit|activation|delivery|parts)$/ ? "grain" : folder
+        }
         function layer_of(path, parts) { # below janus/
             split(path, parts, "/")
             if (parts[1] == "detail") return parts[2]
@@ -304,6 +305,7 @@ check_runtime_layers() {
             if (sub(/^runtime-lib\/include\/janus\//, "", layer)) layer = layer_of(layer)
             else {
                 split(layer, parts, "/")
+                parts[4] = merged(parts[4])
                 layer = (parts[4] in allowed) ? parts[4] : parts[3]
                 if (parts[4] == "component.cpp") layer = "everybody"
             }
@@ -321,7 +323,7 @@ check_runtime_layers() {
                 print FILENAME ":" FNR ": write the folder: \"" layer "/" quoted[2] "\""
                 next
             }
-            if (index(allowed[layer], " " used " ") == 0)
+            if (index(allowed[layer], " " merged(used) " ") == 0)
                 print FILENAME ":" FNR ": " layer " may not include " used
         }'
 }

@@ -5,7 +5,7 @@
 
 #include <janus/supervisor.hpp>
 
-#include "grain/grain_bugs.hpp"
+#include "commit/grain_bugs.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "sample_grains.hpp"
 

@@ -5,8 +5,8 @@
 
 #include <catch2.hpp>
 
+#include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
-#include "grain/grain_host.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"

@@ -9,7 +9,7 @@
 #include <janus/grain.hpp>
 
 #include "../sim/sample_cluster.hpp"
-#include "grain/grain_host.hpp"
+#include "activation/grain_host.hpp"
 #include "sim/model_session.hpp"
 
 namespace world_test {

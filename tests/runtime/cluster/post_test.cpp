@@ -8,10 +8,10 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "../sim/sample_cluster.hpp"
-#include "grain/grain_bugs.hpp"
-#include "grain/grain_host.hpp"
-#include "grain/grain_metrics.hpp"
-#include "grain/posts/stored_posts.hpp"
+#include "activation/grain_host.hpp"
+#include "commit/grain_bugs.hpp"
+#include "commit/grain_metrics.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/program_types.hpp"
 #include "post_workload.hpp"
 #include "wallet.hpp"

@@ -8,9 +8,9 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
-#include "grain/grain_bugs.hpp"
-#include "grain/posts/post_messages.hpp"
+#include "commit/grain_bugs.hpp"
 #include "message/program_types.hpp"
+#include "parts/posts/post_messages.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/fault_plan.hpp"
 #include "sim/fault_table.hpp"

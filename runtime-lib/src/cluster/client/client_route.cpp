@@ -6,9 +6,9 @@
 
 #include <janus/mailbox.hpp>
 
+#include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "grain/grain_host.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/peer.hpp"
 #include "placement/route_context.hpp"

@@ -10,8 +10,8 @@
 
 #include <janus/reply.hpp>
 
+#include "activation/grain_activation.hpp"
 #include "client/gateways.hpp"
-#include "grain/grain_activation.hpp"
 #include "message/recent_receivers.hpp"
 #include "peer/peer_timer.hpp"
 

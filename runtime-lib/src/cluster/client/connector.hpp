@@ -7,9 +7,9 @@
 #include <list>
 #include <string>
 
+#include "activation/grain_host.hpp"
 #include "client/gateways.hpp"
 #include "client/node_connection.hpp"
-#include "grain/grain_host.hpp"
 
 namespace janus::detail {
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <optional>
 
+#include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
-#include "grain/grain_host.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {

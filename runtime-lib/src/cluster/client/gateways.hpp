@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
+#include "activation/grain_route.hpp"
 #include "client/client_frames.hpp"
-#include "grain/grain_route.hpp"
 #include "peer/peers.hpp"
 #include "placement/work_counter.hpp"
 

@@ -1,6 +1,6 @@
 #include "membership/table_client.hpp"
 
-#include "grain/grain_metrics.hpp"
+#include "commit/grain_metrics.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

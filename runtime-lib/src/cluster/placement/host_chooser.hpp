@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "grain/grain_route.hpp"
+#include "activation/grain_route.hpp"
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
 #include "membership/overdue_members.hpp"

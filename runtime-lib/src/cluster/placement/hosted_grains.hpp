@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "grain/grain_route.hpp"
+#include "activation/grain_route.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

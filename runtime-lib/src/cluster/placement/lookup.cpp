@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "grain/admission.hpp"
-#include "grain/grain_metrics.hpp"
+#include "activation/admission.hpp"
+#include "commit/grain_metrics.hpp"
 #include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {

@@ -3,8 +3,8 @@
 // the only directory. Its owner changes only through that owner's own write or after its death, so
 // a node that reads its own id there may activate the grain. Use it only in the grain's turns.
 
-#include "grain/store_permit.hpp"
 #include "placement/location.hpp"
+#include "store/store_permit.hpp"
 
 namespace janus::detail {
 

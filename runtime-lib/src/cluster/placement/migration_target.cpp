@@ -1,6 +1,6 @@
 #include "placement/migration_target.hpp"
 
-#include "grain/admission.hpp"
+#include "activation/admission.hpp"
 #include "message/inbox_level.hpp"
 #include "peer/cluster_bugs.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "grain/grain_host.hpp"
-#include "grain/grain_route.hpp"
+#include "activation/grain_host.hpp"
+#include "activation/grain_route.hpp"
 #include "peer/peers.hpp"
 #include "placement/host_chooser.hpp"
 #include "placement/hosted_grains.hpp"

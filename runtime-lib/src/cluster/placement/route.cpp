@@ -4,8 +4,8 @@
 
 #include <janus/mailbox.hpp>
 
+#include "activation/admission.hpp"
 #include "actor/lifecycle.hpp"
-#include "grain/admission.hpp"
 #include "message/signal.hpp"
 #include "peer/cluster_bugs.hpp"
 

@@ -2,10 +2,10 @@
 
 #include <janus/mailbox.hpp>
 
+#include "activation/admission.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "grain/admission.hpp"
-#include "grain/grain_metrics.hpp"
+#include "commit/grain_metrics.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {

@@ -4,7 +4,7 @@
 
 #include <janus/detail/message/timer.hpp>
 
-#include "grain/store_retry.hpp"
+#include "commit/store_retry.hpp"
 #include "placement/pending_work.hpp"
 #include "placement/placement.hpp"
 #include "task/until.hpp"

@@ -6,12 +6,12 @@
 
 #include <fmt/format.h>
 
-#include "grain/reminder_scan.hpp"
-#include "grain/shutdown.hpp"
+#include "activation/due_scan.hpp"
+#include "activation/shutdown.hpp"
 #include "group/groups.hpp"
 #include "node/node.hpp"
+#include "parts/queries/backfill.hpp"
 #include "peer/cluster_metrics.hpp"
-#include "query/backfill.hpp"
 #include "roles/cluster_client.hpp"
 #include "roles/cluster_member.hpp"
 #include "roles/single_gateway.hpp"

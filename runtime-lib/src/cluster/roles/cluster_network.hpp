@@ -6,7 +6,7 @@
 
 #include <janus/options.hpp>
 
-#include "grain/grain_host.hpp"
+#include "activation/grain_host.hpp"
 #include "membership/membership_view.hpp"
 #include "peer/peers.hpp"
 

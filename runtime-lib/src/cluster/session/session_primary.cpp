@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "grain/grain_metrics.hpp"
+#include "commit/grain_metrics.hpp"
 #include "message/simulation_observer.hpp"
 
 namespace janus::detail {

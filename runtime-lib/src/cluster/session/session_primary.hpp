@@ -4,7 +4,7 @@
 // expires. It is independent of the grain, which may be inactive or unknown to this node. Use it
 // only in the turns of the SessionService.
 
-#include "grain/grain_session.hpp"
+#include "parts/session/grain_session.hpp"
 #include "session/session_copies.hpp"
 
 namespace janus::detail {

@@ -1,8 +1,8 @@
 #include "session/session_row.hpp"
 
-#include "grain/grain_metrics.hpp"
-#include "grain/schemas.hpp"
-#include "grain/store_retry.hpp"
+#include "activation/schemas.hpp"
+#include "commit/grain_metrics.hpp"
+#include "commit/store_retry.hpp"
 #include "session/session_service.hpp"
 #include "store/checksum.hpp"
 #include "task/completion.hpp"

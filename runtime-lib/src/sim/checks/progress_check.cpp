@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
-#include "grain/grain_host.hpp"
 #include "message/inbox_level.hpp"
 #include "message/runtime.hpp"
 

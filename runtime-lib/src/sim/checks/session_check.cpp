@@ -1,6 +1,6 @@
 #include "sim/checks/session_check.hpp"
 
-#include "grain/schemas.hpp"
+#include "activation/schemas.hpp"
 #include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "roles/cluster_member.hpp"

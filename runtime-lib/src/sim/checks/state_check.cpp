@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "codec/change_log.hpp"
-#include "grain/commit.hpp"
-#include "grain/expiry.hpp"
-#include "grain/grain_state.hpp"
+#include "commit/commit.hpp"
+#include "commit/grain_state.hpp"
+#include "parts/expiry/expiry.hpp"
 
 namespace janus::detail {
 

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <utility>
 
-#include "grain/state_observer.hpp"
+#include "commit/state_observer.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -1,6 +1,6 @@
 #include "sim/checks/store_check.hpp"
 
-#include "grain/schemas.hpp"
+#include "activation/schemas.hpp"
 
 namespace janus::detail {
 

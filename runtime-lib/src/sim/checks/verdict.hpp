@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string>
 
-#include "grain/grain_route.hpp"
+#include "activation/grain_route.hpp"
 #include "sim/manual_clock.hpp"
 
 namespace janus::detail {

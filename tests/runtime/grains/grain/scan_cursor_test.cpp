@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "grain/scan_cursor.hpp"
+#include "activation/scan_cursor.hpp"
 
 namespace scan_cursor_test {
 

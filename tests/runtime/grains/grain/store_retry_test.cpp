@@ -5,8 +5,8 @@
 #include <janus/supervisor.hpp>
 
 #include "../../core/actor/virtual_world.hpp"
-#include "grain/commit_queue.hpp"
-#include "grain/grain_activation.hpp"
+#include "activation/grain_activation.hpp"
+#include "commit/commit_queue.hpp"
 #include "message/after_commit.hpp"
 #include "sample_grains.hpp"
 #include "store/forwarding_store.hpp"

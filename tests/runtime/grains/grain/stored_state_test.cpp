@@ -7,7 +7,7 @@
 #include <janus/sorted_map.hpp>
 
 #include "codec/change_log.hpp"
-#include "grain/stored_state.hpp"
+#include "commit/stored_state.hpp"
 #include "sim/seeded_random.hpp"
 #include "store/memory_row.hpp"
 

@@ -7,7 +7,7 @@
 #include <janus/store.hpp>
 #include <janus/system.hpp>
 
-#include "grain/grain_host.hpp"
+#include "activation/grain_host.hpp"
 
 TEST_CASE("grain: a system does not start if two grain types have one stored name")
 {

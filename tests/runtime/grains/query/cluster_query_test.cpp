@@ -5,7 +5,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "../../sim/sample_cluster.hpp"
-#include "grain/grain_bugs.hpp"
+#include "commit/grain_bugs.hpp"
 #include "player.hpp"
 #include "query_workload.hpp"
 

@@ -8,7 +8,7 @@
 
 #include "../../core/actor/virtual_world.hpp"
 #include "../store/postgresql_server.hpp"
-#include "grain/grain_host.hpp"
+#include "activation/grain_host.hpp"
 #include "node/node.hpp"
 #include "player.hpp"
 #include "store/view/columns.hpp"

@@ -1,0 +1,242 @@
+#include "activation/admission.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/mailbox.hpp>
+
+#include "activation/grain_host.hpp"
+#include "message/admitted_mark.hpp"
+#include "message/dead_letter.hpp"
+#include "message/inbox_level.hpp"
+#include "message/receiving.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "parts/posts/post_messages.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+std::string name_of_message(Envelope& envelope)
+{
+    PayloadOperations const& payload = *envelope.operations;
+    return message_text(payload.type_name, payload.case_name(envelope.payload()));
+}
+
+// Drops the selected messages from `*link` to the end of the mailbox.
+template <class Predicate>
+void drop_messages_if(Cell& cell, Envelope** link, AskError const& error, Predicate is_selected)
+{
+    absorb(cell);
+    // The refusals must not be held back for the commit that is waiting for the store.
+    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    while (Envelope* const envelope = *link) {
+        if (is_selected(*envelope)) {
+            *link = envelope->next;
+            count_out(cell, *envelope);
+            drop_silently(envelope, error);
+        } else {
+            link = &envelope->next;
+        }
+    }
+    current().effects = effects;
+}
+
+// The messages in the private queue are admitted, and those in the inbox are new.
+template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_store)
+{
+    Envelope** link = &cell.queue;
+    while (*link != nullptr) {
+        link = &(*link)->next;
+    }
+    drop_messages_if(cell, link, AskError{AskError::StorageFailed{false}},
+                     [&](Envelope& message) { return is_ask(message) && needs_store(message); });
+}
+
+bool may_write(GrainType const& type, Envelope& message)
+{
+    return type.persist == Persist::turn &&
+           std::ranges::count(type.writing_messages, name_of_message(message)) != 0;
+}
+
+void refuse_late_activations(GrainContext const& grain, StoreGate::Need need)
+{
+    StoreGate& gate = grain.host().store_gate();
+    if (!gate.is_busy()) {
+        return;
+    }
+    auto const is_late = [&](Envelope& message) {
+        if (!is_ask(message) || request_slot(message.slot)->is_abandoned()) {
+            return false;
+        }
+        std::uint64_t const commits = may_write(grain.type(), message) ? 1 : 0;
+        return !gate.admit(grain, *request_slot(message.slot),
+                           {need.requests + commits, need.joins_line});
+    };
+    drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::Overloaded{}}, is_late);
+}
+
+// The caller sets `abandoned` and then reads `handler`, so one side sees the other's write.
+void wake_when_first_ask_is_abandoned(Cell& cell)
+{
+    while (has_message(cell) && is_ask(*cell.queue)) {
+        ReplySlot& request = *request_slot(cell.queue->slot);
+        request.handler.store(&cell);
+        if (!request.is_abandoned()) {
+            return;
+        }
+    }
+}
+
+StoreGate::Reason reason_for_permit(Cell& cell, bool is_urgent)
+{
+    if (is_urgent) {
+        return StoreGate::Reason::subscription;
+    }
+    return has_message(cell) && is_ask(*cell.queue) ? StoreGate::Reason::ask
+                                                    : StoreGate::Reason::send;
+}
+
+} // namespace
+
+void refuse_new_asks(Cell& cell)
+{
+    refuse_new_asks_if(cell, [](Envelope&) { return true; });
+}
+
+void refuse_all_asks(Cell& cell)
+{
+    drop_messages_if(cell, &cell.queue, AskError{AskError::StorageFailed{false}}, &is_ask);
+}
+
+// A grain that is written in C++ lists no writing messages, so nothing is known about its asks.
+bool is_read(GrainType const& type, Envelope& message)
+{
+    return is_ask(message) && !message.operations->is_for_runtime &&
+           !type.writing_messages.empty() && !may_write(type, message);
+}
+
+void refuse_while_outbox_is_full(GrainContext const& grain)
+{
+    bool is_behind_send = false;
+    auto const is_refused = [&](Envelope& message) {
+        is_behind_send = is_behind_send || !is_ask(message);
+        return is_ask(message) && (is_behind_send || !is_read(grain.type(), message));
+    };
+    drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::MailboxFull{}},
+                     is_refused);
+}
+
+bool has_activating_message(Cell& cell)
+{
+    auto const is_query = [](Envelope& message) {
+        return message.operations == &payload_operations<OutboxQuery>;
+    };
+    while (has_message(cell)) {
+        if (!is_query(*cell.queue)) {
+            return true;
+        }
+        drop_messages_if(cell, &cell.queue, AskError{AskError::ActorDead{}}, is_query);
+    }
+    return false;
+}
+
+void drop_all_sends(GrainContext const& grain, AskError const& error)
+{
+    drop_messages_if(grain.cell(), &grain.cell().queue, error, [&](Envelope& message) {
+        bool const is_send =
+            is_plain_send(message) || is_admitted_mark(*request_slot(message.slot));
+        if (is_send) {
+            log_dead_letter(grain, name_of_message(message), error);
+        }
+        return is_send;
+    });
+}
+
+void admit_while_stalled(Cell& cell, bool is_store_away)
+{
+    refuse_new_asks_if(cell, [=](Envelope&) { return is_store_away; });
+}
+
+// It waits until the private queue is empty, so that a long queue is not walked for each message.
+void refuse_new_writes(GrainContext const& grain)
+{
+    if (grain.type().persist != Persist::turn || grain.cell().queue != nullptr ||
+        !grain.host().outage().is_away(StoreAccess::write)) {
+        return;
+    }
+    refuse_new_asks_if(grain.cell(), [&](Envelope& ask) { return may_write(grain.type(), ask); });
+}
+
+void refuse_late_writes(GrainContext const& grain, bool is_committing)
+{
+    StoreGate& gate = grain.host().store_gate();
+    Cell& cell = grain.cell();
+    while (gate.load().has_backlog() && has_message(cell) && is_ask(*cell.queue)) {
+        Envelope* const ask = cell.queue;
+        ReplySlot const& request = *request_slot(ask->slot);
+        if (gate.load().surely_admits(request) || !may_write(grain.type(), *ask) ||
+            gate.admit(grain, request, {.requests = is_committing ? 2U : 1U})) {
+            return;
+        }
+        cell.queue = ask->next;
+        count_out(cell, *ask);
+        EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+        drop_silently(ask, AskError{AskError::Overloaded{}});
+        current().effects = effects;
+    }
+}
+
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
+                     bool is_urgent)
+{
+    StorePermit const before = permit;
+    if (before == StorePermit::none) {
+        refuse_late_activations(grain, {requests, !is_urgent});
+    }
+    if (before != StorePermit::held &&
+        !grain.host().store_gate().try_acquire(permit, grain.cell(),
+                                               reason_for_permit(grain.cell(), is_urgent))) {
+        wake_when_first_ask_is_abandoned(grain.cell());
+        return false;
+    }
+    if (before == StorePermit::wanted) {
+        refuse_late_activations(grain, {requests, false});
+    }
+    return true;
+}
+
+void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)
+{
+    report_dead_letter(
+        grain.runtime(), "failed",
+        fmt::format("{} to {}, which failed with {}", message, grain.text(), error.name().view()));
+}
+
+void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error)
+{
+    // A send has a slot only if it is a marker, a timer's message or part of a call chain.
+    ReplySlot const* const slot = request_slot(envelope->slot);
+    bool const is_withdrawn = slot != nullptr && slot->is_abandoned();
+    if (!is_ask(*envelope) && !is_withdrawn && !grain.host().refuses_activations()) {
+        log_dead_letter(grain, name_of_message(*envelope), error);
+    }
+    drop_silently(envelope, error);
+}
+
+void refuse_all_messages(GrainContext const& grain, AskError const& error)
+{
+    Cell& cell = grain.cell();
+    absorb(cell);
+    while (Envelope* const envelope = cell.queue) {
+        cell.queue = envelope->next;
+        refuse_message(grain, envelope, error);
+    }
+    forget_level(cell);
+}
+
+} // namespace janus::detail

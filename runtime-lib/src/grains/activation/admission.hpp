@@ -1,0 +1,64 @@
+#pragma once
+// How a grain turns away messages that it has not begun to handle. Call these functions only in the
+// turns of the grain's cell.
+
+#include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
+
+#include "commit/grain_context.hpp"
+#include "message/delay_predictor.hpp"
+#include "store/store_permit.hpp"
+
+namespace janus::detail {
+
+/// Fails the asks that have arrived since the cell last looked at its inbox with `StorageFailed`.
+/// Sends and older asks stay in the mailbox.
+void refuse_new_asks(Cell& cell);
+
+/// Fails all asks in the mailbox with `StorageFailed`.
+void refuse_all_asks(Cell& cell);
+
+/// Returns true if the message is an ask whose handler certainly neither changes the state nor
+/// posts.
+bool is_read(GrainType const& type, Envelope& message);
+
+/// Fails the asks to a grain whose outbox is full with `MailboxFull`. Reads stay, unless they are
+/// behind a send, which has to wait.
+void refuse_while_outbox_is_full(GrainContext const& grain);
+
+/// Returns true if an inactive grain has a message for which it must be activated. Refuses the
+/// queries of mark pruning, because `on_activate` could bring an erased grain back.
+bool has_activating_message(Cell& cell);
+
+/// Turns the sends in the mailbox into dead letters, except those of timers.
+void drop_all_sends(GrainContext const& grain, AskError const& error);
+
+/// Looks at the new messages of a grain that is stalled by a repeated request to the store. New
+/// asks are refused if the store is away, and are otherwise admitted for good.
+void admit_while_stalled(Cell& cell, bool is_store_away);
+
+/// Refuses the new asks whose handlers may write, if the store is away for writing.
+void refuse_new_writes(GrainContext const& grain);
+
+/// Fails the next asks with `Overloaded`, for as long as they may write and the store could not
+/// commit them by their deadline. With `is_committing`, a write must first wait for another.
+void refuse_late_writes(GrainContext const& grain, bool is_committing);
+
+/// Returns true once the grain holds the permit for a lookup or a load, which needs `requests`
+/// requests to the store. Otherwise the cell is woken to call it again, and also when the caller of
+/// its first ask gives up. Asks that would be late fail with `Overloaded` before and after the
+/// wait, so check afterwards whether the grain is still needed. See StoreGate.
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
+                     bool is_urgent = false);
+
+/// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
+void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);
+
+/// Destroys a message that is in no mailbox. An ask fails with `error`, and a send becomes a dead
+/// letter.
+void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error);
+
+/// Empties the mailbox. Asks fail with `error`, and sends become dead letters.
+void refuse_all_messages(GrainContext const& grain, AskError const& error);
+
+} // namespace janus::detail

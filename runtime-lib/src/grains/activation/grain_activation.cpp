@@ -1,0 +1,428 @@
+#include "activation/grain_activation.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/mailbox.hpp>
+
+#include "activation/admission.hpp"
+#include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
+#include "commit/grain_metrics.hpp"
+#include "message/call_chain.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "message/simulation_observer.hpp"
+#include "parts/posts/crashed_posts.hpp"
+#include "parts/posts/grain_posts.hpp"
+#include "parts/posts/post_alarm.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+using ListenerEvent = ActivationListeners::Event;
+
+// Returns the first waiting request, which counts as the cause of the activation.
+ReplySlot* first_request(Cell const& cell) noexcept
+{
+    for (Envelope const* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
+        if (is_ask(*envelope)) {
+            return request_slot(envelope->slot);
+        }
+    }
+    return nullptr;
+}
+
+} // namespace
+
+GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::string const& key,
+                                 Cell& cell)
+    : GrainContext(host, type, key, cell),
+      session(type.has_session ? std::make_unique<GrainSession>(*this) : nullptr),
+      former_generation_(cell.generation.load(std::memory_order_relaxed))
+{
+    if (host.routes != nullptr) {
+        set_route(host.routes->open(*this));
+    }
+}
+
+// The route may use the activation while it is destroyed.
+GrainActivation::~GrainActivation()
+{
+    release_store_permit();
+    incarnation_.reset();
+    set_route(nullptr);
+}
+
+void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
+{
+    JANUS_ASSERT(!incarnation_);
+    Hibernation& hibernation = *kept;
+    if (route() != nullptr) {
+        route()->resume(std::move(hibernation.route));
+    }
+    incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get(), std::move(kept));
+    move_into_cell(hibernation, *this);
+}
+
+GrainActivation::Step GrainActivation::try_activate()
+{
+    JANUS_ASSERT(!incarnation_);
+    if (!settle_former_commits()) {
+        // A lost route refuses its mailbox when it is reset. That must happen now, because a commit
+        // can wait for a lock while this node rejoins and sends new messages.
+        if (route() != nullptr && route()->is_lost()) {
+            route()->locate(is_activation_requested_);
+        }
+        return Step::wait;
+    }
+    if (post_alarm && post_alarm->take_activation_request() && !host().is_stopping()) {
+        is_activation_requested_ = true;
+    }
+    GrainRoute::Place place = GrainRoute::Place::here;
+    if (route() != nullptr) {
+        place = route()->locate(is_activation_requested_);
+    } else if (type().persist != Persist::never && host().outage().is_away(StoreAccess::read)) {
+        refuse_new_asks(cell());
+    } else {
+        refuse_new_writes(*this);
+    }
+    // A stop request that arrived while the grain was inactive has no effect.
+    cell().inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
+    if (place == GrainRoute::Place::here) {
+        return begin_incarnation();
+    }
+    release_store_permit();
+    reminders.drop_alarm();
+    if (place == GrainRoute::Place::unknown) {
+        return Step::wait;
+    }
+    post_alarm.reset();
+    is_activation_requested_ = false;
+    listeners.notify(ListenerEvent::activated);
+    return Step::wait_for_message;
+}
+
+// Commits from before a crash are still valid, so the next incarnation waits to read them. Returns
+// true once they have ended.
+bool GrainActivation::settle_former_commits()
+{
+    if (!former_commits_) {
+        return true;
+    }
+    if (former_commits_->is_retrying()) {
+        admit_while_stalled(cell(), host().outage().is_away(StoreAccess::write));
+        former_commits_->poll();
+    }
+    if (former_commits_->state() == CommitQueue::State::open) {
+        return false;
+    }
+    former_commits_.reset();
+    return true;
+}
+
+// Returns true at once if the activation reads no row.
+bool GrainActivation::try_acquire_store_permit()
+{
+    return type().persist == Persist::never || (route() != nullptr && route()->has_row()) ||
+           pass_store_gate(*this, store_permit_, 1);
+}
+
+void GrainActivation::release_store_permit() noexcept
+{
+    host().store_gate().release(store_permit_);
+}
+
+GrainActivation::Step GrainActivation::begin_incarnation()
+{
+    if (host().refuses_activations()) {
+        if (has_message(cell())) {
+            host().report_once(LogLevel::warning,
+                               fmt::format("the program is ending, so messages to inactive grains "
+                                           "of the type {} are dropped",
+                                           shown_name(type().name)));
+        }
+        release_store_permit();
+        refuse_messages(AskError{AskError::ActorDead{}});
+        listeners.notify(ListenerEvent::activated);
+        return Step::wait_for_message;
+    }
+    if (host().is_stopping()) {
+        reminders.drop_alarm();
+    }
+    is_activation_requested_ = reminders.take_activation_request() || is_activation_requested_;
+    // The gate may refuse or drop the messages for which the grain is needed.
+    auto const is_needed = [this] {
+        return has_activating_message(cell()) || is_activation_requested_;
+    };
+    if (is_needed() && !try_acquire_store_permit() && is_needed()) {
+        return Step::wait;
+    }
+    if (!is_needed()) {
+        release_store_permit();
+        cell().cold_state->stop_requested = false;
+        return Step::wait_for_message;
+    }
+    is_activation_requested_ = false;
+    incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get());
+    RequestShare(first_request(cell())).give_to(cell());
+    cell().body = type().make_body(cell(), *this, key());
+    begin_activation_span(cell());
+    cell().phase.store(Phase::starting, std::memory_order_relaxed);
+    current().effects = effects();
+    runtime().get<GrainMetrics>().grains.add(1, type().name);
+    if (SimulationObserver* const sim_observer = runtime().sim_observer()) {
+        sim_observer->wakes(*this);
+    }
+    return Step::proceed;
+}
+
+bool GrainActivation::try_release()
+{
+    JANUS_ASSERT(!incarnation_ && !former_commits_);
+    ColdState const& cold_state = *cell().cold_state;
+    bool const is_remembered = reminders.has_alarm() || post_alarm || crashed_posts ||
+                               (session && session->must_be_kept()) || !listeners.is_empty() ||
+                               !cold_state.monitors.empty() || !cold_state.links.empty() ||
+                               cold_state.crashes;
+    if (is_remembered) {
+        return false;
+    }
+    return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
+}
+
+bool GrainActivation::hibernate()
+{
+    if (crashed_posts || post_alarm || (route() != nullptr && !route()->may_hibernate())) {
+        incarnation_->idle().postpone_hibernation();
+        return false;
+    }
+    return try_to_hibernate(*this, incarnation_->state(), incarnation_->idle().timeout_at());
+}
+
+GrainActivation::Step GrainActivation::before_wait(Wait wait)
+{
+    if (wait == Wait::message) {
+        turn_metrics_.on_receive(*this);
+    }
+    return incarnation_->before_wait(wait, !listeners.is_empty());
+}
+
+// A grain that has hibernated first runs to its receive, without taking a message.
+void GrainActivation::begin_message() noexcept
+{
+    if (!has_yet_to_run(cell())) {
+        turn_metrics_.begin(*this);
+    }
+}
+
+bool GrainActivation::begin_interleaved() noexcept
+{
+    incarnation_->committer().begin_interleaved();
+    return std::exchange(incarnation_->state().is_untouched, false);
+}
+
+void GrainActivation::end_interleaved(bool untouched) noexcept
+{
+    incarnation_->state().is_untouched = untouched;
+    GrainTurnMetrics::count_interleaved(*this);
+}
+
+CommitQueue* GrainActivation::commits() const
+{
+    return (incarnation_ ? incarnation_->committer().queue() : former_commits_).get();
+}
+
+bool GrainActivation::has_unstored_turns() const noexcept
+{
+    CommitQueue const* const queue = commits();
+    return queue != nullptr && queue->state() != CommitQueue::State::stored;
+}
+
+std::exception_ptr GrainActivation::failure() const
+{
+    return incarnation_->failure();
+}
+
+AskError GrainActivation::error_for_callers() const
+{
+    return incarnation_ ? incarnation_->error_for_callers() : AskError{AskError::ActorCrashed{}};
+}
+
+ExitReason GrainActivation::exit_reason() const
+{
+    switch (incarnation_->idle().reason()) {
+    case DeactivationReason::idle:
+    case DeactivationReason::memory:
+    case DeactivationReason::expired:
+        return ExitReason{ExitReason::idle{}};
+    case DeactivationReason::migrating:
+        return ExitReason{ExitReason::migrated{}};
+    default:
+        return ExitReason{};
+    }
+}
+
+Behaviour GrainActivation::fire_reminder()
+{
+    turn_metrics_.begin(*this);
+    return reminders.fire(incarnation_->state());
+}
+
+// A grain that has hibernated must first run to its receive, and then gets this step again.
+Behaviour GrainActivation::begin_post()
+{
+    begin_message();
+    return has_yet_to_run(cell()) ? Behaviour() : incarnation_->posts()->begin_turn();
+}
+
+bool GrainActivation::is_handling_post() const
+{
+    return incarnation_ && incarnation_->posts() != nullptr &&
+           incarnation_->posts()->is_in_turn() && !incarnation_->posts()->is_in_keyed_call() &&
+           which(error_for_callers()) == AskError::Case::ActorCrashed;
+}
+
+bool GrainActivation::delays_reminders() const
+{
+    return reminders.is_backing_off() || post_alarm ||
+           (incarnation_ && incarnation_->has_pending_posts());
+}
+
+void GrainActivation::set_post_alarm()
+{
+    if (post_alarm) {
+        post_alarm->back_off(); // the activation has failed
+    } else if (incarnation_->has_pending_posts()) {
+        post_alarm = std::make_unique<PostAlarm>(*this);
+    }
+}
+
+EffectBuffer* GrainActivation::effects()
+{
+    return incarnation_ ? &incarnation_->committer().effects() : nullptr;
+}
+
+std::shared_ptr<TaskEffectQueue> GrainActivation::task_effect_queue()
+{
+    return incarnation_->committer().task_effect_queue();
+}
+
+void GrainActivation::ended(Phase phase, ExitReason const& reason)
+{
+    turn_metrics_.on_exit(*this, reason);
+    if (route() != nullptr) {
+        route()->ended(reason);
+    }
+    release_store_permit();
+    AskError const error = error_for_callers();
+    if (incarnation_) {
+        // A grain handles no message until it has expired, so a failing hook is tried only once.
+        is_repeating_expiry_ = incarnation_->idle().reason() == DeactivationReason::expired &&
+                               incarnation_->state().row.stored_at.is_some() &&
+                               which(error) == AskError::Case::ActorCrashed;
+        is_activation_requested_ = is_activation_requested_ || is_repeating_expiry_;
+        set_post_alarm();
+        incarnation_->end(phase, reason);
+        former_commits_ = incarnation_->committer().queue();
+        incarnation_.reset();
+        runtime().get<GrainMetrics>().grains.add(-1, type().name);
+    }
+    if (phase == Phase::starting) {
+        runtime().get<GrainMetrics>().activations.increment(type().name, "failed");
+        refuse_messages(error);
+    }
+    cell().phase.store(Phase::inactive, std::memory_order_relaxed);
+    if (!is_activation_requested_) {
+        listeners.notify(ListenerEvent::activated);
+    }
+    listeners.notify(ListenerEvent::deactivated);
+}
+
+void GrainActivation::request_activation()
+{
+    is_activation_requested_ = !incarnation_ || phase() == Phase::stopping;
+}
+
+void GrainActivation::request_deactivation(DeactivationReason reason)
+{
+    if (incarnation_) {
+        incarnation_->idle().request_deactivation(reason);
+    }
+}
+
+void GrainActivation::deactivate_if_idle(Duration time)
+{
+    if (incarnation_ && !has_message(cell()) && time >= incarnation_->idle().timeout_at()) {
+        request_deactivation(DeactivationReason::idle);
+    }
+}
+
+void GrainActivation::halt()
+{
+    if (incarnation_) {
+        request_deactivation(DeactivationReason::shutdown);
+        return;
+    }
+    is_activation_requested_ = false;
+    notify_watchers(cell(), ExitReason{});
+    if (route() != nullptr) {
+        route()->ended(ExitReason{});
+    }
+}
+
+void GrainActivation::notify_when_loaded(Address listener, std::shared_ptr<Call> work)
+{
+    listeners.add(ListenerEvent::loaded, listener, std::move(work));
+    if (incarnation_ && incarnation_->is_loaded() && !is_activation_requested_) {
+        listeners.notify(ListenerEvent::loaded);
+    }
+}
+
+void GrainActivation::notify_when_active(Address listener, std::shared_ptr<Call> work)
+{
+    listeners.add(ListenerEvent::activated, listener, std::move(work));
+    if (incarnation_ && phase() != Phase::starting && !is_activation_requested_) {
+        listeners.notify(ListenerEvent::activated);
+    }
+}
+
+void GrainActivation::notify_when_inactive(Address listener, std::shared_ptr<Call> work)
+{
+    listeners.add(ListenerEvent::deactivated, listener, std::move(work));
+    if (!incarnation_) {
+        listeners.notify(ListenerEvent::deactivated);
+    }
+}
+
+// An active grain looks at its reminders whenever its cell is woken, as it is now.
+void GrainActivation::note_overdue_row()
+{
+    if (!incarnation_) {
+        reminders.note_overdue_row();
+        if (type().posts && !post_alarm) {
+            post_alarm = std::make_unique<PostAlarm>(*this);
+        }
+    }
+}
+
+void GrainActivation::refuse_messages(AskError const& error)
+{
+    if (which(error) == AskError::Case::NoCapableNode ||
+        which(error) == AskError::Case::ActiveElsewhere) {
+        listeners.notify(ListenerEvent::unavailable);
+    }
+    refuse_all_messages(*this, error);
+}
+
+GrainActivation& activation_of(Cell& cell) noexcept
+{
+    return cell.cold_state->grain->grain_activation();
+}
+
+} // namespace janus::detail

@@ -1,0 +1,118 @@
+#pragma once
+// GrainActivation activates and deactivates one grain in this process. It exists as long as the
+// grain has a cell, and so spans several incarnations. It keeps what outlives an incarnation, and
+// leaves the rest to the Incarnation. Except for the constructor and `resume`, everything runs in
+// the turns of the grain's own cell.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "activation/activation_listeners.hpp"
+#include "activation/turn_metrics.hpp"
+#include "actor/activation.hpp"
+#include "commit/grain_context.hpp"
+#include "parts/reminders/grain_reminders.hpp"
+#include "store/store_permit.hpp"
+
+namespace janus::detail {
+
+class CommitQueue;
+class CrashedPosts;
+class GrainSession;
+class Incarnation;
+class PostAlarm;
+struct Hibernation;
+
+class GrainActivation final : public Pooled, public Activation, public GrainContext {
+public:
+    /// `key` must outlive the activation.
+    GrainActivation(GrainHost& host, GrainType const& type, std::string const& key, Cell& cell);
+    ~GrainActivation() override;
+
+    /// Restores a grain that has hibernated. Call it before the cell's first turn.
+    void resume(std::unique_ptr<Hibernation> kept);
+    /// Returns the generation that the cell had before the grain took it.
+    std::uint32_t former_generation() const { return former_generation_; }
+
+    // -- Called by the turn; see Activation
+    Step try_activate() override;
+    bool try_release() override;
+    bool hibernate() override;
+    Step before_wait(Wait wait) override;
+    void begin_message() noexcept override;
+    bool begin_interleaved() noexcept override;
+    void end_interleaved(bool untouched) noexcept override;
+    bool has_unstored_turns() const noexcept override;
+    std::exception_ptr failure() const override;
+    AskError error_for_callers() const override;
+    ExitReason exit_reason() const override;
+    Behaviour fire_reminder() override;
+    Behaviour begin_post() override;
+    bool is_handling_post() const override;
+    void ended(Phase phase, ExitReason const& reason) override;
+    EffectBuffer* effects() override;
+    std::shared_ptr<TaskEffectQueue> task_effect_queue() override;
+    GrainActivation& grain_activation() noexcept override { return *this; }
+
+    // -- Commands
+    /// Activates the grain even if it has no message.
+    void request_activation();
+    /// Deactivates the grain, if it is active, once its mailbox is empty.
+    void request_deactivation(DeactivationReason reason);
+    /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at
+    /// `time`, which is a time of `now()`.
+    void deactivate_if_idle(Duration time);
+    /// Deactivates the grain for its supervisor. The grain's monitors fire even if it is inactive,
+    /// which tells a supervisor on another node that the grain has stopped.
+    void halt();
+    /// Runs `work` in the cell of `listener` once the grain's state is restored on this node.
+    void notify_when_loaded(Address listener, std::shared_ptr<Call> work);
+    /// Runs `work` in the cell of `listener` once the grain is active, or has failed to activate.
+    void notify_when_active(Address listener, std::shared_ptr<Call> work);
+    /// Runs `work` in the cell of `listener` once the grain is inactive.
+    void notify_when_inactive(Address listener, std::shared_ptr<Call> work);
+    /// Reports that the reminder scan has found the grain's row overdue.
+    void note_overdue_row();
+    /// Empties the mailbox. Asks fail with `error`, and sends become logged dead letters.
+    void refuse_messages(AskError const& error);
+
+    /// Lets another grain use the store, because this one has loaded its row or no longer needs it.
+    void release_store_permit() noexcept;
+
+    bool is_active() const { return incarnation_ != nullptr; }
+    /// Returns true if the previous incarnation has expired, but failed before erasing the state.
+    bool is_repeating_expiry() const { return is_repeating_expiry_; }
+    /// Returns true while the row may stay overdue, because a reminder is being delayed after a
+    /// failure or because posts are pending.
+    bool delays_reminders() const;
+    /// The grain must be active.
+    Incarnation& incarnation() const { return *incarnation_; }
+    /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
+    CommitQueue* commits() const;
+
+    GrainReminders reminders{*this};
+    std::unique_ptr<PostAlarm> post_alarm; ///< Null unless the grain must be activated to post.
+    std::unique_ptr<CrashedPosts> crashed_posts; ///< Null until a post has crashed the grain.
+    ActivationListeners listeners;
+    std::unique_ptr<GrainSession> const session; ///< Null unless the type has session fields.
+
+private:
+    bool settle_former_commits();
+    bool try_acquire_store_permit();
+    Step begin_incarnation();
+    void set_post_alarm();
+
+    std::unique_ptr<Incarnation> incarnation_;
+    std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
+    GrainTurnMetrics turn_metrics_;
+    std::uint32_t const former_generation_;
+    bool is_activation_requested_ = false;
+    bool is_repeating_expiry_ = false;
+    StorePermit store_permit_ = StorePermit::none;
+};
+
+/// The cell must belong to a grain.
+GrainActivation& activation_of(Cell& cell) noexcept;
+
+} // namespace janus::detail

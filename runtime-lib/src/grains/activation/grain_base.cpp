@@ -1,0 +1,261 @@
+// Connects the public headers, which know a GrainActivation only by name, to its parts.
+
+#include <janus/detail/grain/grain_base.hpp>
+
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/grain.hpp>
+#include <janus/values/panic.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
+#include "actor/cold_state.hpp"
+#include "commit/grain_metrics.hpp"
+#include "message/runtime.hpp"
+#include "parts/posts/grain_posts.hpp"
+#include "parts/posts/post_alarm.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+GrainActivation& own_activation()
+{
+    Cell& cell = current_cell();
+    if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
+        panic("P004",
+              "only a grain has stored state, reminders and posts; its tasks cannot use them");
+    }
+    return activation_of(cell);
+}
+
+} // namespace
+
+bool Loading::await_ready()
+{
+    activation_.incarnation().begin_load();
+    return is_ready(*this);
+}
+
+void Loading::await_suspend(std::coroutine_handle<> caller) noexcept
+{
+    suspend(activation_.cell(), caller, *this);
+}
+
+void Loading::await_resume()
+{
+    activation_.release_store_permit();
+    activation_.incarnation().check_row();
+}
+
+bool Loading::is_ready(Waiter const& waiter) noexcept
+{
+    return static_cast<Loading const&>(waiter).activation_.incarnation().is_loaded();
+}
+
+void Saving::await_suspend(std::coroutine_handle<> caller) noexcept
+{
+    suspend(activation_.cell(), caller, *this);
+}
+
+bool Saving::is_ready(Waiter const& waiter) noexcept
+{
+    return static_cast<Saving const&>(waiter).activation_.incarnation().committer().is_saved();
+}
+
+Grain::Grain(GrainActivation& activation) : activation_(&activation)
+{
+    activation.incarnation().state().object = this;
+}
+
+// The object's destructor may still fail replies that it holds. They must not go into the effect
+// buffer, which is destroyed too.
+Grain::~Grain()
+{
+    if (activation_ != nullptr && current().effects == activation_->effects()) {
+        current().effects = nullptr;
+    }
+}
+
+void Grain::set_activation(GrainActivation* activation)
+{
+    activation_ = activation;
+    if (activation != nullptr) {
+        activation->incarnation().state().object = this;
+        open_mailbox(activation->cell());
+    }
+}
+
+void Grain::restore()
+{
+    activation_->incarnation().restore();
+    activation_->listeners.notify(ActivationListeners::Event::loaded);
+}
+
+void Grain::finish_activation()
+{
+    activation_->runtime().get<GrainMetrics>().activations.increment(activation_->type().name,
+                                                                     "ok");
+    activation_->incarnation().finish_activation();
+    activation_->post_alarm.reset();
+    activation_->listeners.notify(ActivationListeners::Event::activated);
+}
+
+void Grain::complete_reminder()
+{
+    Incarnation& incarnation = activation_->incarnation();
+    activation_->reminders.complete(incarnation.state(), incarnation.committer());
+}
+
+DeactivationReason Grain::deactivation_reason() const
+{
+    DeactivationReason const reason = activation_->incarnation().idle().reason();
+    bool const is_shutdown =
+        activation_->host().is_stopping() && reason != DeactivationReason::expired;
+    return is_shutdown ? DeactivationReason::shutdown : reason;
+}
+
+Option<String> Grain::destination() const
+{
+    return activation_->route() != nullptr ? activation_->route()->destination() : none;
+}
+
+Saving Grain::save_last()
+{
+    if (GrainPosts* const posts = activation_->incarnation().posts()) {
+        posts->clean_up();
+    }
+    if (deactivation_reason() == DeactivationReason::expired) {
+        activation_->incarnation().state().erase(true);
+    }
+    if (activation_->type().persist != Persist::manual) {
+        activation_->incarnation().committer().request_save();
+    }
+    return Saving(*activation_);
+}
+
+void Grain::finish_deactivation()
+{
+    if (GrainRoute* const route = activation_->route(); route != nullptr && route->is_migrating()) {
+        route->transferred_state() = state_to_transfer(*activation_);
+    }
+    // Replies that the object still holds fail when it is destroyed, without waiting for a commit.
+    current().effects = nullptr;
+}
+
+bool Grain::has_expiry_hook_failed() const
+{
+    return activation_->is_repeating_expiry() &&
+           deactivation_reason() == DeactivationReason::expired;
+}
+
+Behaviour Grain::deactivate_without_hooks()
+{
+    Saving saving = save_last();
+    co_await saving;
+    finish_deactivation();
+}
+
+void note_varying_field_used() noexcept
+{
+    Cell* const user = current().cell;
+    if (user == nullptr || user->cold_state == nullptr) {
+        return;
+    }
+    // A task that uses a field is in the strand of its grain, so the grain is not running.
+    Cell* const owner = user->cold_state->acts_for.cell;
+    Cell& cell = owner != nullptr && user->cold_state->strand ? *owner : *user;
+    if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
+        return;
+    }
+    // An `on_deactivate` that logs a field must not bring an erased grain back.
+    GrainActivation& grain = activation_of(cell);
+    if (!grain.type().initial_state_varies || grain.phase() == Phase::stopping) {
+        return;
+    }
+    GrainState& state = grain.incarnation().state();
+    UnstoredValues const before = state.unstored_values;
+    state.note_varying_field_used();
+    if (&cell != user && state.unstored_values != before) {
+        wake(cell); // an idle grain would not commit until its next message
+    }
+}
+
+void add_to_outbox(GrainId const& receiver, Envelope* message)
+{
+    OwnedEnvelope const owned(message);
+    own_activation().incarnation().ensure_posts().add(receiver, *message);
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+detail::Saving save()
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.incarnation().committer().request_save();
+    return detail::Saving(grain);
+}
+
+void reload()
+{
+    if (detail::GrainActivation& grain = detail::own_activation();
+        grain.type().persist != Persist::never) {
+        grain.incarnation().committer().reload();
+    }
+}
+
+void erase()
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.incarnation().state().erase(grain.type().persist != Persist::never);
+}
+
+Option<Timestamp> stored_at()
+{
+    detail::GrainState const& state = detail::own_activation().incarnation().state();
+    return state.is_erased() ? none : state.row.stored_at;
+}
+
+void grain_save()
+{
+    detail::own_activation().incarnation().committer().save_now();
+}
+
+Option<String> post_id()
+{
+    detail::GrainPosts const* const posts = detail::own_activation().incarnation().posts();
+    return posts != nullptr ? posts->id_of_turn() : none;
+}
+
+void state_unchanged()
+{
+    detail::own_activation().incarnation().state().is_untouched = true;
+}
+
+void grain_remind(String const& name, Duration after, Duration every)
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.reminders.remind(grain.incarnation().state(), name, after, every);
+}
+
+void grain_remind(String const& name, Timestamp at, Duration every)
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.reminders.remind_at(grain.incarnation().state(), name, at, every);
+}
+
+void grain_remind_cron(String const& name, String const& cron, String const& zone,
+                       std::source_location where)
+{
+    detail::GrainActivation& grain = detail::own_activation();
+    grain.reminders.remind_cron(grain.incarnation().state(), name, {cron, zone}, where);
+}
+
+void grain_forget(String const& name)
+{
+    detail::GrainState& state = detail::own_activation().incarnation().state();
+    state.reminders_changed |= state.reminders.forget(name);
+}
+
+} // namespace janus

@@ -1,0 +1,495 @@
+#include "activation/grain_host.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include <janus/detail/grain/grain_body.hpp>
+#include <janus/grain.hpp>
+#include <janus/values/panic.hpp>
+
+#include "activation/hibernation.hpp"
+#include "activation/incarnation.hpp"
+#include "activation/schemas.hpp"
+#include "activation/unread_state.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
+#include "commit/grain_metrics.hpp"
+#include "message/node_directory.hpp"
+#include "message/program_types.hpp"
+#include "message/runtime.hpp"
+#include "message/signal.hpp"
+#include "parts/posts/grain_posts.hpp"
+#include "store/faulty_store.hpp"
+#include "store/recovering_store.hpp"
+#include "store/view/view_request.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::int64_t hibernation_threshold = 2'048;
+
+constinit std::atomic<GrainTypeRegistration const*> last_registration{nullptr};
+
+std::shared_ptr<Call> make_control_call(GrainControl note)
+{
+    return make_call(
+        [note = std::move(note)](Cell& cell) { activation_of(cell).route()->on_control(note); });
+}
+
+// Closes a cell that has neither a message nor a signal. The caller holds the shard's lock, which a
+// sender takes when it finds the cell closed. That sender thus posts to the grain's next cell
+// before it continues, so that its signals and messages keep their order.
+bool try_close(Cell& cell)
+{
+    Signal* no_signal = nullptr;
+    if (!cell.signals.compare_exchange_strong(no_signal, no_signals, std::memory_order_acq_rel,
+                                              std::memory_order_relaxed)) {
+        return false;
+    }
+    std::uintptr_t empty = 0;
+    if (!cell.inbox.compare_exchange_strong(empty, closed, std::memory_order_acq_rel,
+                                            std::memory_order_relaxed)) {
+        cell.signals.store(nullptr, std::memory_order_release);
+        return false;
+    }
+    return true;
+}
+
+} // namespace
+
+GrainTypeRegistration::GrainTypeRegistration(GrainType const& type_)
+    : type(type_), next(last_registration.load(std::memory_order_relaxed))
+{
+    while (!last_registration.compare_exchange_weak(next, this, std::memory_order_release)) {
+    }
+}
+
+std::vector<GrainType const*> program_grain_types()
+{
+    std::vector<GrainType const*> types;
+    GrainTypeRegistration const* mark = last_registration.load(std::memory_order_acquire);
+    for (; mark != nullptr; mark = mark->next) {
+        types.push_back(&mark->type);
+    }
+    return types;
+}
+
+bool program_has_durable_grains()
+{
+    auto const types = program_grain_types();
+    return std::any_of(types.begin(), types.end(),
+                       [](GrainType const* type) { return type->persist != Persist::never; });
+}
+
+GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
+    : runtime_(runtime), stores_(stores), store_name_{std::move(where), std::move(program)},
+      outage_(runtime)
+{
+    for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
+        shards_.emplace_back(archive_, shard);
+    }
+}
+
+// The cells outlive their grains, so they get their own generations back.
+GrainHost::~GrainHost()
+{
+    store_gate_.close();
+    runtime_.grains = nullptr;
+    runtime_.slots.set<GrainHost>(nullptr);
+    for (NameTable& shard : shards_) {
+        for (NameRecord const* const name : shard.records()) {
+            if (auto const* const activation = name->state_as<GrainActivation>()) {
+                activation->cell().generation.store(activation->former_generation(),
+                                                    std::memory_order_release);
+            }
+        }
+    }
+}
+
+std::vector<GrainType const*> GrainHost::types() const
+{
+    return runtime_.types != nullptr ? runtime_.types->grains : program_grain_types();
+}
+
+Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
+{
+    bool is_foreign = routes != nullptr;
+    bool const is_for_runtime = protocols.size() == 1 && protocols[0]->is_for_runtime;
+    for (GrainType const* const known : types()) {
+        if (known->name == type &&
+            (is_for_runtime || takes_all(protocols_of(*known->kind), protocols)) &&
+            !known->key_text(key).empty()) {
+            return find(*known, std::move(key));
+        }
+        // This node may own the rows of a former name, so it could not route to them.
+        is_foreign =
+            is_foreign && known->name != type && std::ranges::count(known->former_names, type) == 0;
+    }
+    GrainType const* const foreign = is_foreign ? foreign_types_.find_or_add(type) : nullptr;
+    return foreign != nullptr ? find(*foreign, std::move(key)) : Address{};
+}
+
+GrainType const& GrainHost::type_of(Address grain)
+{
+    NameTable& shard = shards_[NameTable::shard_of(grain.generation)];
+    LockGuard const guard(shard.lock);
+    return *shard.find(grain.generation).type;
+}
+
+GrainName GrainHost::name_of(std::uint32_t generation)
+{
+    NameTable& shard = shards_[NameTable::shard_of(generation)];
+    LockGuard const guard(shard.lock);
+    NameRecord const& name = shard.find(generation);
+    return {name.type->name, name.key};
+}
+
+std::string GrainHost::text_of(std::uint32_t generation)
+{
+    GrainType const& type = type_of({.generation = generation});
+    return std::string(shown_name(type.name)) + type.key_text(name_of(generation).key);
+}
+
+bool GrainHost::lacks_store(std::uint32_t generation)
+{
+    return outage_.is_away(StoreAccess::write) &&
+           type_of({.generation = generation}).persist != Persist::never;
+}
+
+void GrainHost::tell(Address grain, GrainControl note)
+{
+    post_call(grain, make_control_call(std::move(note)));
+}
+
+void GrainHost::accept_transferred(Address grain, OwnedEnvelope message)
+{
+    post_call(grain, make_call([message = std::move(message)](Cell& cell) mutable {
+                  activation_of(cell).route()->accept_transferred(std::move(message));
+              }));
+}
+
+// The cell is woken because it may already have decided to wait.
+bool GrainHost::try_intercept(Cell& cell, Envelope& request)
+{
+    GrainActivation& grain = activation_of(cell);
+    if (!grain.is_active()) {
+        return false;
+    }
+    grain.incarnation().ensure_posts().accept(request);
+    wake(cell);
+    return true;
+}
+
+Address GrainHost::find(GrainType const& type, std::string key)
+{
+    NameTable& shard = shards_[NameTable::shard_of(type, key)];
+    LockGuard const guard(shard.lock);
+    return address_of_name(shard, shard.find(type, std::move(key)));
+}
+
+Address GrainHost::find(std::uint32_t generation, bool for_message)
+{
+    NameTable& shard = shards_[NameTable::shard_of(generation)];
+    LockGuard const guard(shard.lock);
+    Address const found = address_of_name(shard, shard.find(generation));
+    // Releasing a cell needs this lock, so a closed inbox here means that the grain was stopped.
+    bool const stops = (found.cell->inbox.load(std::memory_order_acquire) & closed) != 0;
+    return for_message && stops ? Address{} : found;
+}
+
+// Gives the grain a cell if it has none. The caller holds the shard's lock.
+Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
+{
+    if (auto const* const activation = name.state_as<GrainActivation>()) {
+        return address_of(activation->cell());
+    }
+    Cell& made = cell_of_kind(open_cell(runtime_), *name.type->kind);
+    made.owner.store(Owner::grain, std::memory_order_relaxed);
+    made.phase.store(Phase::inactive, std::memory_order_relaxed);
+    if (name.number == 0) {
+        name.number = made.number.load(std::memory_order_relaxed);
+    }
+    made.number.store(name.number, std::memory_order_relaxed);
+    auto activation = std::make_unique<GrainActivation>(*this, *name.type, name.key, made);
+    made.generation.store(name.generation, std::memory_order_release);
+    cold_state_of(made).grain = activation.get();
+    if (auto* const hibernation = std::get_if<std::unique_ptr<Hibernation>>(&name.state)) {
+        activation->resume(std::move(*hibernation));
+    } else if (auto* const location = std::get_if<std::unique_ptr<CachedLocation>>(&name.state)) {
+        activation->route()->resume(std::move(*location));
+        --counts_.cached_locations;
+    }
+    name.state = std::move(activation);
+    shard.mark_active(name);
+    counts_.cells.fetch_add(1, std::memory_order_relaxed);
+    // The first turn parks the cell, so that a message can wake it.
+    runtime_.ready(made);
+    return address_of(made);
+}
+
+bool GrainHost::is_under_memory_pressure() noexcept
+{
+    return (counts_.cells.load(std::memory_order_relaxed) > hibernation_threshold ||
+            runtime_.should_inject(Faults::Site::memory_pressure)) &&
+           runtime_.observer() == nullptr && !is_stopping();
+}
+
+bool GrainHost::try_release(Cell& cell, std::function<NameRecord::State()> const& pack)
+{
+    // An observer may still ask for the cell's counters.
+    if (runtime_.observer() != nullptr) {
+        return false;
+    }
+    std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
+    std::unique_ptr<GrainActivation> activation;
+    {
+        NameTable& shard = shards_[NameTable::shard_of(generation)];
+        LockGuard const guard(shard.lock);
+        if (!try_close(cell)) {
+            return false;
+        }
+        NameRecord& name = shard.find(generation);
+        activation = std::get<std::unique_ptr<GrainActivation>>(std::exchange(name.state, {}));
+        if (pack) {
+            name.state = pack();
+            if (name.state_as<CachedLocation>() != nullptr) {
+                ++counts_.cached_locations;
+            }
+        } else if (!is_stopping()) { // archiving the name would be wasted during shutdown
+            shard.mark_inactive(name);
+        }
+    }
+    counts_.cells.fetch_sub(1, std::memory_order_relaxed);
+    cell.generation.store(activation->former_generation(), std::memory_order_release);
+    dispose(cell, ExitReason{});
+    return true;
+}
+
+Store& GrainHost::store()
+{
+    if (is_client(runtime_)) {
+        throw StoreError("a client has no access to the store");
+    }
+    LockGuard const guard(store_lock_);
+    if (!store_) {
+        auto const& [where, program] = store_name_;
+        std::unique_ptr<Store> opened =
+            stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
+        StoreFeatures const features = opened->features();
+        if (std::ranges::any_of(types(), &GrainType::exposed)) {
+            if (features.views == nullptr) {
+                throw StoreError("the store's engine does not support `@index` and `@column`\n"
+                                 "Choose another engine with --store.");
+            }
+            features.views->require_utf8();
+        }
+        if (features.diagnosis != nullptr) {
+            features.diagnosis->set_log(runtime_.log());
+        }
+        store_ = std::move(opened);
+        if (routes != nullptr) {
+            store_.reset(recovering_ = new RecoveringStore(std::move(store_)));
+        }
+        if (Faults* const faults = runtime_.faults()) {
+            store_ = make_faulty(std::move(store_), *faults);
+        }
+        warn_of_unread_state(runtime_.log(), *store_, program);
+        if (store_->is_shared()) {
+            publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
+        }
+        // The backfill does this too, but a short program could end before the backfill has run.
+        for (GrainType const* const type : types()) {
+            if (type->exposed != nullptr && routes == nullptr && store_->is_shared()) {
+                store_->features().views->use_view({type->exposed->view, UpdateSchema{}},
+                                                   [](ViewResult const&) {});
+            }
+        }
+    }
+    return *store_;
+}
+
+RecoveringStore& GrainHost::shared_store()
+{
+    store();
+    return *recovering_;
+}
+
+void GrainHost::report_once(LogLevel level, std::string line)
+{
+    LockGuard const guard(reported_lock_);
+    auto const [reported, is_new] = reported_.insert(std::move(line));
+    if (is_new) {
+        runtime_.log().write(level, *reported);
+    }
+}
+
+void GrainHost::release(StoreKey key)
+{
+    LockGuard const guard(store_lock_);
+    if (store_) {
+        store_->release(std::move(key));
+    }
+}
+
+void GrainHost::for_each_cell(std::function<void(Cell&)> const& visit)
+{
+    for (NameTable& shard : shards_) {
+        LockGuard const guard(shard.lock);
+        for (NameRecord const* const name : shard.records()) {
+            if (auto const* const activation = name->state_as<GrainActivation>()) {
+                visit(activation->cell());
+            }
+        }
+    }
+}
+
+std::vector<std::uint32_t> GrainHost::hibernating()
+{
+    std::vector<std::uint32_t> found;
+    for (NameTable& shard : shards_) {
+        LockGuard const guard(shard.lock);
+        for (NameRecord const* const name : shard.records()) {
+            if (name->state_as<Hibernation>() != nullptr) {
+                found.push_back(name->generation);
+            }
+        }
+    }
+    return found;
+}
+
+void GrainHost::wake_all()
+{
+    for_each_cell(&wake);
+}
+
+// Resuming the grains, so that each notices the loss, would take five times their memory.
+void GrainHost::forget_former_member()
+{
+    for (NameTable& shard : shards_) {
+        std::vector<NameRecord::State> forgotten; // destroyed after the lock has been released
+        LockGuard const guard(shard.lock);
+        std::vector<NameRecord*> names;
+        for (NameRecord* const name : shard.records()) {
+            if (auto const* const activation = name->state_as<GrainActivation>()) {
+                wake(activation->cell());
+            } else if (!std::holds_alternative<std::monostate>(name->state)) {
+                names.push_back(name);
+            }
+        }
+        for (NameRecord* const name : names) {
+            if (name->state_as<Hibernation>() != nullptr) {
+                runtime_.get<GrainMetrics>().grains.add(-1, name->type->name);
+            } else {
+                --counts_.cached_locations;
+            }
+            forgotten.push_back(std::exchange(name->state, {}));
+            shard.mark_inactive(*name);
+        }
+    }
+}
+
+void GrainHost::inspect(std::uint32_t generation,
+                        std::function<void(NameRecord const&)> const& visit)
+{
+    NameTable& shard = shards_[NameTable::shard_of(generation)];
+    LockGuard const guard(shard.lock);
+    visit(shard.find(generation));
+}
+
+void GrainHost::sweep(std::int64_t elapsed_milliseconds)
+{
+    auto const sweep = make_call([=](Cell& cell) {
+        activation_of(cell).deactivate_if_idle(milliseconds(elapsed_milliseconds));
+    });
+    for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
+    for (std::uint32_t const generation : hibernating()) {
+        post_call(find(generation, false), sweep);
+    }
+}
+
+void GrainHost::note_overdue_row(Address grain)
+{
+    if (routes != nullptr) {
+        tell(grain, {GrainControl::overdue});
+    } else {
+        post_call(grain, make_call([](Cell& cell) { activation_of(cell).note_overdue_row(); }));
+    }
+}
+
+void GrainHost::close()
+{
+    completions_.close();
+    std::unique_ptr<Store> store;
+    {
+        LockGuard const guard(store_lock_);
+        store = std::move(store_);
+    }
+}
+
+GrainHost& host_of(Runtime& runtime) noexcept
+{
+    return runtime.get<GrainHost>();
+}
+
+// While the store is congested, a reference to an inactive grain names another cell, as a reference
+// from an earlier activation does. A send then takes the slow path, where its sender can be paused.
+Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
+{
+    Address found = host_of(runtime).find(type, std::move(key));
+    if (Cell* const store = runtime.congested_store.load(std::memory_order_acquire);
+        store != nullptr && found.cell->phase.load(std::memory_order_relaxed) == Phase::inactive) {
+        found.cell = store;
+    }
+    return found;
+}
+
+void activate_grain(Address grain)
+{
+    post_call(grain, make_call([](Cell& cell) { activation_of(cell).request_activation(); }));
+}
+
+void deactivate_grain(Address grain)
+{
+    GrainHost const* const host =
+        grain.is_grain() ? grain.cell->runtime->find<GrainHost>() : nullptr;
+    if (host != nullptr && host->routes != nullptr) {
+        return post_call(grain, make_control_call(GrainControl{GrainControl::deactivate}));
+    }
+    post_call(grain, make_call([](Cell& cell) {
+                  activation_of(cell).request_deactivation(DeactivationReason::requested);
+              }));
+}
+
+std::string encoded_key(Option<std::string> encoded)
+{
+    if (encoded.is_none()) {
+        panic("P004", "the key of a grain is nested too deeply");
+    }
+    return *std::move(encoded);
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+// Slashes in the namespace are escaped, so that no two pairs yield the same key.
+String key_in_namespace(String const& space, String const& name)
+{
+    std::string key;
+    for (char const letter : space.view()) {
+        if (letter == '/') {
+            key += "%2F";
+        } else if (letter == '%') {
+            key += "%25";
+        } else {
+            key += letter;
+        }
+    }
+    key += '/';
+    key += name.view();
+    return String(key);
+}
+
+} // namespace janus

@@ -1,0 +1,157 @@
+#pragma once
+// GrainHost maps the identities of a node's grains to cells, and owns the store that they share. An
+// inactive grain releases its cell. Only its name is kept, because references to it may still
+// exist. Any thread may use the host.
+
+#include <atomic>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <janus/detail/message/address.hpp>
+#include <janus/seams.hpp>
+#include <janus/store.hpp>
+
+#include "activation/foreign_types.hpp"
+#include "activation/grain_route.hpp"
+#include "activation/name_table.hpp"
+#include "commit/completion_queue.hpp"
+#include "commit/store_gate.hpp"
+#include "message/grain_directory.hpp"
+#include "seams/lock.hpp"
+#include "store/store_outage.hpp"
+
+namespace janus::detail {
+
+class RecoveringStore;
+class SessionKeeper;
+class StateObserver;
+
+class GrainHost final : public GrainDirectory {
+public:
+    // `where` and `program` are passed to `open_store` when the store is first needed. `stores`
+    // replaces the real stores in a simulation, and is otherwise null.
+    GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program);
+    ~GrainHost();
+    GrainHost(GrainHost const&) = delete;
+    GrainHost& operator=(GrainHost const&) = delete;
+
+    Address find(GrainType const& type, std::string key);
+    // Finds a grain by the generation that its references carry; see `present_address`.
+    Address find(std::uint32_t generation, bool for_message) override;
+    // Finds a grain that another node or the store has named. The result is null if this program
+    // has the type, but cannot read the key or lacks one of the protocols. In a cluster, a grain of
+    // an unknown type is found too; see ForeignTypes.
+    Address find(std::string_view type, std::string key, Protocols const& protocols) override;
+    GrainName name_of(std::uint32_t generation) override;
+    std::string text_of(std::uint32_t generation) override;
+    bool lacks_store(std::uint32_t generation) override;
+    GrainType const& type_of(Address grain);
+    void tell(Address grain, GrainControl note) override;
+    void accept_transferred(Address grain, OwnedEnvelope message) override;
+    bool try_intercept(Cell& cell, Envelope& request) override;
+    std::string name_of_request(Envelope& keyed_call) override;
+    // Wakes every grain's cell, so that it checks again where the grain is hosted.
+    void wake_all();
+    /// Wakes every grain's cell, ends the hibernating grains without a hook, and empties the
+    /// location cache. Call it when this node has taken a new member id.
+    void forget_former_member();
+    // Releases a grain's cell, and must run in that cell's turn. Returns false if a message or a
+    // signal has just arrived. `pack` returns the Hibernation or CachedLocation to keep, if any.
+    bool try_release(Cell& cell, std::function<NameRecord::State()> const& pack = {});
+    // Returns true if so many grains have a cell that the idle ones should hibernate.
+    bool is_under_memory_pressure() noexcept;
+    // Opens the store on first use. Throws StoreError.
+    Store& store();
+    // Returns the store of a node in a cluster. Throws StoreError.
+    RecoveringStore& shared_store();
+    // Calls `Store::release`, if the store is open.
+    void release(StoreKey key);
+    StoreOutage& outage() noexcept { return outage_; }
+    StoreGate& store_gate() noexcept { return store_gate_; }
+    CompletionQueue& completions() noexcept { return completions_; }
+    // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
+    // clock.
+    void sweep(std::int64_t elapsed_milliseconds);
+    /// Activates the grain, wherever it lives, unless its reminders are backing off. An empty
+    /// address is ignored.
+    void note_overdue_row(Address grain);
+
+    // -- The end of the program; see shutdown.hpp.
+    /// From now on reminders do not fire, and every deactivation has the reason `shutdown`.
+    void begin_stopping() noexcept { stage_ = Stage::stopping; }
+    /// From now on messages to inactive grains fail with ActorDead.
+    void refuse_activations() noexcept { stage_ = Stage::closed; }
+    bool is_stopping() const noexcept { return stage_ != Stage::running; }
+    bool refuses_activations() const noexcept { return stage_ == Stage::closed; }
+    // Finishes all requests to the store, and closes it.
+    void close();
+
+    // Logs each distinct line only once, because many stored states may have the same problem.
+    void report_once(LogLevel level, std::string line);
+
+    /// Calls `visit` for each grain that has a cell. `visit` must not use the host.
+    void for_each_cell(std::function<void(Cell&)> const& visit);
+    std::int64_t cell_count() const noexcept { return counts_.cells.load(); }
+    /// Returns the generations of the grains that hibernate.
+    std::vector<std::uint32_t> hibernating();
+    std::int64_t cached_location_count() const noexcept { return counts_.cached_locations.load(); }
+    /// Calls `visit` with a grain's record, without giving the grain a cell. `visit` must not use
+    /// the host.
+    void inspect(std::uint32_t generation, std::function<void(NameRecord const&)> const& visit);
+
+    Runtime& runtime() { return runtime_; }
+    /// Returns the grain types of the program that this node runs.
+    std::vector<GrainType const*> types() const;
+
+    // These are set before the first lookup. They are null outside a cluster.
+    GrainRoutes* routes = nullptr;
+    SessionKeeper* sessions = nullptr;
+
+    StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.
+
+private:
+    enum class Stage : std::uint8_t { running, stopping, closed };
+    // The arguments of `open_store`.
+    struct StoreName {
+        std::string where;
+        std::string program;
+    };
+    struct Counts {
+        std::atomic<std::int64_t> cells{0};
+        std::atomic<std::int64_t> cached_locations{0};
+    };
+
+    Address address_of_name(NameTable& shard, NameRecord& name);
+
+    Runtime& runtime_;
+    Stores* const stores_;
+    StoreName const store_name_;
+    std::atomic<Stage> stage_{Stage::running};
+    Counts counts_;
+    // These two are declared before the grains, which use them until they are destroyed.
+    StoreOutage outage_;
+    StoreGate store_gate_{runtime_};
+    ForeignTypes foreign_types_;
+    NameArchive archive_;
+    std::deque<NameTable> shards_;
+    Lock reported_lock_;
+    std::set<std::string> reported_;
+    Lock store_lock_;
+    CompletionQueue completions_{runtime_};
+    std::unique_ptr<Store> store_;
+    RecoveringStore* recovering_ = nullptr; // points into store_
+};
+
+GrainHost& host_of(Runtime& runtime) noexcept;
+
+// Returns the grain types that are linked into the program.
+std::vector<GrainType const*> program_grain_types();
+// Returns whether any of those types stores its state.
+bool program_has_durable_grains();
+
+} // namespace janus::detail

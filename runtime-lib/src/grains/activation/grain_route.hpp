@@ -1,0 +1,104 @@
+#pragma once
+// GrainRoute decides which node of a cluster hosts a grain. Every node that uses the grain has a
+// cell for it, so references are always local. The grain runs in one of these cells, and the others
+// forward their messages (decision 79). Only the turns of the local cell may use the route.
+
+#include <janus/store.hpp>
+
+#include "activation/cached_location.hpp"
+#include "activation/grain_activation.hpp"
+#include "activation/transferred_state.hpp"
+#include "message/grain_directory.hpp"
+#include "message/recent_receivers.hpp"
+
+namespace janus::detail {
+
+inline StoreKey row_of(GrainContext const& grain)
+{
+    return {std::string(grain.type().name), grain.key()};
+}
+
+/// What the route of a hibernating grain keeps. Any thread may destroy it.
+class HibernatingRoute {
+public:
+    virtual ~HibernatingRoute() = default;
+};
+
+class GrainRoute {
+public:
+    enum class Place : std::uint8_t {
+        here,
+        elsewhere, // all waiting messages have been forwarded or refused
+        unknown    // the cell is woken when the lookup makes progress
+    };
+    enum class Permit : std::uint8_t {
+        held,
+        lapsed, // the lease has expired for now; the cell is woken to check again
+        lost    // another node may be hosting the grain
+    };
+
+    virtual ~GrainRoute() = default;
+
+    // -- Before the cell's first turn, on any thread. These must not call back into the GrainHost.
+    /// Continues as the host of a grain that has hibernated.
+    virtual void resume(std::unique_ptr<HibernatingRoute> kept) = 0;
+    /// Continues with the subscription that an earlier route has cached.
+    virtual void resume(std::unique_ptr<CachedLocation> location) = 0;
+
+    // -- While the grain is inactive
+    // With `is_wanted`, the grain should be activated even though it has no message.
+    virtual Place locate(bool is_wanted) = 0;
+    /// Releases the cell if the route has nothing to keep, or only a CachedLocation. If it returns
+    /// true, the activation and the route have been destroyed.
+    virtual bool try_release_cell() = 0;
+    /// Returns true if this node is about to leave, but other nodes may still send to the grain.
+    virtual bool expects_messages() const = 0;
+    /// Returns whether `load` will not need the store. Call it after `locate` has returned `here`.
+    virtual bool has_row() const = 0;
+
+    // -- While the grain is active
+    // Loads the grain's row, or the row of one of its former names.
+    virtual void load(StoreKey key, Store::Loaded done) = 0;
+    // Returns whether this node's lease allows the grain to reply.
+    virtual Permit permit() = 0;
+    /// Begins a migration that has been requested, and returns true if the grain must now
+    /// deactivate for it. Call it between two messages, before the mailbox is checked.
+    virtual bool try_begin_migration() = 0;
+    // Returns the name of the node that the grain is migrating to.
+    virtual Option<String> destination() const = 0;
+    /// Returns whether a migration has begun, for which the grain is deactivating.
+    virtual bool is_migrating() const = 0;
+    /// Returns false while a HibernatingRoute cannot hold the route's state, which is temporary.
+    virtual bool may_hibernate() = 0;
+    /// Moves the state out of the route, which must then be destroyed. Requires `may_hibernate`.
+    virtual std::unique_ptr<HibernatingRoute> hibernate() = 0;
+
+    // -- At any time
+    /// Returns whether no migration and no lookup is in progress.
+    virtual bool is_settled() const = 0;
+    /// Returns whether the route's state is invalid. The grain's next turn then resets it.
+    virtual bool is_lost() const = 0;
+    virtual RecentReceivers& receivers() = 0;
+    /// Holds the grain's state from a deactivation for a migration until the next activation.
+    virtual std::unique_ptr<TransferredState>& transferred_state() = 0;
+    virtual void on_control(GrainControl const& control) = 0;
+    virtual void accept_transferred(OwnedEnvelope message) = 0;
+    // Called when an incarnation ends, or when an inactive grain is killed.
+    virtual void ended(ExitReason const& reason) = 0;
+};
+
+class GrainRoutes {
+public:
+    // Any thread may call this. It must not call back into the GrainHost.
+    virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
+    /// Returns whether this node should now scan the store for overdue reminders of the type. It is
+    /// harmless if several nodes do. Any thread may call it.
+    virtual bool scans_reminders_of(GrainType const& type) = 0;
+    /// Returns whether this node is sure to be a member now. Any thread may call it.
+    virtual bool holds_lease() const = 0;
+
+protected:
+    ~GrainRoutes() = default;
+};
+
+} // namespace janus::detail

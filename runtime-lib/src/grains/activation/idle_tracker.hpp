@@ -1,0 +1,56 @@
+#pragma once
+// IdleTracker decides what an active grain does when its mailbox is empty. The grain either waits,
+// hibernates or is deactivated. Times are those of `GrainContext::now`. Only the grain's turns use
+// it.
+
+#include <janus/detail/message/timer.hpp>
+
+#include "actor/activation.hpp"
+#include "commit/grain_context.hpp"
+
+namespace janus::detail {
+
+class IdleTracker {
+public:
+    explicit IdleTracker(GrainContext const& grain) : grain_(grain) {}
+
+    /// Starts the idle timeout when the grain has been activated.
+    void start() { idle_since_ = grain_.now(); }
+    /// Continues the idle timeout of a grain that has hibernated.
+    void resume(Duration timeout_at);
+    /// Returns when the idle timeout expires, unless a message arrives before then.
+    Duration timeout_at() const { return idle_since_ + grain_.type().idle_timeout; }
+
+    /// Reports that the grain is about to take a message.
+    void begin_message() { has_taken_message_ = true; }
+    /// Restarts the idle timeout if the grain has taken a message since the last call.
+    void end_message();
+
+    /// Makes the grain deactivate once its mailbox is empty.
+    void request_deactivation(DeactivationReason reason);
+    bool is_deactivation_requested() const { return is_deactivation_requested_; }
+    /// Sets the reason for a deactivation that begins now, or that is in progress.
+    void set_reason(DeactivationReason reason) { reason_ = reason; }
+    DeactivationReason reason() const { return reason_; }
+
+    /// Returns `sleep` if the grain, whose mailbox is empty, must be deactivated now.
+    Activation::Step step_for_deactivation();
+    /// Returns `hibernate` if the time for that has come. Otherwise it arms the timer that wakes
+    /// the grain for the next decision.
+    Activation::Step wait(bool may_hibernate);
+    /// Delays the next step `hibernate` by a second, because the grain cannot hibernate yet.
+    void postpone_hibernation();
+
+private:
+    bool has_reached(Duration time) const;
+
+    GrainContext const& grain_;
+    Timer timer_;
+    Duration idle_since_;
+    Duration hibernates_at_; // applies only under memory pressure
+    bool has_taken_message_ = false;
+    bool is_deactivation_requested_ = false;
+    DeactivationReason reason_ = DeactivationReason::requested;
+};
+
+} // namespace janus::detail

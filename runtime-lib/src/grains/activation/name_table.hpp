@@ -1,0 +1,103 @@
+#pragma once
+// NameTable is one shard of the index of all grains that this node has ever looked up. It finds a
+// grain by type and key, or by the generation that references carry. It keeps a limited number of
+// inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
+
+#include <variant>
+
+#include <boost/unordered/unordered_flat_set.hpp>
+
+#include "activation/cached_location.hpp"
+#include "activation/grain_activation.hpp"
+#include "activation/hibernation.hpp"
+#include "store/name_archive.hpp"
+
+namespace janus::detail {
+
+struct NameRecord : Pooled {
+    /// What this node keeps of the grain beside its name. Only a GrainActivation has a cell.
+    using State = std::variant<std::monostate, std::unique_ptr<GrainActivation>,
+                               std::unique_ptr<Hibernation>, std::unique_ptr<CachedLocation>>;
+
+    /// Returns null unless `state` holds a pointer to a `T`.
+    template <class T> T* state_as() const
+    {
+        auto const* const held = std::get_if<std::unique_ptr<T>>(&state);
+        return held != nullptr ? held->get() : nullptr;
+    }
+
+    GrainType const* type;
+    std::string key;
+    std::uint32_t generation; // shared by all cells that the grain ever has
+    std::uint32_t number = 0; // the number in the grain's Pid
+    State state = {};
+};
+
+class NameTable {
+public:
+    static constexpr std::uint32_t shards = 64;
+    static constexpr std::size_t max_inactive = 256;
+
+    static std::uint32_t shard_of(GrainType const& type, std::string_view key) noexcept;
+    static std::uint32_t shard_of(std::uint32_t generation) noexcept
+    {
+        return generation / range % shards;
+    }
+
+    NameTable(NameArchive& archive, std::uint32_t shard)
+        : archive_(archive), next_generation_(shard * range | grain_generation)
+    {}
+    ~NameTable();
+    NameTable(NameTable const&) = delete;
+    NameTable& operator=(NameTable const&) = delete;
+
+    // Adds a record if there is none. Panics if the shard has run out of generations.
+    NameRecord& find(GrainType const& type, std::string key);
+    NameRecord& find(std::uint32_t generation);
+    void mark_active(NameRecord& name) { inactive_.erase(&name); }
+    // This may archive and delete the records of other inactive grains.
+    void mark_inactive(NameRecord& name);
+    // Returns the records in memory. The order is the same in every run, as simulations require.
+    auto const& records() const { return by_generation_; }
+
+    Lock lock;
+
+private:
+    // Each shard has a contiguous range of generations, so that it touches few pages of the
+    // archive.
+    static constexpr std::uint32_t range = grain_generation / shards;
+
+    using Identity = std::pair<std::string_view, std::string_view>;
+    // Each of these structs serves as both the hash and the equality of a set of records.
+    struct ByIdentity {
+        using is_transparent = void;
+        static Identity of(Identity identity) { return identity; }
+        static Identity of(NameRecord const* name) { return {name->type->name, name->key}; }
+        std::size_t operator()(auto one) const
+        {
+            std::hash<std::string_view> const hash;
+            return hash(of(one).second) * 31 + hash(of(one).first);
+        }
+        bool operator()(auto one, auto other) const { return of(one) == of(other); }
+    };
+    struct ByGeneration {
+        using is_transparent = void;
+        static std::uint32_t of(std::uint32_t generation) { return generation; }
+        static std::uint32_t of(NameRecord const* name) { return name->generation; }
+        std::size_t operator()(auto one) const { return of(one); }
+        bool operator()(auto one, auto other) const { return of(one) == of(other); }
+    };
+
+    NameRecord& add(GrainType const& type, NameArchive::Entry entry);
+    void archive_inactive();
+
+    NameArchive& archive_;
+    std::uint32_t next_generation_;
+    std::vector<GrainType const*> archived_types_;
+    std::size_t limit_ = max_inactive; // doubles whenever the archive cannot be written
+    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> by_generation_; // owning
+    boost::unordered_flat_set<NameRecord*, ByIdentity, ByIdentity> by_identity_;
+    boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> inactive_;
+};
+
+} // namespace janus::detail

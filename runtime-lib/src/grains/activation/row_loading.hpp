@@ -1,0 +1,29 @@
+#pragma once
+// How a grain claims and reads its row when it is activated, and gives its claims up afterwards.
+
+#include <string>
+
+#include <janus/store.hpp>
+
+#include "commit/grain_context.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+struct LoadedRow {
+    LoadResult result;
+    std::string dropped_field = {}; ///< A field that the row's newer revision no longer has.
+    bool is_restored = false;       ///< The grain's object has the state, and the hooks may run.
+    bool is_transferred = false;    ///< Unsaved changes have come with a migration.
+};
+
+/// Loads the grain's row, and repeats each request after transient failures. Any status but `done`
+/// is therefore permanent. The grain's turns poll the task. It throws PropagatedExit if the program
+/// is ending while the store is away and no message needs the grain.
+PolledTask<LoadedRow> load_row(GrainContext const& grain);
+
+/// Gives up the claims that an inactive grain does not need. A grain that was never stored has no
+/// owner while it is inactive.
+void release_claims(GrainContext const& grain, bool was_ever_stored);
+
+} // namespace janus::detail

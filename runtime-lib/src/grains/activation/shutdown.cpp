@@ -1,0 +1,229 @@
+#include "activation/shutdown.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <memory>
+
+#include <fmt/format.h>
+
+#include <janus/mailbox.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
+#include "actor/stop_grace.hpp"
+#include "message/receiving.hpp"
+#include "message/runtime.hpp"
+#include "message/signal.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This limits the length of a chain of hooks that activate each other, and ends any cycle.
+constexpr int max_rounds = 8;
+// The last round gets this time even when `--shutdown` is used up, so that one stuck grain does
+// not cost the others their last commit.
+constexpr Duration last_round_time = seconds(1);
+// How long shutdown waits for messages from other nodes. They arrive within this time, unless a
+// node or the store has failed.
+constexpr int max_pauses = 1'000; // of one millisecond each
+// Resuming all hibernating grains at once would take five times their memory.
+constexpr std::int64_t max_resumed = 8'192;
+// Nothing notifies the stopping thread when an outage of the store begins or ends.
+constexpr Duration outage_check_interval = milliseconds(50);
+
+struct RoundResult {
+    std::atomic<bool> is_over{false};
+    std::atomic<bool> has_deactivated{false};
+    std::atomic<bool> expects_messages{false}; // other nodes may still send some
+    std::atomic<std::int64_t> resumed{0};      // grains that have hibernated and are still active
+};
+
+// All cells share this call. The round is over when the last of them has released it.
+class Round final : public Call, public std::enable_shared_from_this<Round> {
+public:
+    Round(Runtime& runtime, std::int64_t deadline, std::shared_ptr<RoundResult> result)
+        : runtime_(runtime), deadline_(deadline), result_(std::move(result))
+    {}
+    ~Round() override
+    {
+        result_->is_over = true;
+        runtime_.nudge();
+    }
+
+    void run(Cell& cell) override
+    {
+        GrainActivation& grain = activation_of(cell);
+        if (grain.is_active() && grain.incarnation().begin_shutdown()) {
+            result_->has_deactivated = true;
+            if (!has_stop_deadline(&cell)) {
+                begin_stop_grace(cell, deadline_);
+            }
+            grain.notify_when_inactive(address_of(cell),
+                                       make_call([round = shared_from_this()](Cell&) {}));
+        } else if (!grain.is_active() && has_message(cell)) {
+            // The grain belongs to this round. If it lives on another node, its messages go there.
+            grain.notify_when_active(address_of(cell), shared_from_this());
+        } else if (grain.route() != nullptr && grain.route()->expects_messages()) {
+            result_->expects_messages = true;
+        }
+    }
+
+private:
+    Runtime& runtime_;
+    std::int64_t const deadline_;
+    std::shared_ptr<RoundResult> const result_;
+};
+
+Duration time_since_start(Runtime& runtime)
+{
+    return milliseconds(runtime.elapsed_milliseconds());
+}
+
+void pause_briefly(Runtime& runtime)
+{
+    runtime.block_until([] { return false; }, runtime.elapsed_milliseconds() + 1);
+}
+
+struct ShutdownTimes {
+    Duration deadline;   // moves while grains wait for the store
+    Duration give_up_at; // ends the wait for the store
+};
+
+void await_round(GrainHost& host, RoundResult const& result, ShutdownTimes& times)
+{
+    Runtime& runtime = host.runtime();
+    for (;;) {
+        Duration const now = time_since_start(runtime);
+        bool const waits_for_store = host.outage().has_retries();
+        if (waits_for_store) {
+            Duration const extended = now + milliseconds(runtime.shutdown_milliseconds());
+            times.deadline = std::min(extended, times.give_up_at);
+        }
+        if (now >= times.deadline || (result.is_over && !waits_for_store)) {
+            return;
+        }
+        runtime.block_until([&] { return result.is_over && !waits_for_store; },
+                            std::min(now + outage_check_interval, times.deadline).millis());
+    }
+}
+
+std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& times)
+{
+    Runtime& runtime = host.runtime();
+    auto const result = std::make_shared<RoundResult>();
+    auto round = std::make_shared<Round>(runtime, times.deadline.millis(), result);
+    // They are listed first, so that a grain which resumes in between is not missed.
+    std::vector<std::uint32_t> const hibernating = host.hibernating();
+    host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), round); });
+    auto const count_out = make_call([result](Cell&) { --result->resumed; });
+    for (std::uint32_t const generation : hibernating) {
+        while (result->resumed >= max_resumed) {
+            if (time_since_start(runtime) >= times.deadline) {
+                return result;
+            }
+            pause_briefly(runtime);
+        }
+        ++result->resumed;
+        post_call(host.find(generation, false), make_call([round, count_out](Cell& cell) {
+                      round->run(cell);
+                      activation_of(cell).notify_when_inactive(address_of(cell), count_out);
+                  }));
+    }
+    round.reset();
+    await_round(host, *result, times);
+    return result;
+}
+
+std::size_t count_messages(Cell& cell)
+{
+    absorb(cell);
+    std::size_t count = 0;
+    for (Envelope const* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
+        ReplySlot const* const slot = request_slot(envelope->slot);
+        count += slot == nullptr || !slot->is_abandoned() ? 1 : 0;
+    }
+    return count;
+}
+
+} // namespace
+
+void deactivate_grains(std::span<GrainHost* const> hosts, Duration give_up_at)
+{
+    Runtime& runtime = hosts.front()->runtime();
+    ShutdownTimes times{time_since_start(runtime) + milliseconds(runtime.shutdown_milliseconds()),
+                        give_up_at};
+    for (GrainHost* const host : hosts) {
+        host->begin_stopping();
+    }
+    int rounds = 0;
+    int pauses = 0;
+    while (rounds < max_rounds && pauses < max_pauses &&
+           time_since_start(runtime) < times.deadline) {
+        bool has_deactivated = false;
+        bool expects_messages = false;
+        for (GrainHost* const host : hosts) {
+            auto const result = run_round(*host, times);
+            has_deactivated |= result->has_deactivated;
+            // In a cluster, pending work includes the messages on their way to another node.
+            expects_messages |= result->expects_messages ||
+                                (host->routes != nullptr && host->runtime().pending() != 0);
+        }
+        if (has_deactivated) {
+            ++rounds;
+        } else if (expects_messages) {
+            ++pauses;
+            pause_briefly(runtime);
+        } else {
+            return;
+        }
+    }
+}
+
+void close_grains(GrainHost& host)
+{
+    host.refuse_activations();
+    Duration const deadline = time_since_start(host.runtime()) + last_round_time;
+    ShutdownTimes times{deadline, deadline};
+    run_round(host, times);
+}
+
+bool abandon_unstored_work(GrainHost& host)
+{
+    if (host.runtime().has_lost_threads()) {
+        return false; // those threads may still be running grains
+    }
+    std::vector<Cell*> cells;
+    host.for_each_cell([&](Cell& cell) { cells.push_back(&cell); });
+    bool const has_retries = host.outage().has_retries();
+    std::size_t grains = 0;
+    std::size_t messages = 0;
+    std::string example;
+    for (Cell* const cell : cells) {
+        GrainActivation& grain = activation_of(*cell);
+        CommitQueue* const commits = grain.commits();
+        bool const is_retrying = commits != nullptr && commits->is_retrying();
+        bool const is_unstored =
+            is_retrying || (grain.is_active() && grain.incarnation().is_waiting_for_lease());
+        std::size_t const waiting = is_unstored || has_retries ? count_messages(*cell) : 0;
+        if (example.empty() && (is_unstored || waiting != 0)) {
+            example = grain.text();
+        }
+        grains += is_unstored ? 1 : 0;
+        messages += waiting;
+        if (is_retrying) {
+            commits->stop_retrying(AskError{AskError::StorageFailed{true}});
+        }
+    }
+    if (!example.empty()) {
+        host.runtime().log().write(
+            LogLevel::error,
+            fmt::format("the program ends while the store is away. Grains that could not store "
+                        "their state: {}; messages that were not handled: {}. {} is affected, for "
+                        "example. Increase --drain to wait longer",
+                        grains, messages, example));
+    }
+    return !example.empty();
+}
+
+} // namespace janus::detail

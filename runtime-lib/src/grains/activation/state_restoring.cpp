@@ -1,0 +1,201 @@
+#include "activation/state_restoring.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/codec.hpp>
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/error.hpp>
+
+#include "activation/grain_host.hpp"
+#include "actor/failure.hpp"
+#include "memory/prefault.hpp"
+#include "parts/expiry/expiry.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Returns why the decoded state cannot be used, or an empty string. A field that a newer revision
+// lacks must not get its default, because a schema migration has moved its value elsewhere.
+std::string decoding_problem(StateReader const& reader, std::uint32_t revision,
+                             std::string const& dropped_field, GrainType const& type)
+{
+    std::string const& lacking = dropped_field.empty() ? reader.absent_field() : dropped_field;
+    if (reader.failed() || revision <= type.revision ||
+        (lacking.empty() && type.unknown != Unknown::refuse)) {
+        return reader.reason();
+    }
+    return fmt::format("it is of revision {}{}. Run the version that wrote it, or restore a backup "
+                       "from before that version",
+                       revision,
+                       lacking.empty() ? "" : fmt::format(", which has no `{}`", lacking));
+}
+
+// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
+void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
+{
+    std::string line = fmt::format(
+        "the stored state of {} has fields that the program does not know; they are kept",
+        grain.type().name);
+    if (reader.likely_rename().is_none()) {
+        grain.host().report_once(LogLevel::info, std::move(line));
+        return;
+    }
+    auto const& [place, name] = *reader.likely_rename();
+    line += fmt::format(". Nothing is stored for `{}{}{}`: if it had another name, write "
+                        "@was(\"that name\") before it",
+                        place, place.empty() ? "" : ".", name);
+    grain.host().report_once(LogLevel::warning, std::move(line));
+}
+
+// A field that is absent leaves the grain without posts.
+void restore_posts(StateReader& reader, GrainState& state)
+{
+    Option<StoredPosts> stored;
+    reader.read_field(StoredPosts::tag, stored);
+    if (stored.is_some()) {
+        state.ensure_posts() = PostState(*std::move(stored)); // a delivery may already refer to it
+    }
+}
+
+// Runs the schema migration. Each step sees the result of the previous step, which `encode`
+// returns, and fields that no step carries over are dropped. Returns false if no step applies, in
+// which case the state must be compatible as it is.
+template <class Object, class Encode>
+bool run_migration_steps(GrainType const& type, StoreRow const& row, Object& object, Encode encode)
+{
+    OldState old(row.bytes);
+    bool has_stepped = false;
+    object.adopt(old);
+    for (std::uint32_t revision = row.revision; revision < type.revision;) {
+        std::uint32_t const next = object.migrate(revision, old);
+        revision = next == 0 ? revision + 1 : next;
+        if (next != 0) {
+            has_stepped = true;
+            old.overlay(encode());
+        }
+    }
+    return has_stepped;
+}
+
+bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
+{
+    state.reminders.read(OldState(row.bytes));
+    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    restore_posts(reader, state);
+    return run_migration_steps(type, row, *state.object, [&] { return state.encoded(); });
+}
+
+void throw_if_unreadable(GrainType const& type, std::string const& problem)
+{
+    if (!problem.empty()) {
+        std::string const message =
+            fmt::format("the stored state of {} cannot be read: {}", type.name, problem);
+        throw EscapedError(Error("StorageFailed", String(message)));
+    }
+}
+
+} // namespace
+
+void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state)
+{
+    if (result.status == StoreStatus::elsewhere) {
+        throw ActivationRefused(AskError{AskError::ActiveElsewhere{result.owner_process}});
+    }
+    if (result.status == StoreStatus::done) {
+        if (state.row.contents.load(result.row)) {
+            state.row.etag = result.row.etag;
+            state.row.epoch = result.row.epoch;
+            return;
+        }
+        result.failure = {"a stored state is damaged: it differs from what was written. Restore "
+                          "the store from a backup.",
+                          true};
+    }
+    AskError const error{AskError::StorageFailed{false}};
+    if (result.failure.text.empty()) {
+        throw EscapedError(error);
+    }
+    // The log explains the failure once, so the crash report for each message is suppressed.
+    grain.host().outage().report_permanent(grain.text(), result.failure);
+    throw ReportedError(error);
+}
+
+bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+{
+    GrainType const& type = grain.type();
+    StoreRow const& row = loaded.result.row;
+    if (!row.has_state) {
+        return type.initial_state_varies;
+    }
+    if (!row.has_fields()) {
+        StateReader reader(std::string_view(row.bytes), Unknown::skip);
+        restore_posts(reader, state);
+        throw_if_unreadable(type, reader.reason());
+        return type.initial_state_varies;
+    }
+    state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
+    if (row.revision < type.revision && migrate_schema(type, row, state)) {
+        return type.upgraded_state_varies;
+    }
+    PrefaultedHeap const heap(row.bytes.size());
+    StateReader reader(std::string_view(row.bytes), type.unknown);
+    state.reminders.read(reader);
+    restore_posts(reader, state);
+    state.object->decode(reader);
+    state.newer_revision = row.revision > type.revision ? row.revision : 0;
+    throw_if_unreadable(type, decoding_problem(reader, row.revision, loaded.dropped_field, type));
+    if (reader.saw_unknown()) {
+        report_unknown_fields(grain, reader);
+    }
+    state.unknown = reader.take_unknown();
+    return type.upgraded_state_varies && !reader.absent_field().empty();
+}
+
+void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
+                            bool has_tasks)
+{
+    loaded.is_restored = true;
+    if (loaded.is_transferred || grain.type().persist == Persist::never) {
+        return; // `restore_transferred_state` has begun before it applied the unsaved changes
+    }
+    StoreRow& row = loaded.result.row;
+    if (row.bytes.size() >= StoredState::huge && row.revision == grain.type().revision &&
+        state.unstored_values == UnstoredValues::none && !has_tasks) {
+        state.row.contents.adopt(state, std::move(row.bytes));
+    } else {
+        state.begin(row.bytes);
+    }
+}
+
+void defer_changes_of_hooks(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+{
+    if (has_expired(grain, state)) {
+        state.defer_changes(); // a write would renew the state, which would then never expire
+    } else if (grain.type().persist == Persist::manual && grain.type().has_reminder_hook &&
+               !loaded.is_transferred && state.defer_changes()) {
+        // Such a grain stores the completion of a reminder only while it has no unsaved change.
+        state.unstored_values = UnstoredValues::seen;
+    }
+}
+
+void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
+{
+    throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
+    StateReader reader(std::string_view(row.bytes), type.unknown);
+    // The hidden fields are read only so that they do not count as unknown.
+    Reminders().read(reader);
+    Option<StoredPosts> posts;
+    reader.read_field(StoredPosts::tag, posts);
+    auto const encode = [&] {
+        StateWriter writer;
+        object.encode(writer);
+        return writer.take();
+    };
+    if (row.revision >= type.revision || !run_migration_steps(type, row, object, encode)) {
+        object.decode(reader);
+        throw_if_unreadable(type, decoding_problem(reader, row.revision, {}, type));
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,156 @@
+// Lists the keys of a grain type by reading only the store.
+
+#include <janus/grain.hpp>
+
+#include <optional>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "activation/grain_host.hpp"
+#include "message/node_directory.hpp"
+#include "message/runtime.hpp"
+#include "store/store_call.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Returns the present name and then the former ones, in the order in which an activation tries
+// them.
+std::vector<std::string> stored_names(std::string_view name)
+{
+    std::vector<std::string> names{std::string(name)};
+    for (GrainType const* const type : host_of(current_runtime()).types()) {
+        if (type->name == name) {
+            names.insert(names.end(), type->former_names.begin(), type->former_names.end());
+        }
+    }
+    return names;
+}
+
+// Returns the smallest key from `key` on that may have the prefix. Strings are encoded with their
+// length first, so the matching keys form one range for each length. The scan skips the gaps
+// between these ranges (a skip scan).
+std::string next_candidate(std::string const& key, std::string_view prefix)
+{
+    if (prefix.empty()) {
+        return key;
+    }
+    ByteCursor cursor(key);
+    cursor.varint(); // the key and the length of the tuple
+    cursor.varint();
+    bool const is_text = (cursor.varint() & 7) == static_cast<unsigned>(WireKind::bytes);
+    std::string_view const text = cursor.counted();
+    if (!is_text || cursor.failed()) {
+        return key + '\0';
+    }
+    if (text.starts_with(prefix)) {
+        return key;
+    }
+    std::string head(key.data(), text.data());
+    if (text.size() >= prefix.size() && text < prefix) {
+        return head += prefix;
+    }
+    head.back() = static_cast<char>(head.back() + 1); // the last byte of a varint is below 128
+    return head;
+}
+
+struct KeyQuery {
+    Store& store;
+    std::vector<std::string> names;
+    std::string prefix;
+    std::string after;
+    std::size_t limit;
+    bool (*fits)(std::string_view);
+
+    std::set<std::string> keys = {};
+    std::optional<StoreFailure> failure = {};
+};
+
+// Returns true if the grain was erased under a newer name, which leaves the row of its former name
+// in the store.
+Task<bool> is_superseded(KeyQuery& query, std::size_t name, std::string key)
+{
+    for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
+        auto reading = call_store<LoadResult>(
+            [&](auto done) { query.store.read({query.names[later], key}, done); });
+        LoadResult const found = co_await reading;
+        if (found.status != StoreStatus::done) {
+            query.failure = found.failure;
+        }
+        if (query.failure || found.row.etag != 0) {
+            co_return !found.row.has_fields();
+        }
+    }
+    co_return false;
+}
+
+// Merges the keys stored under one name into the result, which keeps the `limit` smallest keys.
+Task<> add_keys(KeyQuery& query, std::size_t name)
+{
+    constexpr std::size_t page = 128;
+    StoreKey from{query.names[name], query.after + '\0'};
+    for (bool has_more = true; has_more && !query.failure;) {
+        auto listing =
+            call_store<ListResult>([&](auto done) { query.store.list(from, page, done); });
+        ListResult const found = co_await listing;
+        if (found.status != StoreStatus::done) {
+            query.failure = found.failure;
+        }
+        for (std::size_t at = 0; at < found.keys.size(); ++at) {
+            StoreKey const& one = found.keys[at];
+            bool const is_full = query.keys.size() == query.limit;
+            if (one.type != from.type || query.failure ||
+                (is_full && one.key > *query.keys.rbegin())) {
+                co_return;
+            }
+            from.key = next_candidate(one.key, query.prefix);
+            if (from.key != one.key) {
+                continue;
+            }
+            from.key += '\0';
+            if (found.revisions[at] == no_fields_revision) {
+                continue;
+            }
+            auto asking = is_superseded(query, name, one.key);
+            bool const is_gone = co_await asking;
+            if (!is_gone && query.fits(one.key) && query.keys.insert(one.key).second && is_full) {
+                query.keys.erase(std::prev(query.keys.end()));
+            }
+        }
+        has_more = found.keys.size() == page;
+    }
+}
+
+} // namespace
+
+Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string after,
+                                      std::int64_t limit, bool (*fits)(std::string_view))
+{
+    GrainHost& host = host_of(current_runtime());
+    if (is_client(host.runtime())) {
+        host.report_once(LogLevel::error,
+                         fmt::format("a client cannot list the grains of the type {}, because it "
+                                     "has no access to the store; ask a grain to do it",
+                                     shown_name(type.view())));
+        co_return AskError{AskError::Failed{String("NotOnClient")}};
+    }
+    KeyQuery query{host.store(),     stored_names(type.view()),       prefix.to_std(),
+                   std::move(after), static_cast<std::size_t>(limit), fits};
+    for (std::size_t name = 0; name < query.names.size() && limit > 0; ++name) {
+        auto adding = add_keys(query, name);
+        co_await adding;
+    }
+    if (query.failure) {
+        host.outage().report_permanent(type.to_std() + ".all", *query.failure);
+        co_return AskError{AskError::StorageFailed{false}};
+    }
+    List<Bytes> keys;
+    for (std::string const& key : query.keys) {
+        keys.push(Bytes(key));
+    }
+    co_return keys;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,288 @@
+#include "commit/commit_queue.hpp"
+
+#include <algorithm>
+
+#include "activation/admission.hpp"
+#include "activation/grain_host.hpp"
+#include "commit/grain_metrics.hpp"
+#include "commit/write_retry.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// These bound the work that one failed commit undoes, and the memory of the effects that wait.
+constexpr std::uint32_t max_queued_turns = 256;
+constexpr std::size_t max_queued_bytes = std::size_t{1} << 20;
+
+template <class Write> void merge_write(Write& earlier, Write later)
+{
+    if (later.appends) {
+        later.bytes = std::move(earlier.bytes) + later.bytes;
+        later.appends = earlier.appends;
+    }
+    earlier = std::move(later);
+}
+
+void merge_commit(Commit& earlier, Commit later)
+{
+    if (earlier.row && later.row) {
+        merge_write(*earlier.row, *std::move(later.row));
+    } else if (later.row) {
+        earlier.row = std::move(later.row);
+    }
+    for (ReplicaWrite& write : later.replicas) {
+        auto const same =
+            std::ranges::find(earlier.replicas, write.replica, &ReplicaWrite::replica);
+        if (same != earlier.replicas.end()) {
+            merge_write(*same, std::move(write));
+        } else {
+            earlier.replicas.push_back(std::move(write));
+        }
+    }
+    earlier.continues_turn = earlier.continues_turn || later.continues_turn;
+    earlier.send = earlier.send != 0 ? earlier.send : later.send;
+    for (Span& span : later.spans) {
+        earlier.spans.push_back(std::move(span));
+    }
+}
+
+void fail_spans(Commit& commit, AskError const& error)
+{
+    for (Span& span : std::exchange(commit.spans, {})) {
+        span.fail(error.name());
+    }
+}
+
+} // namespace
+
+void CommitQueue::add(Commit commit, EffectBuffer& effects)
+{
+    {
+        LockGuard const guard(lock_);
+        if (state() == State::failed) {
+            return fail_spans(commit, failure_->error);
+        }
+        if (state() == State::open) {
+            if (next_ == nullptr) {
+                next_ = std::make_unique<Waiting>();
+            }
+            merge_commit(next_->commit, std::move(commit));
+            ++turns_;
+            return next_->effects.append(effects);
+        }
+        state_.store(State::open, std::memory_order_relaxed);
+        effects_.append(effects);
+    }
+    grain_.runtime().begin_pending();
+    begin(std::move(commit));
+}
+
+void CommitQueue::add(EffectBuffer& effects)
+{
+    if (effects.empty()) {
+        return;
+    }
+    {
+        LockGuard const guard(lock_);
+        if (state() == State::open) {
+            ++turns_;
+            return (next_ != nullptr ? next_->effects : effects_).append(effects);
+        }
+    }
+    if (state() == State::stored) {
+        effects.release();
+    }
+}
+
+// During an outage, an ask that stays in the mailbox can still expire without having run.
+bool CommitQueue::is_full()
+{
+    LockGuard const guard(lock_);
+    return is_retrying() || turns_ >= max_queued_turns ||
+           (next_ != nullptr && next_->commit.row &&
+            next_->commit.row->bytes.size() >= max_queued_bytes);
+}
+
+std::uint64_t CommitQueue::etag() const
+{
+    JANUS_ASSERT(state() == State::stored);
+    return etag_;
+}
+
+CommitQueue::Failure const& CommitQueue::failure() const
+{
+    JANUS_ASSERT(state() == State::failed);
+    return *failure_;
+}
+
+void CommitQueue::begin(Commit commit)
+{
+    in_flight_ = std::move(commit);
+    if (in_flight_.row) {
+        write_row();
+    } else {
+        write_replicas(0);
+    }
+}
+
+// The store gets a copy of the write, because the original may have to be repeated.
+void CommitQueue::write_row()
+{
+    in_flight_.row->expect_etag = etag_;
+    if (Runtime& runtime = grain_.runtime();
+        runtime.get<GrainMetrics>().commit_duration.is_enabled()) {
+        sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());
+    }
+    request_number_ = grain_.host().store_gate().load().begin_request();
+    CompletionQueue& completions = grain_.host().completions();
+    if (!completions.is_worthwhile()) {
+        return store_->commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
+            self->end_request();
+            if (result.status == StoreStatus::done) {
+                self->on_row_written();
+            } else {
+                self->on_row_failed(std::move(result));
+            }
+        });
+    }
+    self_ = shared_from_this();
+    store_->commit(*in_flight_.row, [this, &completions](CommitResult result) {
+        end_request();
+        if (result.status == StoreStatus::done) {
+            completions.add(*this);
+        } else {
+            std::exchange(self_, nullptr)->on_row_failed(std::move(result));
+        }
+    });
+}
+
+void CommitQueue::end_request() const
+{
+    grain_.host().store_gate().load().end_request(request_number_);
+}
+
+void CommitQueue::complete()
+{
+    std::exchange(self_, nullptr)->on_row_written();
+}
+
+void CommitQueue::on_row_failed(CommitResult result)
+{
+    Cell& cell = grain_.cell();
+    retry_ = retry_write(grain_, *store_, *in_flight_.row, std::move(result));
+    is_retrying_.store(true, std::memory_order_release);
+    wake(cell);
+}
+
+void CommitQueue::poll()
+{
+    if (!is_retrying() || !retry_->poll()) {
+        return;
+    }
+    CommitResult result = retry_->take();
+    retry_.reset();
+    is_retrying_.store(false, std::memory_order_relaxed);
+    if (result.status == StoreStatus::done) {
+        return on_row_written();
+    }
+    grain_.host().outage().report_permanent(grain_.text(), result.failure);
+    bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;
+    fail({AskError{AskError::StorageFailed{maybe_committed}}, std::move(result.failure)});
+}
+
+void CommitQueue::stop_retrying(AskError const& error)
+{
+    if (is_retrying()) {
+        retry_.reset();
+        is_retrying_.store(false, std::memory_order_relaxed);
+        fail({error, {}});
+    }
+}
+
+void CommitQueue::on_row_written()
+{
+    if (sent_at_) {
+        Runtime& runtime = grain_.host().runtime(); // The cell is seldom in this thread's cache.
+        runtime.get<GrainMetrics>().commit_duration.observe(
+            nanoseconds(runtime.elapsed_nanoseconds()) - *sent_at_);
+    }
+    grain_.host().outage().note_success(StoreAccess::write);
+    ++etag_;
+    write_replicas(0);
+}
+
+// Writes to the replicas from the index `first` on, one after the other.
+void CommitQueue::write_replicas(std::size_t first)
+{
+    if (first == in_flight_.replicas.size()) {
+        return finish();
+    }
+    ReplicaWrite& write = in_flight_.replicas[first];
+    std::shared_ptr<Replica> const replica = write.replica;
+    replica->write(std::move(write),
+                   [self = shared_from_this(), first](std::optional<AskError> error) {
+                       if (error) {
+                           self->fail({*std::move(error), {}});
+                       } else {
+                           self->write_replicas(first + 1);
+                       }
+                   });
+}
+
+// The state stays `open` until the last effect is released, so that the effects of a later turn
+// cannot overtake it.
+void CommitQueue::finish()
+{
+    Cell& cell = grain_.cell();
+    Runtime& runtime = grain_.runtime();
+    in_flight_.spans.clear();
+    std::unique_ptr<Waiting> next;
+    for (EffectBuffer stored;; stored.release()) {
+        LockGuard const guard(lock_);
+        stored.append(effects_);
+        if (stored.empty()) {
+            turns_ = 0;
+            if ((next = std::move(next_))) {
+                effects_.append(next->effects);
+            } else {
+                state_.store(State::stored, std::memory_order_release);
+            }
+            break;
+        }
+    }
+    wake(cell);
+    if (next != nullptr) {
+        begin(std::move(next->commit));
+    } else {
+        runtime.end_pending();
+    }
+}
+
+void CommitQueue::fail(Failure failure)
+{
+    Cell& cell = grain_.cell();
+    Runtime& runtime = grain_.runtime();
+    if (auto const name_of = grain_.type().kind->message_name; in_flight_.send != 0) {
+        log_dead_letter(grain_, name_of(in_flight_.send), failure.error);
+    }
+    fail_spans(in_flight_, failure.error);
+    failure_ = std::make_unique<Failure>(std::move(failure));
+    {
+        LockGuard const guard(lock_);
+        state_.store(State::failed, std::memory_order_release);
+    }
+    effects_.drop(failure_->error);
+    if (next_ != nullptr) {
+        fail_spans(next_->commit, failure_->error);
+        // The later turns have reached no destination.
+        next_->effects.drop(next_->commit.continues_turn
+                                ? failure_->error
+                                : AskError{AskError::StorageFailed{false}});
+    }
+    wake(cell);
+    runtime.end_pending();
+}
+
+} // namespace janus::detail

@@ -1,0 +1,386 @@
+#include "commit/committer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <janus/values/panic.hpp>
+
+#include "activation/grain_host.hpp"
+#include "actor/failure.hpp"
+#include "commit/grain_bugs.hpp"
+#include "commit/state_observer.hpp"
+#include "message/actor_name.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "message/simulation_observer.hpp"
+#include "message/task_effects.hpp"
+#include "parts/expiry/expiry.hpp"
+#include "parts/reminders/grain_reminders.hpp"
+#include "spans/span_recorder.hpp"
+#include "store/view/columns.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This is longer than the default timeout of anything else for which a handler may be waiting.
+constexpr Duration max_task_deferral = seconds(60);
+
+} // namespace
+
+Committer::~Committer()
+{
+    if (tasks_) {
+        tasks_->close(AskError{AskError::ActorCrashed{}});
+    }
+}
+
+std::shared_ptr<TaskEffectQueue> const& Committer::task_effect_queue()
+{
+    if (!tasks_) {
+        tasks_ = std::make_shared<TaskEffectQueue>(grain_.cell(), effects_);
+    }
+    return tasks_;
+}
+
+bool Committer::take_task_effects()
+{
+    return tasks_ && tasks_->move_to(effects_);
+}
+
+bool Committer::take_task_effects_at_wait()
+{
+    if (tasks_->empty()) {
+        return false;
+    }
+    if (is_commit_forbidden(Moment::mid_turn) && tasks_->try_defer()) {
+        limit_deferral();
+        return false;
+    }
+    note_values_seen();
+    return take_task_effects();
+}
+
+// The handler may be waiting for the result of an effect that waits for the handler. A sleep or a
+// blocking call ends by itself.
+void Committer::limit_deferral()
+{
+    Waiter const& waiter = *grain_.cell().waiter;
+    if (!waiter.joins && waiter.waits_for != WaitsFor::others) {
+        deferral_limit_.reset();
+    } else if (!deferral_limit_) {
+        deferral_limit_ = std::make_unique<PooledTimer>();
+        arm(*deferral_limit_, grain_.cell(), (grain_.now() + max_task_deferral).millis());
+    } else if (deferral_limit_->fired.load(std::memory_order_acquire)) {
+        panic("P004", "the handler of a post or of a call with a key has changed the state and "
+                      "then waited for a minute, while what the grain's tasks send must wait for "
+                      "its end; do the waiting first");
+    }
+}
+
+void Committer::drop_effects_of_turn(AskError const& reason)
+{
+    effects_.drop(reason);
+    if (tasks_) {
+        tasks_->drop_dependent(reason);
+    }
+}
+
+void Committer::reload()
+{
+    if (tasks_ && grain_.type().persist == Persist::turn && tasks_->may_show_state() &&
+        (state_.is_erased() || state_.has_changed(Moment::mid_turn))) {
+        tasks_->drop_dependent(AskError{AskError::Cancelled{}});
+        grain_.runtime().warn("reload() in " + name_for_log(address_of(grain_.cell())) +
+                              " has dropped what its tasks had sent since the last commit");
+    }
+    state_.reload();
+}
+
+void Committer::close(AskError const& reason)
+{
+    effects_.drop(reason);
+    if (tasks_) {
+        tasks_->close(reason);
+    }
+}
+
+void Committer::set_atomic(bool is_atomic)
+{
+    is_atomic_ = is_atomic;
+    deferral_limit_.reset();
+    if (is_atomic && tasks_) {
+        tasks_->begin_atomic_turn();
+    }
+}
+
+bool Committer::is_commit_forbidden(Moment moment)
+{
+    return is_atomic_ && (state_.is_erased() || state_.has_changed(moment));
+}
+
+void Committer::request_save()
+{
+    is_save_requested_ = grain_.type().persist != Persist::never;
+}
+
+void Committer::save_now()
+{
+    note_values_seen();
+    request_save();
+    if (is_save_requested_) {
+        take_task_effects();
+    }
+    if (is_save_requested_ && commit(Moment::mid_turn, true)) {
+        has_committed_mid_turn_ = true;
+    }
+}
+
+void Committer::begin_message(bool is_send)
+{
+    handling_ = is_send ? Handling::send : Handling::ask;
+}
+
+void Committer::end_message(Moment moment)
+{
+    // A task that keeps changing the state must not keep the next message out with one commit after
+    // another. An atomic turn, however, has to begin with a committed state, so in a grain with
+    // posts the tasks pause during the second commit.
+    if (is_waiting_with_tasks_ && effects_.empty() && !state_.posts) [[unlikely]] {
+        return;
+    }
+    // During a commit, the effects of tasks stay in their bounded queue, unless the grain's own
+    // effects would overtake them.
+    if (tasks_ && (!has_unstored_turns() || !effects_.empty())) [[unlikely]] {
+        take_task_effects();
+    }
+    if (handling_ != Handling::nothing || !effects_.empty()) {
+        note_values_seen();
+    }
+    if (expires(grain_.type()) && handling_ != Handling::nothing && !is_atomic_) {
+        renew_expiry(grain_, state_);
+    }
+    if (grain_.type().persist != Persist::never || state_.session != nullptr) {
+        if (commit(moment, take_due_save()) && is_waiting_with_tasks_) [[unlikely]] {
+            tasks_->set_state_frozen(true);
+        }
+    }
+    is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
+    effects_.ended_turn.reset();
+    state_.is_untouched = false;
+    is_save_requested_ = false;
+    handling_ = Handling::nothing;
+    has_committed_mid_turn_ = has_committed_mid_turn_ && moment == Moment::mid_turn;
+    if (queue_ && !grain_.runtime().should_inject(bugs::sends_before_commit)) {
+        queue_->add(effects_);
+    } else {
+        effects_.release();
+    }
+}
+
+void Committer::settle_wait()
+{
+    if (handling_ != Handling::nothing || !effects_.empty()) {
+        note_values_seen();
+    }
+    Persist const persist = grain_.type().persist;
+    bool const has_waited = queue_ != nullptr;
+    for (collect(); !queue_; collect()) {
+        bool const has_task_effects = tasks_ && take_task_effects_at_wait();
+        bool const must_save =
+            is_save_requested_ ||
+            (persist == Persist::turn && (has_task_effects || effects_.holds_message()));
+        if (persist == Persist::turn && !must_save) {
+            return; // replies stay held until the message ends
+        }
+        // The last wait of an incarnation must at least write an `erase`.
+        bool const is_due = must_save || grain_.phase() == Phase::stopping;
+        // A session is committed before any effect leaves, whatever `@persist` says.
+        bool const may_commit = state_.session != nullptr ? is_due || !effects_.empty()
+                                                          : is_due && persist != Persist::never;
+        if (!may_commit || !commit(Moment::mid_turn, must_save)) {
+            is_save_requested_ = false;
+            effects_.release();
+            return;
+        }
+        has_committed_mid_turn_ = true;
+        // A save would never end if a task changed the state during each of its commits.
+        if (tasks_ && is_save_requested_ && has_waited) {
+            tasks_->set_state_frozen(true);
+        }
+    }
+}
+
+void Committer::end_activation()
+{
+    take_task_effects();
+    if (effects_.empty()) {
+        return;
+    }
+    note_values_seen();
+    bool const must_write = grain_.type().persist == Persist::turn &&
+                            (state_.unstored_values == UnstoredValues::seen || state_.is_erased() ||
+                             state_.has_changed(Moment::mid_turn));
+    if (!must_write && !queue_ && state_.session == nullptr) {
+        effects_.release();
+    }
+}
+
+// A write would renew a state that has expired.
+void Committer::note_values_seen()
+{
+    if (state_.unstored_values == UnstoredValues::unseen && !has_expired(grain_, state_)) {
+        state_.unstored_values = UnstoredValues::seen;
+    }
+}
+
+void Committer::collect()
+{
+    if (!queue_) {
+        return;
+    }
+    switch (queue_->state()) {
+    case CommitQueue::State::open:
+        return;
+    case CommitQueue::State::stored:
+        state_.row.etag = std::exchange(queue_, nullptr)->etag();
+        if (tasks_) [[unlikely]] {
+            tasks_->set_state_frozen(false);
+        }
+        if (std::exchange(is_waiting_with_tasks_, false)) {
+            wake(grain_.cell()); // to commit what the tasks have done meanwhile
+        }
+        return;
+    case CommitQueue::State::failed:
+        // A cause with a text is already in the log, so the crash needs no report of its own.
+        CommitQueue::Failure const& failure = queue_->failure();
+        if (failure.cause.text.empty()) {
+            throw EscapedError(failure.error);
+        }
+        throw ReportedError(failure.error);
+    }
+}
+
+bool Committer::has_unstored_turns() const noexcept
+{
+    return queue_ && queue_->state() != CommitQueue::State::stored;
+}
+
+// Returns whether the changes so far must be stored at the end of this message.
+bool Committer::take_due_save()
+{
+    Persist const persist = grain_.type().persist;
+    // A crash must not lose a reminder, so only `@persist(.manual)` may delay storing one.
+    if (persist == Persist::turn || (state_.reminders_changed && persist != Persist::manual)) {
+        return true;
+    }
+    if (interval_ && interval_->fired.load(std::memory_order_acquire)) {
+        interval_.reset();
+        return true;
+    }
+    if (persist == Persist::interval && !interval_ &&
+        (handling_ != Handling::nothing || (tasks_ && !effects_.empty()))) {
+        interval_ = std::make_unique<PooledTimer>();
+        arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
+    }
+    return is_save_requested_;
+}
+
+// Returns whether a commit was started. The changes to a session are always included.
+bool Committer::commit(Moment moment, bool includes_changes)
+{
+    if (is_commit_forbidden(moment)) {
+        panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
+                      "`save()` or wait after a `send` once it has changed the state or posted, "
+                      "because a retry would repeat that change; do the waiting first");
+    }
+    bool const is_durable = grain_.type().persist != Persist::never;
+    StateObserver* const observer = grain_.host().state_observer;
+    if (observer != nullptr && state_.is_erased()) [[unlikely]] {
+        observer->on_erase(grain_, state_.erased_fields());
+    }
+    Commit commit;
+    if (state_.session != nullptr && !state_.is_untouched) {
+        if (std::optional<ReplicaWrite> write = state_.session->take_write(*state_.object)) {
+            commit.replicas.push_back(*std::move(write));
+        }
+    }
+    if (is_durable) {
+        commit.row = state_.take_write(moment, includes_changes);
+    }
+    if (commit.row) {
+        complete_row_write(*commit.row);
+    }
+    if (observer != nullptr) [[unlikely]] {
+        observer->on_commit(grain_, state_, commit,
+                            {.saves_fields = includes_changes, .has_effects = !effects_.empty()});
+    }
+    if (!commit.row && commit.replicas.empty()) {
+        return false;
+    }
+    if (grain_.runtime().spans != nullptr) {
+        begin_span(commit);
+    }
+    commit.continues_turn = has_committed_mid_turn_;
+    if (handling_ == Handling::send) {
+        commit.send = message_number(grain_.cell());
+    }
+    if (!queue_) {
+        Store* const store = is_durable ? &grain_.host().store() : nullptr;
+        queue_ = std::make_shared<CommitQueue>(grain_, store, state_.row.etag);
+    }
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+        if (commit.row) {
+            sim_observer->writes(activation_of(grain_.cell()), commit.row->write_id);
+        }
+        for (ReplicaWrite const& write : commit.replicas) {
+            sim_observer->changes_session(activation_of(grain_.cell()), write.bytes);
+        }
+    }
+    queue_->add(std::move(commit), effects_);
+    return true;
+}
+
+// The span lasts until the commit has reached all its destinations, so it includes the wait for an
+// earlier commit and all retries.
+void Committer::begin_span(Commit& commit) const
+{
+    std::optional<SpanContext> context = latest_span();
+    if (!context || !context->is_sampled()) {
+        return;
+    }
+    Span span = grain_.runtime().spans->begin(*context, SpanKind::internal);
+    span.set_name("commit " + std::string(shown_name(grain_.type().name)));
+    span.set("janus.grain", grain_.text());
+    if (commit.row) {
+        span.set("janus.commit.size", std::ssize(commit.row->bytes));
+    }
+    commit.spans.push_back(std::move(span));
+}
+
+void Committer::complete_row_write(StoreWrite& write)
+{
+    if (ExposedType const* const exposed = grain_.type().exposed;
+        exposed != nullptr && !write.erase) {
+        ColumnValues values;
+        values.reserve(exposed->view.columns.size());
+        state_.object->expose(values);
+        write.columns = encode_columns(exposed->view, std::move(values));
+    }
+    write.key = row_of(grain_);
+    write.epoch = state_.row.epoch;
+    write.write_id = grain_.runtime().random().next();
+    write.stored_at = wall_milliseconds(grain_.cell());
+    bool const has_fields = !write.erase && !state_.stores_only_posts();
+    if (has_fields && write.next_reminder == 0) {
+        write.next_reminder = expiry_time(grain_, write.stored_at);
+    }
+    write.revision = state_.stores_only_posts()
+                         ? no_fields_revision
+                         : std::max(grain_.type().revision, state_.newer_revision);
+    state_.row.stored_at =
+        has_fields ? Timestamp::from_milliseconds(write.stored_at) : Option<Timestamp>();
+    reminders_.note_written(state_, write.erase);
+}
+
+} // namespace janus::detail

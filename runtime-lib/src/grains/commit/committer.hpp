@@ -1,0 +1,98 @@
+#pragma once
+// Committer decides when the state of one incarnation is stored (`@persist`), and holds the effects
+// of its turns back until then. Only the grain's turns use it.
+
+#include <memory>
+
+#include <janus/detail/message/timer.hpp>
+
+#include "commit/commit_queue.hpp"
+#include "commit/grain_context.hpp"
+#include "commit/grain_state.hpp"
+#include "message/effect_buffer.hpp"
+
+namespace janus::detail {
+
+class GrainReminders;
+class TaskEffectQueue;
+
+class Committer {
+public:
+    Committer(GrainContext const& grain, GrainState& state, GrainReminders& reminders)
+        : grain_(grain), state_(state), reminders_(reminders)
+    {}
+    ~Committer();
+
+    /// Returns what the current turn has sent.
+    EffectBuffer& effects() { return effects_; }
+    /// Returns the queue for the effects of the grain's tasks, which is made on first use.
+    std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
+    /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
+    bool take_task_effects();
+    /// Drops the effects of an atomic turn that has been undone.
+    void drop_effects_of_turn(AskError const& reason);
+    /// Discards the uncommitted changes, and the effects of tasks that may have seen them.
+    void reload();
+    /// Drops all effects that are not yet part of a commit, and any that tasks make later.
+    void close(AskError const& reason);
+
+    /// Makes the next wait store the state, whatever `@persist` says.
+    void request_save();
+    /// Starts to store the state in the middle of a turn.
+    void save_now();
+    /// While the turn is atomic, any attempt to store its changes panics.
+    void set_atomic(bool is_atomic);
+    /// Returns true if every requested save is complete.
+    bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
+
+    /// Reports that the grain is about to take a message.
+    void begin_message(bool is_send);
+    /// Reports that the grain is about to take a message in the middle of another.
+    void begin_interleaved() { is_waiting_with_tasks_ = false; }
+    /// Ends a message. Its changes are committed, and its effects are queued after that commit.
+    void end_message(Moment moment);
+    /// Handles a wait in the middle of a message. The state is stored only if a save was requested,
+    /// or if a held message must leave before the handler can continue, or for a task's effects.
+    void settle_wait();
+
+    /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
+    /// and otherwise wait for the commit that precedes the first message.
+    void end_activation();
+
+    /// Forgets the queue once its commits are complete. Throws if a commit has failed permanently.
+    void collect();
+    /// Returns the queue, which is null unless a commit was in flight at the last `collect`.
+    std::shared_ptr<CommitQueue> const& queue() const { return queue_; }
+    bool has_unstored_turns() const noexcept;
+    /// Returns whether the running handler has already started a commit.
+    bool has_committed_mid_turn() const { return has_committed_mid_turn_; }
+
+private:
+    struct PooledTimer : Pooled, Timer {};
+
+    void note_values_seen();
+    bool is_commit_forbidden(Moment moment);
+    bool take_task_effects_at_wait();
+    void limit_deferral();
+    bool take_due_save();
+    bool commit(Moment moment, bool includes_changes);
+    void begin_span(Commit& commit) const;
+    void complete_row_write(StoreWrite& write);
+
+    GrainContext const& grain_;
+    GrainState& state_;
+    GrainReminders& reminders_;
+    std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
+    EffectBuffer effects_;
+    std::shared_ptr<CommitQueue> queue_;
+    // With `@persist(.interval(…))`, this exists from the first message after a commit.
+    std::unique_ptr<PooledTimer> interval_;
+    std::unique_ptr<PooledTimer> deferral_limit_; // while an atomic turn holds up its tasks
+    enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
+    bool is_save_requested_ = false;
+    bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
+    bool is_atomic_ = false;
+    bool has_committed_mid_turn_ = false;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,179 @@
+#include "commit/store_gate.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "activation/grain_host.hpp"
+#include "message/runtime.hpp"
+#include "message/signal.hpp"
+
+namespace janus::detail {
+
+Duration StoreGate::now() const noexcept
+{
+    return nanoseconds(runtime_.elapsed_nanoseconds());
+}
+
+// The holders give the store about a quarter of a second of work. The upper limit is two full
+// batches, so that one can be filled while the other runs.
+std::size_t StoreGate::max_holders() const noexcept
+{
+    constexpr Duration target_delay = milliseconds(250);
+    constexpr std::int64_t min_permits = 32;
+    constexpr std::int64_t max_permits = 512;
+    Duration const each = load_.time_per_request();
+    std::int64_t const permits =
+        each == Duration() ? max_permits / 2 : target_delay.nanoseconds() / each.nanoseconds();
+    return static_cast<std::size_t>(std::clamp(permits, min_permits, max_permits));
+}
+
+bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
+{
+    bool const is_urgent = reason == Reason::subscription;
+    bool const is_for_send = reason == Reason::send;
+    JANUS_ASSERT(permit != StorePermit::held);
+    LockGuard const guard(lock_);
+    if (permit == StorePermit::wanted) {
+        auto const found = places_.find(&permit);
+        if (found == places_.end()) {
+            permit = StorePermit::held;
+        } else if (is_urgent && !std::exchange(found->second->is_urgent, true)) {
+            urgent_line_.splice(urgent_line_.end(), line_, found->second);
+        }
+    } else if (places_.empty() && holders_ < max_holders()) {
+        ++holders_;
+        permit = StorePermit::held;
+    } else {
+        Line& line = is_urgent ? urgent_line_ : line_;
+        places_.emplace(&permit,
+                        line.insert(line.end(), {&permit, &cell, now(), is_urgent, is_for_send}));
+        waiting_sends_ += is_for_send ? 1 : 0;
+        waiting_count_.store(places_.size(), std::memory_order_relaxed);
+        permit = StorePermit::wanted;
+        update_congestion();
+    }
+    return permit == StorePermit::held;
+}
+
+void StoreGate::release(StorePermit& permit) noexcept
+{
+    if (std::exchange(permit, StorePermit::none) == StorePermit::none) {
+        return;
+    }
+    LockGuard const guard(lock_);
+    if (auto const found = places_.find(&permit); found != places_.end()) {
+        leave_line(found->second);
+    } else {
+        JANUS_ASSERT(holders_ > 0);
+        --holders_;
+    }
+    while (!places_.empty() && holders_ < max_holders()) {
+        Line::iterator const first = urgent_line_.empty() ? line_.begin() : urgent_line_.begin();
+        ++holders_;
+        wake(*first->cell);
+        leave_line(first);
+    }
+    if (runtime_.congested_store.load() != nullptr) {
+        update_congestion();
+    }
+}
+
+void StoreGate::leave_line(Line::iterator place) noexcept
+{
+    places_.erase(place->permit);
+    waiting_sends_ -= place->is_for_send ? 1 : 0;
+    (place->is_urgent ? urgent_line_ : line_).erase(place);
+    waiting_count_.store(places_.size(), std::memory_order_relaxed);
+}
+
+void StoreGate::close() noexcept
+{
+    LockGuard const guard(lock_);
+    holders_ += places_.size();
+    waiting_sends_ = 0;
+    places_.clear();
+    line_.clear();
+    urgent_line_.clear();
+    runtime_.congested_store.store(nullptr);
+}
+
+// Each waiting grain is assumed to need as many requests as the new one. The caller holds the lock.
+StoreLoad::Need StoreGate::behind_line(std::uint64_t requests, Duration time) const noexcept
+{
+    return {requests, requests * places_.size(),
+            line_.empty() ? Duration() : time - line_.front().since};
+}
+
+// Only the work of sends counts, because admitted asks can keep the line long forever. Senders
+// continue when half of that work is gone, as they do for a full mailbox. The caller holds the
+// lock.
+void StoreGate::update_congestion()
+{
+    constexpr Duration max_delay_for_sends = seconds(1);
+    constexpr std::uint64_t requests_per_send = 2; // a load or a claim, and a commit
+    bool const was_congested = runtime_.congested_store.load() != nullptr;
+    std::size_t const factor = was_congested ? 2 : 1;
+    Duration const delay = std::max(
+        load_.time_per_request() * static_cast<std::int64_t>(requests_per_send * waiting_sends_),
+        load_.predict({requests_per_send}, now()));
+    bool const is_congested =
+        waiting_sends_ != 0 && (places_.size() * factor >= max_waiting_grains ||
+                                delay * static_cast<std::int64_t>(factor) > max_delay_for_sends);
+    if (is_congested && !was_congested) {
+        if (store_cell_ == nullptr) {
+            store_cell_ = &runtime_.allocate_unused_cell(0);
+            store_cell_->kind.store(&unknown_kind, std::memory_order_relaxed);
+            store_cell_->owner.store(Owner::none, std::memory_order_relaxed);
+            store_cell_->signals.store(no_signals, std::memory_order_relaxed);
+        }
+        runtime_.congested_store.store(store_cell_);
+        report_congestion();
+    } else if (was_congested && !is_congested) {
+        runtime_.congested_store.store(nullptr);
+        runtime_.release_waiting_senders(*store_cell_);
+    }
+}
+
+// A steady sender pauses and continues every second, which counts as one period of congestion.
+void StoreGate::report_congestion()
+{
+    constexpr Duration time_between_periods = minutes(1);
+    std::optional<Duration> const last = std::exchange(last_congestion_, now());
+    if (!last || *last_congestion_ - *last >= time_between_periods) {
+        runtime_.log().write(LogLevel::warning,
+                             fmt::format("backpressure: actors that send to inactive grains are "
+                                         "paused, because {} grains are waiting for the store",
+                                         places_.size()));
+    }
+}
+
+bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need need)
+{
+    Duration const time = now();
+    StoreLoad::Need whole{need.requests};
+    if (need.joins_line) {
+        LockGuard const guard(lock_);
+        whole = behind_line(need.requests, time);
+    }
+    bool const is_full = need.joins_line && waiting_count() >= max_waiting_grains;
+    Duration const delay = load_.predict(whole, time);
+    Duration const left = time_left(request, time);
+    if (!is_full && load_.admit(delay, left, time)) {
+        return true;
+    }
+    auto const receiver = [&] {
+        return fmt::format("grains of the type {}", shown_name(grain.type().name));
+    };
+    runtime_.overload.add(OverloadReport::Queue::store, grain.type().name, receiver, [&] {
+        return is_full ? fmt::format("{} grains are waiting for the store", max_waiting_grains)
+                       : OverloadReport::delay_text("for the store", delay, left);
+    });
+    if (load_.has_backlog()) { // the store is then open
+        load_.probe_if_stalled(grain.host().store(), time);
+    }
+    return false;
+}
+
+} // namespace janus::detail

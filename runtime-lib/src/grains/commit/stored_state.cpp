@@ -1,0 +1,106 @@
+#include "commit/stored_state.hpp"
+
+#include <utility>
+
+#include "codec/change_log.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+bool StoredState::load(StoreRow& row)
+{
+    if (row.checksum != 0 && (!row.has_state || row.checksum != checksum_of(row.bytes))) {
+        return false;
+    }
+    Folded const folded = fold_changes(row.bytes);
+    // A checksum of 0 forces a snapshot. That is needed after folding, which renumbers the
+    // elements, and if the etag is 0, because the bytes then come from the row of a former name.
+    checksum_ = folded == Folded::nothing && row.etag != 0 ? row.checksum : 0;
+    return folded != Folded::damaged;
+}
+
+void StoredState::begin(LiveState& state, std::string_view loaded)
+{
+    snapshot_ = state.encoded();
+    checksum_ = snapshot_ == loaded ? checksum_ : 0;
+}
+
+void StoredState::restart(std::string initial)
+{
+    *this = {};
+    snapshot_ = std::move(initial);
+}
+
+void StoredState::adopt(LiveState& state, std::string loaded)
+{
+    snapshot_ = std::move(loaded);
+    checksum_ = 0;
+    advance_baseline(state, Moment::at_rest);
+}
+
+// The state must equal what is stored.
+void StoredState::advance_baseline(LiveState& state, Moment moment)
+{
+    if (moment != Moment::at_rest || snapshot_.size() < large_value) {
+        return;
+    }
+    if (log_ == nullptr) {
+        log_ = std::make_unique<Log>();
+    } else if (!std::exchange(log_->is_open, false)) {
+        return;
+    }
+    std::string().swap(log_->written);
+    log_->baseline.advance(state);
+}
+
+bool StoredState::has_changed(LiveState& state, Moment moment)
+{
+    std::optional<std::string> operations = log_ ? log_->baseline.changes(state) : std::nullopt;
+    std::string const& stored = operations ? log_->written : rewind();
+    std::string next = operations ? *std::move(operations) : state.encoded();
+    if (next != stored) {
+        next_ = std::move(next);
+        return true;
+    }
+    next_.clear(); // an earlier call may have found a change that was never written
+    advance_baseline(state, moment);
+    return false;
+}
+
+// The changes must stay smaller than the snapshot. A state therefore takes at most twice its size
+// in the store, and the cost of a snapshot is amortised over as many bytes of changes.
+bool StoredState::may_append(std::size_t size) const
+{
+    constexpr std::size_t row_overhead = 32; // about what an engine adds to each change
+    return log_ != nullptr && checksum_ != 0 &&
+           log_->changes.size() + log_->count * row_overhead + size < snapshot_.size();
+}
+
+void StoredState::write(LiveState& state, Moment moment, StoreWrite& write)
+{
+    std::string next = std::exchange(next_, {});
+    write.appends = !next.empty() && may_append(next.size());
+    if (write.appends) {
+        write.bytes = change_of(next, std::exchange(log_->is_open, true));
+        log_->changes += write.bytes;
+        ++log_->count;
+        log_->written = std::move(next);
+    } else {
+        snapshot_ = log_ != nullptr || next.empty() ? state.encoded() : std::move(next);
+        log_ = nullptr;
+        write.bytes = snapshot_;
+    }
+    write.checksum = checksum_ = checksum_of(write.bytes, write.appends ? checksum_ : 0);
+    advance_baseline(state, moment);
+}
+
+std::string const& StoredState::rewind()
+{
+    if (auto const log = std::move(log_); log != nullptr && log->count != 0) {
+        fold_changes(snapshot_ += log->changes);
+        checksum_ = 0;
+    }
+    return snapshot_;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,101 @@
+#include "delivery/injected_ask.hpp"
+
+#include <janus/detail/message/timer.hpp>
+#include <janus/detail/wire/wire_message.hpp>
+
+#include "delivery/stored_message.hpp"
+#include "message/inbox_level.hpp"
+#include "message/receiving.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "message/simulation_observer.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+struct ReplyFieldFinder final : PartVisitor {
+    void field(std::string_view, void* value, WireType const& type) override
+    {
+        if (type.form == WireForm::reply) {
+            reply = value;
+            reply_type = type.reply;
+        }
+    }
+    bool element(void*, WireType const&) override { return true; }
+
+    void* reply = nullptr;
+    ReplyWireType const* reply_type = nullptr;
+};
+
+} // namespace
+
+// The grain itself is the waiter, so that the reply is not held back for the commit. The deadline
+// of a post is never reached, so that the handler's own asks get their whole timeout.
+InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller)
+{
+    Envelope* const envelope = message.release();
+    OwnedTrace trace = caller != nullptr ? continue_trace(*caller) : remove_trace_mark(*envelope);
+    open_slot_for(*envelope, caller != nullptr);
+    slot_->trace = std::move(trace);
+    wait_with(*slot_, cell);
+    if (caller != nullptr) {
+        caller->owners.fetch_add(1, std::memory_order_relaxed);
+        slot_->parent = caller;
+        slot_->deadline = caller->deadline;
+    } else {
+        slot_->is_post = true;
+        slot_->deadline = now_milliseconds(cell) + days(36'500).millis();
+    }
+
+    envelope->generation = cell.generation.load(std::memory_order_relaxed);
+    envelope->ahead = nullptr;
+    if (SimulationObserver* const sim_observer = cell.runtime->sim_observer()) {
+        sim_observer->overtakes(*envelope);
+    }
+    count_taken(cell, level_of(*envelope));
+    envelope->next = cell.queue;
+    cell.queue = envelope;
+    set_near_end(cell, nullptr);
+}
+
+// Does what `ActorRef::ask` does, for a message whose type is known only at run time.
+void InjectedAsk::open_slot_for(Envelope& message, bool fills_reply_field)
+{
+    ReplyFieldFinder found;
+    if (WireType const& type = message.operations->wire->type; fills_reply_field && type.show) {
+        type.show(message.payload(), found);
+    }
+    bool const is_acknowledged = found.reply == nullptr;
+    type_ = is_acknowledged ? type_ : found.reply_type;
+    slot_ = type_->create();
+    begin_sending(*slot_, is_acknowledged ? 2 : 3);
+    slot_->is_asked = true;
+    message.slot = reinterpret_cast<std::uintptr_t>(slot_) | (is_acknowledged ? 1 : 0);
+    if (!is_acknowledged) {
+        type_->put(found.reply, slot_);
+    }
+}
+
+Option<AskError> InjectedAsk::refusal() const
+{
+    AskError const* error = nullptr;
+    if (slot_->has_reply() && type_->inspect(*slot_, error) == nullptr) {
+        return *error;
+    }
+    return none;
+}
+
+KeyedReply InjectedAsk::stored_reply() const
+{
+    if (!slot_->has_reply()) {
+        panic("P004", "the handler of a call with a key must reply before it returns, because the "
+                      "reply is stored with its changes; do not keep or forward the `Reply`");
+    }
+    AskError const* error = nullptr;
+    void const* const value = type_->inspect(*slot_, error);
+    return value == nullptr ? KeyedReply{*error}
+                            : KeyedReply{none, store_reply(value, *type_->content)};
+}
+
+} // namespace janus::detail

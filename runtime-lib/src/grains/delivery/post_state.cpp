@@ -1,0 +1,164 @@
+#include "delivery/post_state.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <janus/detail/grain/grain_base.hpp>
+
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A row must stay well below 16 MiB, because larger writes are not repeated after a failover.
+constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
+constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
+
+std::size_t size_of(String const& key, StoredReply const& stored)
+{
+    constexpr std::size_t overhead = 32; // about what the encoding adds to each reply
+    return key.view().size() + stored.reply.value.view().size() + overhead;
+}
+
+std::size_t size_of(StoredPost const& post)
+{
+    return post.message.bytes.view().size() + post.receiver.key.view().size();
+}
+
+} // namespace
+
+PostState::PostState(StoredPosts stored)
+    : stored_(std::move(stored)), written_clock_(stored_.clock), is_in_row_(true)
+{
+    for (auto const& [number, post] : stored_.outbox) {
+        outbox_bytes_ += size_of(post);
+    }
+    for (auto const& [key, reply] : stored_.replies) {
+        reply_bytes_ += size_of(key, reply);
+    }
+}
+
+void PostState::note_written()
+{
+    written_clock_ = stored_.clock;
+    is_changed_ = false;
+    is_in_row_ = true;
+}
+
+void PostState::add(StoredPost post, std::string_view sender_type, Duration wall_time)
+{
+    if (stored_.outbox.is_empty() && stored_.sender_type.view() != sender_type) {
+        stored_.sender_type = String(sender_type);
+    }
+    // Following the wall clock keeps the clocks of all grains close, so that few are below a floor.
+    stored_.clock = std::max(stored_.clock + 1, wall_time.nanoseconds() / 1'000);
+    // The time changes only once a second, because a change also updates an index of the store.
+    stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
+    outbox_bytes_ += size_of(post);
+    stored_.outbox.set(stored_.clock, std::move(post));
+    // The post may have its cause in the fields, so the row must have them from now on.
+    unstored_fields.reset();
+    is_changed_ = true;
+}
+
+void PostState::update(PostNumber number, StoredPost post)
+{
+    JANUS_ASSERT(stored_.outbox.contains(number));
+    stored_.outbox.set(number, std::move(post));
+    is_changed_ = true;
+}
+
+void PostState::remove(PostNumber number)
+{
+    Option<StoredPost> const removed = stored_.outbox.remove(number);
+    JANUS_ASSERT(removed.is_some());
+    outbox_bytes_ -= size_of(*removed);
+    is_changed_ = true;
+}
+
+void PostState::move_to_dead_letters(PostNumber number)
+{
+    stored_.dead_letters.set(number, stored_.outbox.at(number));
+    remove(number);
+}
+
+Option<StoredPost> PostState::take_dead_letter(PostNumber number)
+{
+    Option<StoredPost> taken = stored_.dead_letters.remove(number);
+    is_changed_ |= taken.is_some();
+    return taken;
+}
+
+void PostState::discard_unwritten()
+{
+    for (auto const& [number, post] : stored_.outbox.range(written_clock_ + 1, INT64_MAX)) {
+        remove(number);
+    }
+}
+
+void PostState::raise_clock(PostNumber minimum)
+{
+    if (stored_.clock < minimum) {
+        stored_.clock = minimum;
+        is_changed_ = true;
+    }
+}
+
+void PostState::cancel_recovery()
+{
+    JANUS_ASSERT(stored_.outbox.is_empty());
+    is_changed_ |= std::exchange(stored_.recover_at, 0) != 0;
+}
+
+bool PostState::is_full(GrainType const& type) const
+{
+    return stored_.outbox.len() >= type.max_outbox_posts || outbox_bytes_ >= max_outbox_bytes;
+}
+
+// Raising the clock makes every post newer than the post that caused it; see `PostReceiver`.
+void PostState::set_mark(PostOrigin const& origin, PostMark mark)
+{
+    raise_clock(mark.number);
+    stored_.marks.set(origin, std::move(mark));
+    is_changed_ = true;
+}
+
+void PostState::prune_mark(PostOrigin const& origin, PostNumber clock)
+{
+    stored_.marks.remove(origin);
+    stored_.floor = std::max(stored_.floor, clock);
+    is_changed_ = true;
+}
+
+void PostState::add_reply(String const& key, StoredReply reply)
+{
+    reply_bytes_ += size_of(key, reply);
+    stored_.replies.set(key, std::move(reply));
+    is_changed_ = true;
+}
+
+// A reply that expires before an older one stays as long as that one, which does no harm.
+void PostState::expire_replies(Timestamp now)
+{
+    std::vector<String> expired;
+    for (auto const& [key, reply] : stored_.replies) {
+        if (reply.expires_at > now) {
+            break;
+        }
+        reply_bytes_ -= size_of(key, reply);
+        expired.push_back(key);
+    }
+    for (String const& key : expired) {
+        stored_.replies.remove(key);
+        is_changed_ = true;
+    }
+}
+
+bool PostState::has_space_for_replies() const
+{
+    return reply_bytes_ < max_reply_bytes;
+}
+
+} // namespace janus::detail

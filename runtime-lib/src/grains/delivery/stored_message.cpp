@@ -1,0 +1,100 @@
+#include "delivery/stored_message.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_traits.hpp>
+#include <janus/keyed_ask.hpp>
+#include <janus/values/panic.hpp>
+
+#include "message/runtime.hpp"
+#include "wire/fields.hpp"
+#include "wire/message_codec.hpp"
+#include "wire/message_types.hpp"
+#include "wire/no_references.hpp"
+#include "wire/value_reader.hpp"
+#include "wire/value_writer.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Returns an empty string if the encoded value can be stored.
+std::string why_not_stored(std::string const& encoding_error, NoReferences const& references,
+                           std::string_view bytes, std::size_t max_bytes)
+{
+    if (references.was_used) {
+        return "it holds a `Reply` or an `ActorRef`; use a `GrainRef` instead";
+    }
+    if (bytes.size() > max_bytes) {
+        return fmt::format("it has {} bytes, and the limit is {}; split it", bytes.size(),
+                           max_bytes);
+    }
+    return encoding_error;
+}
+
+} // namespace
+
+StoredMessage store_message(Envelope& message, std::size_t max_bytes)
+{
+    NoReferences references;
+    EncodedMessage const encoded = encode_message(message, references);
+    std::string_view const case_name = message.operations->case_name(message.payload());
+    std::string const reason = why_not_stored(encoded.reason, references, encoded.bytes, max_bytes);
+    if (!reason.empty()) {
+        panic("P004", fmt::format("{} cannot be stored: {}",
+                                  message_text(message.operations->type_name, case_name), reason));
+    }
+    return {wire_names_of(*encoded.type), encoded.type->revision, String(case_name),
+            Bytes(std::string_view(encoded.bytes))};
+}
+
+LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
+                           Protocols const& protocols)
+{
+    WireMessage const* const type =
+        find_message_type(message.type_names.view(), message.revision, runtime.types);
+    if (type == nullptr || !takes_all(protocols, {&type->payload})) {
+        return {nullptr, fmt::format("it does not accept {}", text_of_message(message))};
+    }
+    static NoReferences references; // decoding does not change the table
+    DecodedMessage const decoded = decode_message(message.bytes.view(), *type, references);
+    if (decoded.envelope == nullptr) {
+        return {nullptr, fmt::format("its version of the program cannot read {}: {}",
+                                     text_of_message(message), decoded.reason)};
+    }
+    return {OwnedEnvelope(decoded.envelope), {}};
+}
+
+Bytes store_reply(void const* value, WireType const& type)
+{
+    NoReferences references;
+    ValueWriter writer(references);
+    writer.field(wire_field::content, const_cast<void*>(value), type);
+    writer.finish();
+    std::string const reason = writer.reason();
+    std::string const bytes = writer.take_bytes();
+    if (std::string const problem =
+            why_not_stored(reason, references, bytes, max_stored_message_bytes);
+        !problem.empty()) {
+        panic("P004", fmt::format("the reply to a call with a key cannot be stored: {}", problem));
+    }
+    return Bytes(std::string_view(bytes));
+}
+
+bool load_reply(std::string_view bytes, void* value, WireType const& type)
+{
+    NoReferences references;
+    ValueReader reader(bytes, references);
+    if (reader.expect(wire_field::content)) {
+        reader.read_guarded(wire_field::content, value, type);
+    }
+    return !reader.failed();
+}
+
+std::string text_of_message(StoredMessage const& message)
+{
+    std::string_view const names = message.type_names.view();
+    return message_text(shown_name(names.substr(0, names.find('\n'))), message.case_name.view());
+}
+
+} // namespace janus::detail

@@ -1,0 +1,82 @@
+// The caller's side of an `ask` with a key, which repeats the call until it has an outcome.
+
+#include <janus/keyed_ask.hpp>
+
+#include <janus/detail/actor/cancellation.hpp>
+#include <janus/spawn.hpp>
+
+#include "activation/grain_host.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/runtime.hpp"
+#include "parts/posts/post_messages.hpp"
+#include "seams/backoff.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A migration costs the call little time, and a new host is noticed within half a second.
+constexpr Duration min_keyed_backoff = milliseconds(10);
+constexpr Duration max_keyed_backoff = milliseconds(500);
+
+// `Restarting` means that the activation has ended before the call had its turn.
+bool is_worth_repeating(AskError const& error)
+{
+    return which(error) == AskError::Case::NodeLost ||
+           which(error) == AskError::Case::StorageFailed ||
+           which(error) == AskError::Case::Restarting;
+}
+
+Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Duration timeout)
+{
+    // This is an error and not a panic, because a client may have chosen the size.
+    if (call.message.bytes.view().size() > max_stored_message_bytes) {
+        co_return AskError{AskError::Failed{String("MessageTooLarge")}};
+    }
+    Runtime& runtime = current_runtime();
+    Duration const deadline = milliseconds(request_deadline(current_cell(), timeout));
+    auto const time_left = [&] { return deadline - milliseconds(runtime.elapsed_milliseconds()); };
+    Option<AskError> uncertain; // the error of the last attempt that may have run
+    for (RetryBackoff backoff(min_keyed_backoff, max_keyed_backoff);;) {
+        auto asking = grain.ask(call, time_left());
+        Result<KeyedReply> const reply = co_await asking;
+        if (reply.is_ok()) {
+            co_return reply->error.is_some() ? Result<Bytes>(*reply->error)
+                                             : Result<Bytes>(reply->value);
+        }
+        if (reply.error().maybe_executed()) {
+            uncertain = reply.error();
+        }
+        Duration const delay = backoff.next(runtime.random());
+        if (!is_worth_repeating(reply.error()) || time_left() <= backoff.last()) {
+            co_return uncertain.unwrap_or(reply.error());
+        }
+        try {
+            auto pause = sleep(delay);
+            co_await pause;
+        } catch (Cancelled const&) {
+            co_return AskError{AskError::Cancelled{}};
+        }
+    }
+}
+
+} // namespace
+
+std::string GrainHost::name_of_request(Envelope& keyed_call)
+{
+    JANUS_ASSERT(keyed_call.operations == &payload_operations<KeyedCall>);
+    return text_of_message(static_cast<KeyedCall*>(keyed_call.payload())->message);
+}
+
+Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout)
+{
+    OwnedEnvelope const owned(message);
+    if (grain.cell != nullptr && !grain.is_grain()) {
+        panic("P004", "only a grain can be asked with a key, because a plain actor stores nothing");
+    }
+    return repeat_call(ActorRef<KeyedCall>(grain),
+                       {std::move(key), store_message(*message, SIZE_MAX)}, timeout);
+}
+
+} // namespace janus::detail

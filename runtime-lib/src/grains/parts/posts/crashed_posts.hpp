@@ -1,0 +1,33 @@
+#pragma once
+// CrashedPosts remembers which posts have crashed a grain, until their senders have counted that.
+// It outlives the incarnation, because the first receipt may be lost. It always is if a grain has
+// posted to itself. Only the turns of the grain's cell use it.
+
+#include "parts/posts/post_messages.hpp"
+
+namespace janus::detail {
+
+class CrashedPosts {
+public:
+    void add(PostOrigin const& origin, DeliveredPost const& post)
+    {
+        attempts_.set(origin, {post.number, post.crashes});
+    }
+    void remove(PostOrigin const& origin) { attempts_.remove(origin); }
+    /// Returns true if the post's count of crashes lacks the latest one.
+    bool is_uncounted(PostOrigin const& origin, DeliveredPost const& post) const
+    {
+        Option<Attempt> const failed = attempts_.get(origin);
+        return failed.is_some() && failed->number == post.number && failed->crashes >= post.crashes;
+    }
+
+private:
+    struct Attempt {
+        PostNumber number = 0;
+        std::uint32_t crashes = 0; // before this attempt
+    };
+
+    HashMap<PostOrigin, Attempt> attempts_;
+};
+
+} // namespace janus::detail

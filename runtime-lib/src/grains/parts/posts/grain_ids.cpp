@@ -1,0 +1,85 @@
+#include "parts/posts/grain_ids.hpp"
+
+#include <algorithm>
+
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/process.hpp>
+#include <janus/spawn.hpp>
+#include <janus/values/panic.hpp>
+
+#include "activation/grain_host.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A type that has the name now takes precedence over one that had it before.
+GrainType const* type_known_as(GrainHost const& host, std::string_view name)
+{
+    GrainType const* renamed = nullptr;
+    for (GrainType const* const type : host.types()) {
+        if (type->name == name) {
+            return type;
+        }
+        if (std::ranges::count(type->former_names, name) != 0) {
+            renamed = type;
+        }
+    }
+    return renamed;
+}
+
+} // namespace
+
+GrainId id_of(GrainContext const& grain)
+{
+    return {String(grain.type().name), Bytes(std::string_view(grain.key()))};
+}
+
+GrainId with_present_name(GrainHost const& host, GrainId grain)
+{
+    GrainType const* const type = type_known_as(host, grain.type.view());
+    if (type != nullptr && type->name != grain.type.view()) {
+        grain.type = String(type->name);
+    }
+    return grain;
+}
+
+Address find_by_id(GrainHost& host, GrainId const& grain, Protocols const& protocols)
+{
+    if (grain.type.is_empty()) {
+        return {};
+    }
+    GrainId const present = with_present_name(host, grain);
+    return host.find(present.type.view(), std::string(present.key.view()), protocols);
+}
+
+std::string text_of_id(GrainHost const& host, GrainId const& grain)
+{
+    GrainType const* const type = type_known_as(host, grain.type.view());
+    return std::string(shown_name(type != nullptr ? type->name : grain.type.view())) +
+           (type != nullptr ? type->key_text(std::string(grain.key.view())) : "(…)");
+}
+
+GrainId id_of_grain(Address grain)
+{
+    if (!grain.is_grain()) {
+        panic("P004", "a `GrainRef` can refer only to a grain, and not to a plain actor");
+    }
+    GrainName const name = host_of(current_runtime()).name_of(grain.generation);
+    return {String(name.type), Bytes(std::string_view(name.key))};
+}
+
+Address address_of_grain(GrainId const& grain, Protocols const& protocols)
+{
+    return find_by_id(host_of(current_runtime()), grain, protocols);
+}
+
+String text_of_grain(GrainId const& grain)
+{
+    if (grain.type.is_empty() || current().cell == nullptr) {
+        return String("GrainRef");
+    }
+    return String(text_of_id(host_of(current_runtime()), grain));
+}
+
+} // namespace janus::detail

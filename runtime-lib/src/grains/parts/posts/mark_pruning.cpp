@@ -1,0 +1,140 @@
+#include "parts/posts/mark_pruning.hpp"
+
+#include <array>
+#include <list>
+
+#include <janus/codec.hpp>
+
+#include "activation/grain_host.hpp"
+#include "commit/grain_bugs.hpp"
+#include "commit/stored_state.hpp"
+#include "parts/posts/post_messages.hpp"
+#include "parts/posts/runtime_ask.hpp"
+#include "seams/backoff.hpp"
+#include "task/completion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A few marks cost less than the queries that would remove them.
+constexpr std::int64_t max_unpruned_marks = 8;
+// This bounds the burst of queries.
+constexpr std::size_t max_queries_per_round = 4'096;
+// Every commit encodes all marks, so they must not accumulate. The interval doubles after each
+// round that removes nothing.
+constexpr Duration min_pruning_interval = milliseconds(100);
+constexpr Duration max_pruning_interval = minutes(1);
+constexpr Duration outbox_query_timeout = seconds(5);
+
+OutboxQuery query_about(GrainContext const& grain, PostOrigin const& origin)
+{
+    return {origin.sender.type, {origin.receiver_type, id_of(grain).key}};
+}
+
+struct PendingQuery {
+    PendingQuery(GrainContext const& grain, PostOrigin const& asked)
+        : origin(asked), ask(grain, asked.sender, query_about(grain, asked), outbox_query_timeout)
+    {}
+
+    PostOrigin origin;
+    RuntimeAsk<OutboxReport> ask;
+};
+
+// Computes the report of an inactive sender from its row. An outdated row does no harm, because it
+// yields what the sender would have reported earlier.
+PolledTask<Option<OutboxReport>> read_report(GrainContext const& grain, PostOrigin const& origin)
+{
+    std::array const names{with_present_name(grain.host(), origin.sender), origin.sender};
+    for (GrainId const& name : names) {
+        Completion<LoadResult> reply(grain.cell());
+        grain.host().store().read({name.type.to_std(), std::string(name.key.view())},
+                                  reply.callback());
+        LoadResult found = co_await reply;
+        if (found.status != StoreStatus::done || !StoredState().load(found.row)) {
+            break;
+        }
+        Option<StoredPosts> posts;
+        StateReader reader(std::string_view(found.row.bytes), Unknown::skip);
+        reader.read_field(StoredPosts::tag, posts);
+        if (posts.is_some() && !reader.failed()) {
+            co_return report_of(*posts, query_about(grain, origin));
+        }
+    }
+    co_return none;
+}
+
+PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, PendingQuery const& query)
+{
+    co_await until([&] { return query.ask.is_done(); });
+    Result<OutboxReport> const reply = query.ask.result();
+    if (reply.is_ok()) {
+        co_return *reply;
+    }
+    if (which(reply.error()) != AskError::Case::ActorDead) {
+        co_return none;
+    }
+    PolledTask<Option<OutboxReport>> reading = read_report(grain, query.origin);
+    co_return co_await reading;
+}
+
+// Returns whether the mark was removed. A post that was handled after the report was made has
+// raised the mark to at least `oldest`, so a late report removes nothing that is still needed.
+bool try_to_prune(GrainContext const& grain, PostState& state, PostOrigin const& origin,
+                  OutboxReport const& report)
+{
+    if (state.stored().marks.at(origin).number >= report.oldest &&
+        !grain.runtime().should_inject(bugs::prunes_needed_mark)) {
+        return false;
+    }
+    state.prune_mark(origin, report.clock);
+    return true;
+}
+
+// Queries the senders whose marks are at most `idle_up_to`. Returns whether a mark was removed.
+PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNumber idle_up_to)
+{
+    std::list<PendingQuery> queries;
+    for (auto const& [origin, mark] : state.stored().marks) {
+        if (mark.number <= idle_up_to && queries.size() < max_queries_per_round) {
+            queries.emplace_back(grain, origin);
+        }
+    }
+    bool has_pruned = false;
+    for (; !queries.empty(); queries.pop_front()) {
+        PolledTask<Option<OutboxReport>> waiting = await_report(grain, queries.front());
+        Option<OutboxReport> const report = co_await waiting;
+        has_pruned |=
+            report.is_some() && try_to_prune(grain, state, queries.front().origin, *report);
+    }
+    co_return has_pruned;
+}
+
+} // namespace
+
+bool needs_pruning(PostState const& state)
+{
+    return state.stored().marks.len() > max_unpruned_marks;
+}
+
+PolledTask<> prune_marks(GrainContext const& grain, PostState& state)
+{
+    // The marks that an activation finds are queried at once, because it may not last for long.
+    if (needs_pruning(state)) {
+        PolledTask<bool> round = prune_once(grain, state, state.stored().clock);
+        co_await round;
+    }
+    for (Duration interval = min_pruning_interval;;) {
+        co_await until([&] { return needs_pruning(state); });
+        // A mark above this number has been raised during the pause, so its sender is still active.
+        PostNumber const idle_up_to = state.stored().clock;
+        Countdown const pause(grain.cell(), interval);
+        co_await until_end_of(pause);
+        PolledTask<bool> round = prune_once(grain, state, idle_up_to);
+        bool const has_pruned = co_await round;
+        interval = has_pruned ? min_pruning_interval
+                              : exponential_delay(interval, max_pruning_interval, 1);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,134 @@
+#pragma once
+// The requests that the runtime makes for posts and for calls with a key. They travel
+// like any `ask` to a grain, but the grain's own code never sees them. Each request and each reply
+// leaves only after the commit of the state that it describes.
+
+#include <cstdint>
+
+#include <janus/detail/wire/wire_message.hpp>
+#include <janus/reply.hpp>
+
+#include "delivery/stored_posts.hpp"
+
+namespace janus::detail {
+
+struct PostReceipt {
+    enum Kind : std::uint8_t {
+        handled,  ///< The posts up to `number` are committed.
+        returned, ///< The same, but the post `number` itself was returned with `error`.
+        blocked,  ///< The same as `handled`, but the next post must wait because of `reason`.
+        full,     ///< The same as `blocked`, because the receiver's own outbox is full.
+        crashed,  ///< The handler of the post `number` has crashed. Nothing is acknowledged.
+        stale     ///< The delivery's clock is not above the floor, which is `number`.
+    };
+
+    std::uint8_t kind = handled;
+    PostNumber number = 0;
+    Option<AskError> error = {};
+    String reason = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("kind", kind, "#1");
+        archive& stored_field("number", number, "#2");
+        archive& stored_field("error", error, "#3");
+        archive& stored_field("reason", reason, "#4");
+    }
+};
+
+struct DeliveredPost {
+    PostNumber number = 0;
+    std::uint32_t crashes = 0;
+    StoredMessage message;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("number", number, "#1");
+        archive& stored_field("crashes", crashes, "#2");
+        archive& stored_field("message", message, "#3");
+    }
+};
+
+/// Carries the oldest posts of one sequence that have not been acknowledged, without gaps.
+struct PostDelivery {
+    PostOrigin origin;
+    PostNumber clock = 0; ///< The sender's clock.
+    List<DeliveredPost> posts = {};
+    Reply<PostReceipt> reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("origin", origin, "#1");
+        archive& stored_field("clock", clock, "#2");
+        archive& stored_field("posts", posts, "#3");
+        archive& stored_field("reply", reply, "#4");
+    }
+};
+
+struct OutboxReport {
+    PostNumber oldest = 0; ///< The sender will never again deliver a post below this number.
+    PostNumber clock = 0;  ///< The sender's clock.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("oldest", oldest, "#1");
+        archive& stored_field("clock", clock, "#2");
+    }
+};
+
+/// Asks a sender what it may still deliver, so that the receiver can forget its mark. It fails with
+/// `ActorDead` instead of activating the sender.
+struct OutboxQuery {
+    String sender_type; ///< The name that the mark has for the sender's type.
+    GrainId receiver;
+    Reply<OutboxReport> reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("sender_type", sender_type, "#1");
+        archive& stored_field("receiver", receiver, "#2");
+        archive& stored_field("reply", reply, "#3");
+    }
+};
+
+/// Returns the reply of a sender with these posts.
+OutboxReport report_of(StoredPosts const& posts, OutboxQuery const& query);
+
+/// Carries the message of an `ask` with a key. If the ask itself fails, the grain has not stored an
+/// outcome for it, or its commit is in doubt.
+struct KeyedCall {
+    String key;
+    StoredMessage message;
+    Reply<KeyedReply> reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("key", key, "#1");
+        archive& stored_field("message", message, "#2");
+        archive& stored_field("reply", reply, "#3");
+    }
+};
+
+} // namespace janus::detail
+
+template <> struct janus::reply_field<janus::detail::KeyedCall> {
+    static constexpr auto pointer = &janus::detail::KeyedCall::reply;
+};
+
+template <> struct janus::type_info<janus::detail::KeyedCall> {
+    static constexpr std::string_view name = "@KeyedCall";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
+
+template <> struct janus::type_info<janus::detail::PostDelivery> {
+    static constexpr std::string_view name = "@PostDelivery";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
+
+template <> struct janus::type_info<janus::detail::OutboxQuery> {
+    static constexpr std::string_view name = "@OutboxQuery";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};

@@ -1,0 +1,140 @@
+#include "parts/posts/post_receiver.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "activation/grain_activation.hpp"
+#include "commit/grain_bugs.hpp"
+#include "commit/grain_metrics.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/runtime.hpp"
+#include "parts/posts/crashed_posts.hpp"
+#include "parts/posts/early_effects.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// After this time the rest of a delivery is left for the next one, so that the slow posts of one
+// sender do not hold up other senders and callers.
+constexpr Duration max_time_per_delivery = milliseconds(100);
+
+} // namespace
+
+void PostReceiver::prepare_turn()
+{
+    while (!has_turn() && !deliveries_.empty()) {
+        if (std::optional<PostReceipt> receipt = examine(deliveries_.front())) {
+            send_receipt(*std::move(receipt));
+        }
+    }
+}
+
+// Returns the receipt, or nothing if a post of the delivery has been chosen for the next turn.
+std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
+{
+    Runtime& runtime = grain_.runtime();
+    if (grain_.type().persist != Persist::turn) {
+        return PostReceipt{.kind = PostReceipt::blocked,
+                           .reason = String("that grain lacks `@persist(.turn)`")};
+    }
+    Option<PostMark> mark = state_.stored().marks.get(delivery.origin);
+    if (mark.is_none() && delivery.clock <= state_.stored().floor &&
+        !runtime.should_inject(bugs::ignores_post_floor)) {
+        return PostReceipt{PostReceipt::stale, state_.stored().floor};
+    }
+    if (mark.is_none() || (!busy_since_ && runtime.should_inject(bugs::ignores_post_mark))) {
+        mark = PostMark{};
+    }
+    auto const next =
+        std::ranges::upper_bound(delivery.posts, mark->number, {}, &DeliveredPost::number);
+    // The mark remembers only one returned post. The sequence therefore stops there until a
+    // delivery begins after it, which proves that the sender has stored the error.
+    if (mark->error.is_some() && next != delivery.posts.begin()) {
+        return PostReceipt{PostReceipt::returned, mark->number, mark->error};
+    }
+    ReplySlot const* const request = delivery.reply.reply_slot();
+    if (next == delivery.posts.end() || request == nullptr || request->is_abandoned() ||
+        (busy_since_ && grain_.now() - *busy_since_ > max_time_per_delivery)) {
+        return PostReceipt{PostReceipt::handled, mark->number};
+    }
+    return examine_new_post(*next, mark->number);
+}
+
+std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& post,
+                                                          PostNumber mark)
+{
+    chosen_ = &post;
+    if (crashed_posts() && crashed_posts()->is_uncounted(deliveries_.front().origin, post)) {
+        return PostReceipt{PostReceipt::crashed, post.number};
+    }
+    // The receiver decides to give up, because the sender cannot know whether a late copy of the
+    // post will still be handled.
+    if (post.crashes >= grain_.type().max_post_attempts) {
+        AskError const error{AskError::ActorCrashed{}};
+        finish_turn(error);
+        return PostReceipt{PostReceipt::returned, post.number, error};
+    }
+    // The oldest post of the whole cluster passes this check everywhere, so a cycle of full
+    // outboxes cannot deadlock.
+    if (state_.is_full(grain_.type()) &&
+        (post.number > std::get<0>(*state_.stored().outbox.begin()) ||
+         grain_.runtime().should_inject(bugs::blocks_oldest_post))) {
+        return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
+    }
+    LoadedMessage loaded =
+        load_message(grain_.runtime(), post.message, protocols_of(*grain_.type().kind));
+    if (loaded.envelope == nullptr) {
+        return PostReceipt{PostReceipt::blocked, mark, {}, String(loaded.reason)};
+    }
+    message_ = std::move(loaded.envelope);
+    busy_since_ = busy_since_.value_or(grain_.now());
+    return std::nullopt;
+}
+
+void PostReceiver::send_receipt(PostReceipt receipt)
+{
+    {
+        EarlyEffects const planted(grain_.runtime(), bugs::acknowledges_post_early);
+        deliveries_.front().reply.send(std::move(receipt));
+    }
+    deliveries_.pop_front();
+    busy_since_.reset();
+    chosen_ = nullptr;
+}
+
+String PostReceiver::id_of_turn() const
+{
+    GrainId const& sender = deliveries_.front().origin.sender;
+    std::uint64_t const hash = checksum_of(sender.key.view(), checksum_of(sender.type.view()));
+    return String(fmt::format("{:x}-{}", hash, chosen_->number));
+}
+
+void PostReceiver::finish_turn(Option<AskError> refusal)
+{
+    grain_.runtime().get<GrainMetrics>().posts.increment(refusal.is_some() ? "returned"
+                                                                           : "handled");
+    state_.set_mark(deliveries_.front().origin, {chosen_->number, std::move(refusal)});
+    if (crashed_posts()) {
+        crashed_posts()->remove(deliveries_.front().origin);
+    }
+}
+
+std::unique_ptr<CrashedPosts>& PostReceiver::crashed_posts() const
+{
+    return activation_of(grain_.cell()).crashed_posts;
+}
+
+void PostReceiver::report_crash()
+{
+    grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
+    if (!crashed_posts()) {
+        crashed_posts() = std::make_unique<CrashedPosts>();
+    }
+    crashed_posts()->add(deliveries_.front().origin, *chosen_);
+    send_receipt({PostReceipt::crashed, chosen_->number});
+}
+
+} // namespace janus::detail

@@ -1,0 +1,52 @@
+#pragma once
+// PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
+// sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
+
+#include <deque>
+#include <memory>
+#include <optional>
+
+#include "commit/grain_context.hpp"
+#include "delivery/post_state.hpp"
+#include "message/owned_envelope.hpp"
+#include "parts/posts/post_messages.hpp"
+
+namespace janus::detail {
+
+class CrashedPosts;
+
+class PostReceiver {
+public:
+    /// Both arguments must outlive the receiver.
+    PostReceiver(GrainContext const& grain, PostState& state) : grain_(grain), state_(state) {}
+
+    void accept(PostDelivery delivery) { deliveries_.push_back(std::move(delivery)); }
+    /// Replies to deliveries until it finds a post that the grain must handle. Call it just before
+    /// a commit, which releases the receipts.
+    void prepare_turn();
+    bool is_idle() const { return deliveries_.empty(); }
+    bool has_turn() const { return message_ != nullptr; }
+    /// Returns the message of the post that was found.
+    OwnedEnvelope begin_turn() { return std::move(message_); }
+    /// Returns a string that identifies that post among all posts.
+    String id_of_turn() const;
+    /// Records that the post was handled, or that it is returned with `refusal`.
+    void finish_turn(Option<AskError> refusal);
+    /// Notifies the sender that the handler of the post has crashed.
+    void report_crash();
+
+private:
+    std::optional<PostReceipt> examine(PostDelivery const& delivery);
+    std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
+    std::unique_ptr<CrashedPosts>& crashed_posts() const;
+    void send_receipt(PostReceipt receipt);
+
+    GrainContext const& grain_;
+    PostState& state_;
+    std::deque<PostDelivery> deliveries_;
+    std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
+    DeliveredPost const* chosen_ = nullptr; // a post of the first delivery
+    OwnedEnvelope message_;                 // of the chosen post, until its handler begins
+};
+
+} // namespace janus::detail

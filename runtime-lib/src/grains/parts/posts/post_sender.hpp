@@ -1,0 +1,45 @@
+#pragma once
+// PostSender empties a grain's outbox. It runs one PostSequence for each receiver, and removes the
+// posts that have been handled. Only the grain's turns use it.
+
+#include <map>
+#include <vector>
+
+#include <janus/store.hpp>
+
+#include "parts/posts/post_sequence.hpp"
+
+namespace janus::detail {
+
+class PostSender {
+public:
+    /// Both arguments must outlive the sender.
+    PostSender(GrainContext const& grain, PostState& state);
+    PostSender(PostSender const&) = delete;
+    PostSender& operator=(PostSender const&) = delete;
+
+    /// Starts to deliver the new posts of the outbox, and takes in the receipts. Call it just
+    /// before a commit, which releases the deliveries.
+    void poll();
+    /// Returns the posts that have been returned since the last call.
+    std::vector<PostNumber> take_returned() { return std::exchange(acknowledged_.returned, {}); }
+    /// Removes the handled posts from the outbox, which makes a commit necessary.
+    void remove_handled();
+    /// Does what `remove_handled` does, and cancels the recovery if the outbox is then empty.
+    void clean_up();
+    /// The report is valid only after the next commit.
+    OutboxReport report_for(OutboxQuery const& query);
+
+private:
+    void distribute_new_posts();
+    PolledTask<> clean_up_regularly();
+
+    GrainContext const& grain_;
+    PostState& state_;
+    AcknowledgedPosts acknowledged_;
+    std::map<StoreKey, PostSequence> sequences_; // by the present name of the receiver
+    PostNumber distributed_up_to_ = 0;           // a value of the clock
+    PolledTask<> cleaning_;
+};
+
+} // namespace janus::detail

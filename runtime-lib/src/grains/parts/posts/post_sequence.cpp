@@ -1,0 +1,186 @@
+#include "parts/posts/post_sequence.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "commit/grain_bugs.hpp"
+#include "commit/grain_metrics.hpp"
+#include "delivery/stored_message.hpp"
+#include "parts/posts/runtime_ask.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The receiver stores up to 256 turns with one write. The limit in bytes keeps a link responsive.
+constexpr std::int64_t max_delivery_posts = 256;
+constexpr std::size_t max_delivery_bytes = std::size_t{256} << 10;
+// The timeout doubles whenever it expires, so that the receipt of a slow handler is seen in the
+// end.
+constexpr Duration min_delivery_timeout = seconds(5);
+constexpr Duration max_delivery_timeout = minutes(60);
+// A migration delays a post only briefly, and a receiver that is away costs one attempt a minute.
+constexpr Duration min_delivery_backoff = milliseconds(50);
+constexpr Duration max_delivery_backoff = minutes(1);
+// In a cycle of full outboxes, only the oldest post can advance. Each step then takes one backoff.
+constexpr Duration max_backoff_while_full = seconds(1);
+constexpr Duration min_logged_delay = minutes(1);
+
+} // namespace
+
+PostSequence::PostSequence(GrainContext const& grain, PostState& state,
+                           AcknowledgedPosts& acknowledged)
+    : grain_(grain), state_(state), acknowledged_(acknowledged), timeout_(min_delivery_timeout),
+      backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
+{}
+
+PolledTask<> PostSequence::deliver_all()
+{
+    while (!pending_.empty()) {
+        report_delay();
+        if (Duration const left = time_until(grain_, oldest().retry_at); left > Duration()) {
+            Countdown const after_crash(grain_.cell(), left);
+            co_await until_end_of(after_crash);
+        }
+        Option<String> failure;
+        Duration max_backoff = max_delivery_backoff;
+        {
+            PostDelivery delivery = next_delivery();
+            PostNumber const last = delivery.posts.last()->number;
+            RuntimeAsk<PostReceipt> const ask(grain_, oldest().receiver, std::move(delivery),
+                                              timeout_);
+            co_await until([&] { return ask.is_done(); });
+            Result<PostReceipt> const receipt = ask.result();
+            if (receipt.is_ok()) {
+                failure = on_receipt(*receipt, last);
+                if (receipt->kind == PostReceipt::full) {
+                    max_backoff = max_backoff_while_full;
+                }
+            } else {
+                failure = on_failure(receipt.error());
+            }
+        }
+        if (failure.is_some()) {
+            Countdown const pause(grain_.cell(), next_backoff(*failure, max_backoff));
+            report_delay();
+            co_await until_end_of(pause);
+        }
+    }
+}
+
+// A post that has crashed its handler travels alone, and so does the first one after a failure.
+PostDelivery PostSequence::next_delivery() const
+{
+    StoredPosts const& stored = state_.stored();
+    GrainId const sender{stored.sender_type, Bytes(std::string_view(grain_.key()))};
+    PostDelivery delivery{{sender, oldest().receiver.type}, stored.clock};
+    if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
+        delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
+    }
+    bool const is_alone = backoff_.has_begun() || oldest().crashes != 0;
+    std::size_t bytes = 0;
+    for (PostNumber const number : pending_) {
+        StoredPost const& post = stored.outbox.at(number);
+        bytes += post.message.bytes.view().size();
+        bool const fits = !is_alone && delivery.posts.len() < max_delivery_posts &&
+                          bytes <= max_delivery_bytes && post.crashes == 0 &&
+                          post.receiver.type == delivery.origin.receiver_type;
+        if (!fits && !delivery.posts.is_empty()) {
+            break;
+        }
+        delivery.posts.push({number, post.crashes, post.message});
+    }
+    if (delivery.posts.len() > 1 && grain_.runtime().should_inject(bugs::skips_post)) {
+        delivery.posts.remove(0);
+    }
+    return delivery;
+}
+
+// Returns why the sequence must back off, or nothing if it can continue at once.
+Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber last_delivered)
+{
+    if (receipt.kind == PostReceipt::stale) {
+        state_.raise_clock(receipt.number + 1);
+        return none;
+    }
+    if (receipt.kind == PostReceipt::crashed) {
+        count_crash(receipt.number);
+        return none;
+    }
+    PostNumber const first = pending_.front();
+    while (!pending_.empty() && pending_.front() <= std::min(receipt.number, last_delivered)) {
+        if (pending_.front() == receipt.number && receipt.error.is_some()) {
+            StoredPost const& post = oldest();
+            state_.update(receipt.number, {post.receiver, post.message, 0, {}, receipt.error});
+            acknowledged_.returned.push_back(receipt.number);
+        } else {
+            acknowledged_.handled.push_back(pending_.front());
+        }
+        pending_.pop_front();
+    }
+    if (receipt.number < first) {
+        return receipt.reason;
+    }
+    timeout_ = min_delivery_timeout;
+    backoff_.reset();
+    return none;
+}
+
+String PostSequence::on_failure(AskError const& error)
+{
+    switch (which(error)) {
+    case AskError::Case::Timeout:
+        timeout_ = exponential_delay(timeout_, max_delivery_timeout, 1);
+        break;
+    case AskError::Case::NodeLost:
+        count_crash(pending_.front()); // the post may be what has killed that node
+        break;
+    case AskError::Case::ActorDead:
+        return String("this program has no such grain type");
+    default:
+        break;
+    }
+    return String(fmt::format("the delivery fails with {}", error.name().view()));
+}
+
+// The number of a post is about the time at which it was made, in microseconds.
+void PostSequence::report_delay()
+{
+    delayed_post_.reset();
+    if (backoff_.has_begun() || oldest().crashes != 0) {
+        delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post,
+                              milliseconds(pending_.front() / 1'000));
+    }
+}
+
+void PostSequence::count_crash(PostNumber number)
+{
+    if (!std::ranges::binary_search(pending_, number)) {
+        return;
+    }
+    StoredPost post = state_.stored().outbox.at(number);
+    post.crashes = std::max(post.crashes, post.crashes + 1); // saturates
+    post.retry_at = retry_time_after(grain_, post.crashes);
+    state_.update(number, std::move(post));
+}
+
+Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
+{
+    Runtime& runtime = grain_.runtime();
+    runtime.get<GrainMetrics>().posts.increment("delayed");
+    if (!backoff_.has_begun()) {
+        log_at_ = grain_.now() + min_logged_delay;
+    }
+    if (log_at_ && grain_.now() >= *log_at_) {
+        log_at_.reset();
+        runtime.warn(fmt::format("the post {} from {} cannot be delivered to {}, because {}. It is "
+                                 "kept and retried; `janusc state outbox ls` lists such posts",
+                                 text_of_message(oldest().message), grain_.text(),
+                                 text_of_id(grain_.host(), oldest().receiver), reason.view()));
+    }
+    backoff_.set_max(max_backoff);
+    return backoff_.next(runtime.random());
+}
+
+} // namespace janus::detail

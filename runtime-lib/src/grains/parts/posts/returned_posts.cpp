@@ -1,0 +1,83 @@
+#include "parts/posts/returned_posts.hpp"
+
+#include <fmt/format.h>
+
+#include "commit/grain_metrics.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/request_trace.hpp"
+#include "observe/recent_events.hpp"
+#include "parts/posts/grain_ids.hpp"
+
+namespace janus::detail {
+
+DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, PostNumber number,
+                                 StoredPost const& post)
+{
+    return {sender.type,
+            sender.key,
+            number,
+            text_of_id(host, post.receiver),
+            text_of_message(post.message),
+            post.error.is_some() ? post.error->name().to_std() : ""};
+}
+
+void ReturnedPosts::prepare_turn()
+{
+    std::optional<Duration> shortest_wait;
+    for (auto next = waiting_.begin(); next != waiting_.end() && !has_turn();) {
+        PostNumber const number = *next;
+        Duration const wait = time_until(grain_, state_.stored().outbox.at(number).retry_at);
+        if (wait > Duration()) {
+            shortest_wait = std::min(wait, shortest_wait.value_or(wait));
+            ++next;
+        } else {
+            next = waiting_.erase(next);
+            try_to_choose(number);
+        }
+    }
+    if (shortest_wait) {
+        retry_.emplace(grain_.cell(), *shortest_wait);
+    }
+}
+
+void ReturnedPosts::try_to_choose(PostNumber number)
+{
+    GrainType const& type = grain_.type();
+    StoredPost post = state_.stored().outbox.at(number);
+    LoadedMessage loaded;
+    if (type.returned_protocols == nullptr) {
+        loaded.reason = "the grain has no such hook";
+    } else if (post.crashes >= type.max_post_attempts) {
+        loaded.reason = "it keeps crashing";
+    } else {
+        loaded = load_message(grain_.runtime(), post.message, type.returned_protocols());
+    }
+    if (loaded.envelope == nullptr) {
+        grain_.runtime().get<GrainMetrics>().posts.increment("dead");
+        grain_.runtime().warn(fmt::format(
+            "dead letter: {} has returned the post {} to {} with {}, and `on_returned` cannot take "
+            "it, because {}. The post stays stored; see `janusc state dead ls`",
+            text_of_id(grain_.host(), post.receiver), text_of_message(post.message), grain_.text(),
+            post.error->name().view(), loaded.reason));
+        if (RecentEvents* const events = grain_.runtime().recent_events.load()) {
+            StoreKey const sender{std::string(type.name), grain_.key()};
+            events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
+        }
+        state_.move_to_dead_letters(number);
+        return;
+    }
+    post.retry_at = retry_time_after(grain_, ++post.crashes);
+    state_.update(number, std::move(post));
+    chosen_ = number;
+    message_ = std::move(loaded.envelope);
+    remove_trace_mark(*message_); // a hook has no request that could hold the trace
+}
+
+Behaviour ReturnedPosts::begin_turn(Grain& object)
+{
+    StoredPost const& post = state_.stored().outbox.at(chosen_);
+    return object.on_returned(with_present_name(grain_.host(), post.receiver), message_.release(),
+                              *post.error);
+}
+
+} // namespace janus::detail

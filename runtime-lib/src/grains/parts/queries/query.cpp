@@ -1,0 +1,213 @@
+// Runs a query: checks its arguments, repeats it while the store or the index is not ready, and
+// decodes the rows.
+
+#include <janus/query.hpp>
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "commit/grain_bugs.hpp"
+#include "message/node_directory.hpp"
+#include "message/runtime.hpp"
+#include "parts/queries/row_columns.hpp"
+#include "seams/backoff.hpp"
+#include "store/view/columns.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This covers the next pass of the backfill, so that a few incomplete rows fail no query.
+constexpr Duration readiness_timeout = seconds(3);
+constexpr Duration min_query_backoff = milliseconds(10);
+constexpr Duration max_query_backoff = milliseconds(500);
+
+// A text that is cut ends up to three bytes early, at the start of a character. It must be longer
+// than any text that a query compares it with.
+static_assert(max_query_text < max_indexed_text - 3);
+
+using UntypedQuery = Query<ColumnValue, ViewRow>;
+
+// Returns why the query is invalid, or an empty string.
+std::string problem_of(UntypedQuery const& query)
+{
+    if (query.limit < 0) {
+        return "the limit of a query cannot be negative";
+    }
+    if (query.limit > max_query_limit) {
+        return fmt::format("the limit of a query is at most {}; use `after:` to get more rows",
+                           max_query_limit);
+    }
+    if (query.equals && (query.from || query.to)) {
+        return "a query has either a value or the bounds `from:` and `to:`";
+    }
+    if (query.from == ColumnValue() || query.to == ColumnValue()) {
+        return "the bounds of a query cannot be `none`";
+    }
+    for (std::optional<ColumnValue> const* const given : {&query.equals, &query.from, &query.to}) {
+        ColumnValue const value = as_indexed(given->value_or(ColumnValue()));
+        if (auto const* const text = std::get_if<std::string>(&value);
+            text != nullptr && text->size() > max_query_text) {
+            return fmt::format("a query cannot search for a text of more than {} bytes",
+                               max_query_text);
+        }
+        if (*given && value.index() != (*given)->index()) {
+            return "a query cannot search for a number that is not finite";
+        }
+    }
+    return {};
+}
+
+SelectPage page_of(std::size_t column, UntypedQuery const& query)
+{
+    auto const indexed = [](std::optional<ColumnValue> const& value) {
+        return value ? std::optional(as_indexed(*value)) : std::nullopt;
+    };
+    SelectPage page{column,
+                    indexed(query.equals),
+                    indexed(query.from),
+                    indexed(query.to),
+                    query.descending,
+                    static_cast<std::size_t>(query.limit)};
+    if (query.after.is_some()) {
+        page.after = {as_indexed((*query.after).values[column]), (*query.after).key};
+    }
+    return page;
+}
+
+// A row lacks a column that this version has added until the backfill reaches it. That column is
+// computed from the state here, so that adding a field does not disturb the existing queries.
+// Returns false if such a row cannot be read, or has been erased since the query.
+Task<bool> complete_rows(GrainHost& host, GrainType const& type, std::vector<ViewResult::Row>& rows)
+{
+    std::string const mark = completeness_mark(type.exposed->view);
+    std::vector<std::string> keys;
+    std::vector<StoreColumns*> incomplete;
+    for (ViewResult::Row& row : rows) {
+        if (lacks_column(row.columns, mark)) {
+            keys.push_back(row.key);
+            incomplete.push_back(&row.columns);
+        }
+    }
+    auto reading = read_rows(host.store(), type, keys);
+    std::vector<LoadResult> results = co_await reading;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        StoreColumns const computed =
+            compute_columns(host, type, keys[i], std::move(results[i].row));
+        if (results[i].status != StoreStatus::done || computed.indexed == hidden_row) {
+            co_return false;
+        }
+        merge_columns(*incomplete[i], computed);
+    }
+    co_return true;
+}
+
+// A node without a lease may have missed a failover, and may be connected to the former primary.
+Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
+{
+    auto selecting = call_view(host.store(), {type.exposed->view, page});
+    ViewResult result = co_await selecting;
+    if (result.refusal == ViewResult::Refusal::not_ready &&
+        host.runtime().should_inject(bugs::ignores_incomplete_index)) {
+        result.status = StoreStatus::done;
+    }
+    if (host.routes != nullptr && !host.routes->holds_lease()) {
+        co_return ViewResult{.failure = {"this node is not an active member of the cluster."}};
+    }
+    auto completing = complete_rows(host, type, result.rows);
+    bool const is_complete = co_await completing;
+    co_return is_complete ? std::move(result) : ViewResult();
+}
+
+std::vector<ViewRow> decode_rows(GrainView const& view, std::vector<ViewResult::Row> rows)
+{
+    std::vector<ViewRow> decoded;
+    for (ViewResult::Row& row : rows) {
+        decoded.push_back({std::move(row.key), {}});
+        for (std::optional<ColumnValue>& value : decode_columns(view, row.columns)) {
+            decoded.back().values.push_back(std::move(value).value_or(ColumnValue()));
+        }
+    }
+    return decoded;
+}
+
+Error error_of_query(GrainHost& host, GrainType const& type, std::size_t column,
+                     ViewResult const& result)
+{
+    std::string_view const field = type.exposed->view.columns[column].name;
+    switch (result.refusal) {
+    case ViewResult::Refusal::not_ready:
+        return Error("NotReady", String(fmt::format("the index of {} by `{}` is still being built",
+                                                    type.name, field)));
+    case ViewResult::Refusal::overloaded:
+        return AskError{AskError::Overloaded{}};
+    case ViewResult::Refusal::timed_out:
+        return AskError{AskError::Timeout{}};
+    case ViewResult::Refusal::none:
+    case ViewResult::Refusal::name_taken:
+    case ViewResult::Refusal::forbidden:
+        break;
+    }
+    if (!result.failure.text.empty()) {
+        host.outage().report_permanent(fmt::format("{}.by_{}", type.name, field), result.failure);
+    }
+    return AskError{AskError::StorageFailed{false}};
+}
+
+// Returns for how long a query is repeated if it has this result.
+Duration retry_period_after(ViewResult const& result)
+{
+    if (result.refusal == ViewResult::Refusal::not_ready) {
+        return readiness_timeout;
+    }
+    return result.refusal == ViewResult::Refusal::none ? view_request_timeout : Duration();
+}
+
+} // namespace
+
+Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
+                                                     UntypedQuery query)
+{
+    JANUS_ASSERT(type.exposed != nullptr && column < type.exposed->view.columns.size());
+    JANUS_ASSERT(type.exposed->view.columns[column].role == ColumnRole::indexed);
+    if (std::string const problem = problem_of(query); !problem.empty()) {
+        co_return Error("InvalidQuery", String(problem));
+    }
+    if (is_client(current_runtime())) {
+        co_return Error("NotOnClient", "a client cannot run a query, because it has no access to "
+                                       "the store; ask a grain to run it");
+    }
+    if (query.limit == 0) {
+        co_return std::vector<ViewRow>();
+    }
+    GrainHost& host = host_of(current_runtime());
+    auto const now = [&] { return nanoseconds(host.runtime().clock().boot_nanoseconds()); };
+    SelectPage const page = page_of(column, query);
+    Duration const start = now();
+    for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
+        auto selecting = select_once(host, type, page);
+        ViewResult result = co_await selecting;
+        if (result.status == StoreStatus::done) {
+            co_return decode_rows(type.exposed->view, std::move(result.rows));
+        }
+        if (now() - start >= retry_period_after(result)) {
+            co_return error_of_query(host, type, column, result);
+        }
+        auto sleeping = sleep(backoff.next(host.runtime().random()));
+        co_await sleeping;
+    }
+}
+
+Error unreadable_row_error(GrainType const& type)
+{
+    host_of(current_runtime())
+        .report_once(LogLevel::error,
+                     fmt::format("a query of {} has found a key or a value that only another "
+                                 "version of the program can read",
+                                 type.name));
+    return AskError{AskError::StorageFailed{false}};
+}
+
+} // namespace janus::detail

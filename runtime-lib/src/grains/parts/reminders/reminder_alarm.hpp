@@ -1,0 +1,100 @@
+#pragma once
+// ReminderAlarm decides when the reminders of one grain fire. It outlives the grain's activations,
+// so that it can activate the grain again and can back off after a failure. Only the turns of the
+// grain's cell may use it. All times are milliseconds since 1970.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include <janus/detail/message/timer.hpp>
+#include <janus/values/time_values.hpp>
+
+#include "parts/reminders/reminders.hpp"
+#include "seams/backoff.hpp"
+
+namespace janus::detail {
+
+/// Returns the wall-clock time that reminders use, in milliseconds since 1970.
+std::int64_t wall_milliseconds(Cell const& cell);
+
+class ReminderAlarm {
+public:
+    explicit ReminderAlarm(Cell& cell) : cell_(cell) {}
+
+    // -- While the grain is active
+
+    /// Returns the reminder that should fire before the next message, if there is one. Reminders
+    /// fire one at a time, and in rounds: one waiting message is handled between two rounds, so
+    /// that slow or failing hooks cannot starve the mailbox.
+    std::optional<Reminder> next_to_fire(Reminders const& reminders);
+    void begin_firing(Reminder reminder);
+    void complete_firing() { firing_->is_complete = true; }
+    /// Returns true from `begin_firing` until the completion is confirmed.
+    bool is_firing() const { return firing_.has_value(); }
+    Reminder const& firing() const { return firing_->reminder; }
+    /// Reports that no commit is in flight, which confirms a completed hook.
+    void confirm(Reminders const& reminders);
+    /// Makes sure that the cell is woken when the next of `reminders` may fire.
+    void set_for(Reminders const& reminders);
+
+    // -- When an activation ends
+
+    enum class Ending : std::uint8_t {
+        state_known,       // the next activation will find `stored`
+        commit_unknown,    // the last commits may have failed, so only the store knows
+        activation_failed, // the state could not be loaded, or `on_activate` failed
+    };
+    struct Retry {
+        String name;
+        Duration delay;
+    };
+    /// Sets the alarm for the next activation. An unconfirmed firing counts as a failure, and the
+    /// result then says when that reminder is tried again.
+    std::optional<Retry> activation_ended(Ending ending);
+
+    // -- While the grain is inactive
+
+    /// Returns true once when the grain should be activated to look at its reminders.
+    bool take_activation_request();
+    /// Reports that the scan has found the grain's row overdue. A running backoff takes precedence.
+    void note_overdue_row();
+
+    /// Returns true while a reminder or an activation is being delayed after a failure.
+    bool is_backing_off() const;
+
+    /// The reminders that the next activation is expected to start with.
+    Reminders stored;
+
+private:
+    struct Pause {
+        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
+        RetryBackoff backoff{seconds(1), seconds(60)};
+        std::int64_t until = 0;
+
+        void extend(std::int64_t now);
+    };
+    struct Failure {
+        Reminder reminder;
+        Pause pause;
+    };
+    struct Firing {
+        Reminder reminder;
+        bool is_complete = false;
+    };
+
+    /// Returns the reminder that may fire first, and when.
+    std::optional<std::pair<std::int64_t, Reminder>> first_of(Reminders const& reminders) const;
+    void wake_at(std::int64_t time);
+
+    Cell& cell_;
+    Timer timer_;
+    std::optional<std::int64_t> wake_time_;
+    std::optional<Firing> firing_;
+    std::int64_t round_time_ = 0; // the current round fires what was due at this time
+    bool round_has_fired_ = false;
+    std::map<String, Failure> failures_; // by the name of the reminder
+    Pause activation_;
+};
+
+} // namespace janus::detail
