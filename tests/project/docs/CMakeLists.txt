@@ -14,7 +14,7 @@ foreach(page IN LISTS pages)
 endforeach()
 
 foreach(page guides/state.md guides/queries.md guides/operating.md guides/settings.md
-    tutorial/tour/14-cluster.md)
+    guides/runbook.md tutorial/tour/14-cluster.md)
   add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of ${page}"
     COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/transcript.py"
             "${PROJECT_SOURCE_DIR}/docs/${page}")

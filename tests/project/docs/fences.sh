@@ -23,7 +23,7 @@ awk -v work="$work" '
         print kind > (folder "/kind")
         print FNR > (folder "/line")
     }
-    !inside && /^```janus( (more|wrong|[a-z]+[.]jan))?$/ {
+    !inside && /^```janus( (more|wrong|[a-z0-9\/]+[.]jan))?$/ {
         kind = $2
         before = folder
         open_folder()

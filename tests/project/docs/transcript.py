@@ -7,8 +7,8 @@ The opening fence of a block selects the action:
                         output, in which … matches any text. A command that ends in `&` starts a
                         node, and the script waits for that node to come up.
 
-$DATABASE is a new PostgreSQL database. If PostgreSQL is not installed, it is an SQLite file, and a
-successful run of a page that uses it is reported as skipped.
+$DATABASE and $NEW_DATABASE are empty PostgreSQL databases. If PostgreSQL is not installed, they are
+SQLite files, and a successful run of a page that uses them is reported as skipped.
 """
 
 import difflib
@@ -26,9 +26,9 @@ TRANSCRIPT = Path("transcript")
 
 
 class Shell(Process):
-    def __init__(self, database):
+    def __init__(self, variables):
         command = ["bash", "-uo", "pipefail"]
-        super().__init__(command, "shell.log", {"DATABASE": database}, reads_input=True)
+        super().__init__(command, "shell.log", variables, reads_input=True)
         self._numbers = itertools.count()
 
     def execute(self, command, errors="&1"):
@@ -58,10 +58,16 @@ def matches(expected_line, line):
 
 page = Path(os.environ["OLDPWD"], sys.argv[1]).read_text()
 needs_server = "$DATABASE" in page
-shell = Shell(Server().create().start().url() if needs_server and find_programs() else "other.db")
+stores = {"DATABASE": "other.db", "NEW_DATABASE": "new.db"}
+if needs_server and find_programs():
+    server = Server().create().start()
+    server.sql("CREATE DATABASE restored")
+    stores = {"DATABASE": server.url(), "NEW_DATABASE": server.url("restored")}
+shell = Shell(stores)
 expected = []
 for fence, block in re.findall(r"(?ms)^```([^\n]*)\n(.*?)^```", page):
     if file := re.fullmatch(r"janus (.*\.jan)", fence):
+        Path(file[1]).parent.mkdir(exist_ok=True)
         Path(file[1]).write_text(block)
     elif fence == "console":
         expected += block.splitlines()
