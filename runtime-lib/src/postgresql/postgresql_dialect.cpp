@@ -123,7 +123,7 @@ public:
         std::string const name = quote_sql(view.name, '"');
         return {fmt::format(R"(DO $janus$
 DECLARE
-    existing regclass := to_regclass({0});
+    existing regclass := to_regclass(quote_ident(current_schema()) || '.' || {0});
     mark text := coalesce(obj_description(existing, 'pg_class'), '');
 BEGIN
 IF mark = '{1}' THEN

@@ -117,6 +117,7 @@ private:
         Pipeline& server = session_.server();
         server.queue("SELECT to_regclass('janus_members')");
         if (server.run().back().is_null(0)) {
+            group_->search_path->require_unambiguous("janus_members");
             queue_creation_lock(server);
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_heartbeats (

@@ -61,6 +61,11 @@ void Session::open()
                             "Set it to on, for the server or for this user.");
     }
     waits_for_standby_ = synchronous_commit != "local";
+    if (!group_->search_path) {
+        group_->search_path.emplace(server()).require_unambiguous("janus_format");
+    }
+    group_->search_path->queue_restriction(server());
+    server().run();
 }
 
 // The former session may linger, because a server does not notice that the client of a waiting

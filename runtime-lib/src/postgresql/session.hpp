@@ -12,6 +12,7 @@
 
 #include "postgresql/lock_holders.hpp"
 #include "postgresql/primary_finder.hpp"
+#include "postgresql/search_path.hpp"
 
 namespace janus::detail {
 
@@ -25,6 +26,8 @@ public:
     std::string rows_failure();
 
     PrimaryFinder finder;
+    /// The first session sets this before any other session exists.
+    std::optional<SearchPath> search_path;
     std::atomic<Log*> log{nullptr};
     std::atomic<bool> rows_wait_for_standby{false}; ///< `Session::waits_for_standby` for rows.
 
