@@ -308,7 +308,9 @@ private:
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;
     LockedRows locked_;
-    ViewThreads views_{[this] { return make_postgresql_views(group_, wanted_timeline_); }};
+    SharedSession view_session_{group_};
+    ViewThreads views_{
+        [this] { return make_postgresql_views(group_, view_session_, wanted_timeline_); }};
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { on_alarm(); }};
 };
 

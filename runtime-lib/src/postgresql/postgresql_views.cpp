@@ -14,55 +14,49 @@ namespace {
 
 class PostgresqlViews final : public ViewEngine {
 public:
-    PostgresqlViews(std::shared_ptr<SessionGroup> group,
+    PostgresqlViews(std::shared_ptr<SessionGroup> group, SharedSession& shared,
                     std::atomic<std::uint64_t> const& wanted_timeline)
-        : group_(std::move(group)), wanted_timeline_(wanted_timeline)
+        : group_(std::move(group)), shared_(shared), wanted_timeline_(wanted_timeline)
     {}
 
     ViewResult run(ViewRequest const& request, TimeLeft const& time_left) override
     try {
         time_left_ = time_left;
-        if (!session_.is_usable()) {
-            connect();
-        }
+        session_ = shared_.borrow(time_left);
+        ViewResult result = run_in_session(request);
+        session_.reset();
+        return result;
+    } catch (PostgresError const& error) {
+        return {.failure = {log_line_for(group_->finder.url(), error)}};
+    }
+
+private:
+    ViewResult run_in_session(ViewRequest const& request)
+    try {
+        // The server normally ends a statement that is overdue, and the client waits for that.
+        auto const is_obsolete = [this] {
+            return !session_->is_usable() || time_left_() < milliseconds(-250);
+        };
+        server().set_limits({.max_silence = days(365), .is_obsolete = is_obsolete});
         if (std::uint64_t const wanted = wanted_timeline_;
-            wanted != 0 && wanted != session_.timeline()) {
+            wanted != 0 && wanted != session_->timeline()) {
             throw PostgresError("a standby has taken over", PostgresError::Kind::disconnected);
         }
         return std::visit([&](auto const& operation) { return execute(request.view, operation); },
                           request.operation);
     } catch (PostgresError const& error) {
         ViewResult result;
-        if (std::holds_alternative<UpdateSchema>(request.operation) && session_.is_open() &&
+        if (std::holds_alternative<UpdateSchema>(request.operation) &&
             !error.may_have_committed()) {
             constexpr std::string_view duplicate_table = "42P07";
             result.refusal = error.sqlstate() == duplicate_table ? ViewResult::Refusal::name_taken
                                                                  : ViewResult::Refusal::forbidden;
         }
-        result.failure = {log_line_for(group_->finder.url(), session_.close_after(error))};
+        result.failure = {log_line_for(group_->finder.url(), session_->close_after(error))};
         return result;
     }
 
-private:
-    Pipeline& server() { return session_.server(); }
-
-    void connect()
-    {
-        // The server normally ends a statement that is overdue, and the client waits for that.
-        auto const is_obsolete = [this] {
-            return !session_.is_usable() || time_left_() < milliseconds(-250);
-        };
-        session_.open();
-        server().set_limits({.max_silence = days(365), .is_obsolete = is_obsolete});
-        // The backfill repeats whatever a crash has undone, so it does not keep rows locked until a
-        // standby has responded. Building an index waits for all older transactions.
-        for (char const* const setting :
-             {"SET synchronous_commit = off", "SET lock_timeout = 0", "SET statement_timeout = 0",
-              "SET enable_sort = off", "SET enable_bitmapscan = off"}) {
-            server().queue(setting);
-        }
-        server().run();
-    }
+    Pipeline& server() { return session_->server(); }
 
     void queue_timeout()
     {
@@ -180,17 +174,19 @@ private:
     }
 
     std::shared_ptr<SessionGroup> const group_;
+    SharedSession& shared_;
     std::atomic<std::uint64_t> const& wanted_timeline_;
     TimeLeft time_left_;
-    Session session_{group_, view_request_timeout};
+    SharedSession::Loan session_; // null between requests
 };
 
 } // namespace
 
 std::unique_ptr<ViewEngine> make_postgresql_views(std::shared_ptr<SessionGroup> group,
+                                                  SharedSession& shared,
                                                   std::atomic<std::uint64_t> const& wanted_timeline)
 {
-    return std::make_unique<PostgresqlViews>(std::move(group), wanted_timeline);
+    return std::make_unique<PostgresqlViews>(std::move(group), shared, wanted_timeline);
 }
 
 } // namespace janus::detail

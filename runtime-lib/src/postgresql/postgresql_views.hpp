@@ -1,17 +1,18 @@
 #pragma once
-// Carries out view requests in a session of their own on the primary.
+// Carries out view requests in a session that they share on the primary.
 
 #include <atomic>
 #include <memory>
 
-#include "postgresql/session.hpp"
+#include "postgresql/shared_session.hpp"
 #include "store/view/view_threads.hpp"
 
 namespace janus::detail {
 
 /// Requests fail while the server is on another timeline than `wanted_timeline`, unless that is 0.
-/// The variable must outlive the engine.
+/// The variable and `shared` must outlive the engine.
 std::unique_ptr<ViewEngine> make_postgresql_views(
-    std::shared_ptr<SessionGroup> group, std::atomic<std::uint64_t> const& wanted_timeline);
+    std::shared_ptr<SessionGroup> group, SharedSession& shared,
+    std::atomic<std::uint64_t> const& wanted_timeline);
 
 } // namespace janus::detail

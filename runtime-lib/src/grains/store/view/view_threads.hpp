@@ -1,6 +1,6 @@
 #pragma once
 // ViewThreads runs the view requests of a database store. Queries have one thread and one
-// connection, and the backfill has another pair, because building an index can take hours. Each
+// engine, and the backfill has another pair, because building an index can take hours. Each
 // pair is created by its first request. Any thread may submit requests.
 
 #include <atomic>
@@ -15,7 +15,7 @@
 
 namespace janus::detail {
 
-/// Runs view requests on one connection, which it opens when it needs one.
+/// Runs view requests one at a time, and opens or borrows a connection when it needs one.
 class ViewEngine {
 public:
     /// Returns how long the present request may still take. The time can shrink suddenly, because
