@@ -19,6 +19,8 @@ constexpr char const* replication_query = R"(
         EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical')
         OR EXISTS (SELECT pid FROM pg_stat_replication
                    EXCEPT SELECT active_pid FROM pg_replication_slots))";
+constexpr char const* synchronous_query =
+    "SELECT current_setting('synchronous_standby_names') <> ''";
 
 void queue_table_writes(Pipeline& server, TableRequest const& request)
 {
@@ -162,9 +164,9 @@ private:
         server.queue(R"(
             SELECT node, counter, (extract(epoch FROM now() - at) * 1000)::bigint, report
             FROM janus_heartbeats)");
-        server.queue("SELECT current_setting('synchronous_standby_names') <> ''");
+        server.queue(synchronous_query);
         server.send();
-        server.queue(replication_query);
+        server.queue(session_.access().sees_standbys ? replication_query : synchronous_query);
         std::vector<Pipeline::Rows> const rows = server.commit();
         TableResult result{.was_replaced = rows[update].count() == 1,
                            .version = rows[members].number(0),
@@ -174,6 +176,8 @@ private:
         bool const waits = session_.waits_for_standby() && group_->rows_wait_for_standby;
         if (waits && rows[before].number(0) != 0 && rows[after].number(0) != 0) {
             result.replication = Replication::synchronous;
+        } else if (!session_.access().sees_standbys) {
+            result.replication = Replication::asynchronous; // the safe assumption
         } else if (rows[after].number(1) != 0) {
             result.replication = Replication::asynchronous;
             result.warning =

@@ -45,6 +45,7 @@ public:
                                     "It was not changed. Build the program with that Janus.");
             }
             encoding_ = session_.server().announced("server_encoding");
+            access_at_start_ = session_.access();
             renewed_owner_ = new_owner(session_.server());
             become_owner();
         } catch (PostgresError const& error) {
@@ -110,6 +111,9 @@ public:
     try {
         Session session(group_, rows_timeout);
         session.open();
+        if (!session.access().sees_locks) {
+            return {};
+        }
         return describe_lasting_holders(session.server());
     } catch (PostgresError const& error) {
         throw StoreError(log_line_for(group_->finder.url(), error));
@@ -126,7 +130,13 @@ public:
     std::uint64_t owner() const override { return renewed_owner_; }
     void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
-    void set_log(Log& log) override { group_->log = &log; }
+    void set_log(Log& log) override
+    {
+        group_->log = &log;
+        for (std::string const& line : access_at_start_.warnings()) {
+            group_->warn(line);
+        }
+    }
     void read_from_snapshot() override { wants_snapshot_ = true; }
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
@@ -300,6 +310,7 @@ private:
 
     std::shared_ptr<SessionGroup> const group_;
     Session session_;
+    ServerAccess access_at_start_;
     std::string encoding_;        // the encoding of the database, such as UTF8
     std::string session_failure_; // why the session was closed
     std::uint64_t owner_ = 0;     // the owner number that the session holds

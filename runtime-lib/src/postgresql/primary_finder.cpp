@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "postgresql/server_access.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -17,12 +19,13 @@ constexpr Duration head_start = milliseconds(500);
 // The pause before a host that has failed or is a standby is asked again.
 constexpr Duration redial_pause = milliseconds(250);
 
+// All transactions of a standby are read-only.
+constexpr char const* role_query =
+    "SELECT NOT current_setting('transaction_read_only')::bool, pg_backend_pid()";
 // The timeline comes from the name of the WAL file, because pg_control_checkpoint() still shows the
 // former timeline for a while after a promotion.
-constexpr char const* role_query = R"(
-    SELECT CASE WHEN pg_is_in_recovery() OR current_setting('transaction_read_only')::bool THEN 0
-                ELSE ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint
-           END, pg_backend_pid())";
+constexpr char const* timeline_query =
+    "SELECT ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint";
 
 // Asks one endpoint for its role, again and again until it is the primary.
 class HostProbe {
@@ -78,9 +81,8 @@ private:
         if (!results) {
             return;
         }
-        found_.timeline = results->front().number(0);
         found_.backend = results->front().number(1);
-        if (found_.timeline != 0) {
+        if (results->front().number(0) != 0) {
             step_ = Step::primary;
             return;
         }
@@ -180,11 +182,23 @@ Primary PrimaryFinder::find(Pipeline::Limits const& limits)
     Duration const timeout = given_seconds != 0 ? seconds(given_seconds) : default_search_timeout;
     Primary primary = search_for_primary(url_, endpoints_by_preference(), limits, timeout);
     reject_transaction_pooler(primary, timeout);
+    auto const shown = run_if_offered(*primary.connection, timeline_query);
     LockGuard const guard(lock_);
+    primary.is_timeline_known = shown.has_value();
+    primary.timeline = shown ? shown->number(0) : std::max<std::uint64_t>(timeline_, 1);
     last_found_ = primary.endpoint;
     avoids_last_found_ = false;
     timeline_ = primary.timeline;
     return primary;
+}
+
+bool PrimaryFinder::is_superseded(Primary const& primary)
+{
+    if (primary.is_timeline_known) {
+        return primary.timeline != timeline_;
+    }
+    LockGuard const guard(lock_);
+    return primary.timeline != timeline_ || last_found_ != primary.endpoint;
 }
 
 void PrimaryFinder::avoid(Endpoint const& endpoint)

@@ -22,6 +22,8 @@ struct Primary {
     Endpoint endpoint;
     std::uint64_t timeline = 0; ///< Changes when a standby is promoted; it may also go down.
     std::uint64_t backend = 0;  ///< The id of the server's process for this connection.
+    /// If the server hides its timeline, `timeline` is the last one that was seen, or 1.
+    bool is_timeline_known = false;
 };
 
 class PrimaryFinder {
@@ -34,8 +36,8 @@ public:
     Primary find(Pipeline::Limits const& limits);
     /// Makes `find` prefer every other host to `endpoint`, unless it has found another one since.
     void avoid(Endpoint const& endpoint);
-    /// Returns the timeline of the primary that was found last.
-    std::uint64_t timeline() const { return timeline_; }
+    /// Returns whether `find` has since found another primary than this one.
+    bool is_superseded(Primary const& primary);
     std::string const& url() const { return url_; }
 
 private:

@@ -38,6 +38,14 @@ std::string SessionGroup::rows_failure()
     return rows_failure_;
 }
 
+void SessionGroup::warn(std::string const& line) const
+{
+    if (Log* const target = log) {
+        target->write(LogLevel::warning,
+                      fmt::format("store '{}': {}", url_without_passwords(finder.url()), line));
+    }
+}
+
 void Session::open()
 {
     primary_.reset();
@@ -66,6 +74,7 @@ void Session::open()
     }
     group_->search_path->queue_restriction(server());
     server().run();
+    access_ = ServerAccess::probe(server(), primary_->is_timeline_known);
 }
 
 // The former session may linger, because a server does not notice that the client of a waiting
@@ -73,11 +82,13 @@ void Session::open()
 void Session::queue_takeover(std::uint64_t number)
 {
     server().queue("SELECT set_config('lock_timeout', '2s', true)");
-    server().queue(R"(
-        SELECT pg_terminate_backend(pid) FROM pg_locks
-        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
-            AND (classid::bigint << 32 | objid::bigint) = $1)",
-                   {number});
+    if (access_.can_end_sessions) {
+        server().queue(R"(
+            SELECT pg_terminate_backend(pid) FROM pg_locks
+            WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND objsubid = 1
+                AND (classid::bigint << 32 | objid::bigint) = $1)",
+                       {number});
+    }
     server().queue("SELECT pg_advisory_lock($1)", {number});
 }
 
@@ -89,7 +100,7 @@ PostgresError Session::close_after(PostgresError const& error)
     }
     std::vector<std::string> holders;
     try {
-        if (primary_ && error.kind() == Kind::locked) {
+        if (primary_ && access_.sees_locks && error.kind() == Kind::locked) {
             end_stalled_sessions();
             for (LockHolder const& holder : LockHolders().observe(server())) {
                 holders.push_back(holder.description);
@@ -112,15 +123,19 @@ Pipeline& Session::server()
 
 bool Session::end_stalled_sessions()
 {
+    if (!access_.sees_locks) {
+        return false;
+    }
     bool has_ended_any = false;
     for (LockHolder const& holder : lock_holders_.observe(server())) {
-        if (holder.is_lasting && holder.is_stalled_node) {
+        if (holder.is_lasting && holder.is_stalled_node && access_.can_end_sessions) {
             terminate_session(server(), holder);
             has_ended_any = true;
-            log(fmt::format("terminated {}, because its node has stalled while it holds locks",
+            group_->warn(
+                fmt::format("terminated {}, because its node has stalled while it holds locks",
                             holder.description));
         } else if (holder.is_newly_lasting) {
-            log(advice_on(holder));
+            group_->warn(advice_on(holder));
         }
     }
     return has_ended_any;
@@ -128,16 +143,7 @@ bool Session::end_stalled_sessions()
 
 bool Session::is_superseded() const
 {
-    return primary_ && primary_->timeline != group_->finder.timeline();
-}
-
-void Session::log(std::string const& line) const
-{
-    if (Log* const log = group_->log) {
-        log->write(
-            LogLevel::warning,
-            fmt::format("store '{}': {}", url_without_passwords(group_->finder.url()), line));
-    }
+    return primary_ && group_->finder.is_superseded(*primary_);
 }
 
 void queue_minimal_lock_timeout(Pipeline& server)

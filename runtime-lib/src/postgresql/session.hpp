@@ -13,6 +13,7 @@
 #include "postgresql/lock_holders.hpp"
 #include "postgresql/primary_finder.hpp"
 #include "postgresql/search_path.hpp"
+#include "postgresql/server_access.hpp"
 
 namespace janus::detail {
 
@@ -24,6 +25,8 @@ public:
     /// Records why the session for rows cannot be opened, or an empty string once it is open.
     void set_rows_failure(std::string failure);
     std::string rows_failure();
+    /// Writes a warning that names the store, if there is a log.
+    void warn(std::string const& line) const;
 
     PrimaryFinder finder;
     /// The first session sets this before any other session exists.
@@ -46,7 +49,8 @@ public:
     /// Connects to the primary. Throws PostgresError, also if the server can lose commits.
     void open();
     /// Queues statements that terminate the session which holds the advisory lock `number`, so
-    /// that none of its writes can still succeed, and then take the lock.
+    /// that none of its writes can still succeed, and then take the lock. Without the right to
+    /// terminate it, the statements fail until the server has ended that session.
     void queue_takeover(std::uint64_t number);
     /// Closes the session after `error`, and returns the error with all that is known about its
     /// cause. If the host seems to have lost its role, the next `open` prefers another host.
@@ -62,6 +66,8 @@ public:
     std::uint64_t timeline() const { return primary_.value().timeline; }
     /// Returns whether commits wait for the synchronous standbys, if the server has any.
     bool waits_for_standby() const { return waits_for_standby_; }
+    /// Returns the server's internals that an open session can use.
+    ServerAccess const& access() const { return access_; }
 
     /// Deals with the sessions that have held locks since an earlier call at least a second ago.
     /// It terminates those of stalled nodes, and logs the others. Returns whether it has terminated
@@ -70,12 +76,12 @@ public:
 
 private:
     bool is_superseded() const;
-    void log(std::string const& line) const;
 
     std::shared_ptr<SessionGroup> const group_;
     Duration const max_silence_;
     std::optional<Primary> primary_;
     bool waits_for_standby_ = false;
+    ServerAccess access_;
     LockHolders lock_holders_;
 };
 
