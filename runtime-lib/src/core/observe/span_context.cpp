@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -33,15 +34,48 @@ std::uint64_t id_at(std::string_view bytes, std::size_t offset)
     return id;
 }
 
-// Only whole entries may be removed, beginning with the last.
+// The grammar is that of W3C Trace Context, level 2.
+bool is_tracestate_entry(std::string_view key, std::string_view value)
+{
+    constexpr std::size_t max_size = 256;
+    auto const is_alphanumeric = [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+    };
+    auto const fits_key = [&](char c) {
+        return is_alphanumeric(c) || std::string_view("_-*/@").find(c) != std::string_view::npos;
+    };
+    auto const fits_value = [](char c) { return c >= ' ' && c <= '~' && c != '='; };
+    return !key.empty() && key.size() <= max_size && is_alphanumeric(key.front()) &&
+           std::ranges::all_of(key, fits_key) && !value.empty() && value.size() <= max_size &&
+           std::ranges::all_of(value, fits_value);
+}
+
+// An invalid list is dropped as a whole. A valid one loses its empty entries, the repetitions of a
+// key, and as many entries at its end as its size requires.
 String acceptable_tracestate(std::string_view state)
 {
-    if (state.size() > max_tracestate_size) {
-        std::size_t const comma = state.rfind(',', max_tracestate_size);
-        state = state.substr(0, comma == std::string_view::npos ? 0 : comma);
+    constexpr std::size_t max_entries = 32;
+    std::vector<std::string_view> keys;
+    std::string accepted;
+    for (std::size_t at = 0; (at = state.find_first_not_of(", \t", at)) != state.npos;) {
+        std::string_view entry = state.substr(at, state.find(',', at) - at);
+        entry = entry.substr(0, entry.find_last_not_of(" \t") + 1);
+        at += entry.size();
+        std::string_view const key = entry.substr(0, entry.find('='));
+        if (keys.size() == max_entries || key == entry ||
+            !is_tracestate_entry(key, entry.substr(key.size() + 1))) {
+            return {};
+        }
+        if (std::ranges::count(keys, key) == 0) {
+            accepted.append(keys.empty() ? "" : ",").append(entry);
+        }
+        keys.push_back(key);
     }
-    auto const is_printable = [](char c) { return c == '\t' || (c >= ' ' && c <= '~'); };
-    return std::ranges::all_of(state, is_printable) ? String(state) : String();
+    if (accepted.size() > max_tracestate_size) {
+        std::size_t const comma = accepted.rfind(',', max_tracestate_size);
+        accepted.resize(comma == std::string::npos ? 0 : comma);
+    }
+    return String(accepted);
 }
 
 std::optional<SpanContext> if_ids_are_valid(SpanContext context)
