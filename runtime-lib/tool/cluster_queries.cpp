@@ -82,6 +82,9 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
                             name));
             continue;
         }
+        for (String const& warning : view.report(member.id).warnings) {
+            found.push_back(fmt::format("node '{}': {}", name, warning.view()));
+        }
         for (detail::NodeId const id : view.report(member.id).unreachable) {
             if (detail::Member const* const other = view.membership.find(id);
                 other && other->is_live()) {

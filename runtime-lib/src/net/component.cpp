@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "net/certificate_monitor.hpp"
 #include "net/net_metrics.hpp"
 #include "net/node_network.hpp"
 #include "node/component.hpp"
@@ -19,6 +20,7 @@ public:
         if (stage == NodeStage::objects) {
             Runtime& runtime = node_.runtime();
             runtime.slots.emplace<NetMetrics>(runtime.metrics.registry());
+            runtime.slots.emplace<CertificateMonitor>(runtime);
             runtime.slots.emplace<NodeNetwork>(runtime, node_.options());
         }
     }

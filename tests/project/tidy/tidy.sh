@@ -201,7 +201,7 @@ sim: values seams scheduler message actor store grain supervision peer membershi
 sim: codec task wire session roles program
 node: values platform seams observe scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
-roles: placement rebalancing group session client store
+roles: placement rebalancing group session client store net
 admin: values platform codec seams observe message actor task encoding json store schema grain
 admin: supervision transport http peer membership rebalancing group client node roles otlp
 remote: values message actor wire supervision peer node roles

@@ -124,6 +124,7 @@ struct MembershipView {
 // What a node reports about itself with each heartbeat.
 struct NodeReport {
     List<std::tuple<String, std::int64_t>> grains; // how many it hosts of each type
+    List<String> warnings;                         // for `janusc cluster doctor`
     List<NodeId> unreachable;
     List<NodeId> disconnected;  // the members to which it has no working data connection
     std::uint64_t timeline = 0; // the store timeline that has all of this node's writes
@@ -139,6 +140,7 @@ struct NodeReport {
         archive& boost::serialization::make_nvp("unreachable", unreachable);
         archive& boost::serialization::make_nvp("disconnected", disconnected);
         archive& boost::serialization::make_nvp("timeline", timeline);
+        archive& boost::serialization::make_nvp("warnings", warnings);
     }
 };
 

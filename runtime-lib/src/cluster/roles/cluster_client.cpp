@@ -6,8 +6,9 @@ namespace janus::detail {
 
 ClusterClient::ClusterClient(Options const& options, Net* net, GrainHost& host)
     : runtime_(host.runtime()),
-      network_(options, net,
-               [this](auto const& line) { runtime_.log().write(LogLevel::warning, line); }),
+      network_(
+          options, net, [this](auto const& line) { runtime_.log().write(LogLevel::warning, line); },
+          &runtime_),
       peers_(runtime_, network_.net(), options.cluster.name),
       connector_(gateways_, host, options.cluster.connect)
 {

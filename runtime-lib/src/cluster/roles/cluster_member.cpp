@@ -3,14 +3,17 @@
 #include <fmt/format.h>
 
 #include "group/groups.hpp"
+#include "net/certificate_monitor.hpp"
 #include "platform/platform.hpp"
 
 namespace janus::detail {
 
 ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
     : options_(options), runtime_(host.runtime()), clock_(clock),
-      network_(options, net,
-               [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); }),
+      network_(
+          options, net,
+          [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); },
+          &runtime_),
       lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
       placement_(host, peers_, lease_), drain_(placement_), operator_commands_(placement_),
       // In a simulation, routine lines would only bury the program's own output.
@@ -195,6 +198,9 @@ NodeReport ClusterMember::report()
     report.disconnected = peers_.disconnected();
     for (auto const& [type, count] : placement_.hosted.counts()) {
         report.grains.push({String(type), count});
+    }
+    for (std::string const& warning : runtime_.get<CertificateMonitor>().warnings()) {
+        report.warnings.push(String(warning));
     }
     return report;
 }

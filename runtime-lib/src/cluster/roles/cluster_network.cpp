@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "net/certificate_monitor.hpp"
 #include "platform/platform.hpp"
 #include "seams/machine.hpp"
 #include "store/store_address.hpp"
@@ -47,16 +48,27 @@ void check_addresses_to_connect(ClusterOptions const& given)
     }
 }
 
+std::unique_ptr<Net> open_cluster_tls(Net& tcp, ClusterOptions const& given, Warn on_rejected,
+                                      Runtime* runtime)
+{
+    TlsSettings settings{given.tls, given.name, std::move(on_rejected), !given.connect.is_empty()};
+    if (runtime != nullptr) {
+        settings.watch = [runtime, &tcp](auto const& certificates) {
+            runtime->get<CertificateMonitor>().watch(certificates, tcp);
+        };
+    }
+    return open_tls_net(tcp, std::move(settings));
+}
+
 } // namespace
 
 ClusterNetwork::ClusterNetwork(Options const& options, Net* simulated,
-                               std::function<void(std::string const&)> on_rejected)
+                               std::function<void(std::string const&)> on_rejected,
+                               Runtime* runtime)
     : options_(options), tcp_(simulated == nullptr ? open_tcp_net(PeerKind::nodes) : nullptr),
-      tls_(
-          simulated != nullptr || options.cluster.tls.empty()
-              ? nullptr
-              : open_tls_net(*tcp_, {options.cluster.tls, options.cluster.name,
-                                     std::move(on_rejected), !options.cluster.connect.is_empty()})),
+      tls_(simulated != nullptr || options.cluster.tls.empty()
+               ? nullptr
+               : open_cluster_tls(*tcp_, options.cluster, std::move(on_rejected), runtime)),
       net_(tls_   ? *tls_
            : tcp_ ? *tcp_
                   : *simulated)

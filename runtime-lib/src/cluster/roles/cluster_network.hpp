@@ -15,9 +15,10 @@ namespace janus::detail {
 class ClusterNetwork {
 public:
     // Uses real TCP if `simulated` is null. `on_rejected` receives a line about each connection
-    // that fails the TLS handshake. Throws ClusterError.
+    // that fails the TLS handshake. If there is a `runtime`, its monitor watches the certificates.
+    // Throws ClusterError.
     ClusterNetwork(Options const& options, Net* simulated,
-                   std::function<void(std::string const&)> on_rejected);
+                   std::function<void(std::string const&)> on_rejected, Runtime* runtime = nullptr);
 
     Net& net() const noexcept { return net_; }
     bool is_simulated() const noexcept { return tcp_ == nullptr; }

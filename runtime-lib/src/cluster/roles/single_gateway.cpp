@@ -6,8 +6,10 @@ namespace janus::detail {
 
 SingleGateway::SingleGateway(Options const& options, GrainHost& host)
     : host_(host),
-      network_(options, nullptr,
-               [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); }),
+      network_(
+          options, nullptr,
+          [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); },
+          &host.runtime()),
       peers_(host.runtime(), network_.net(), ""),
       gateway_(peers_, host, [this] { return status(); })
 {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "actor/pledge.hpp"
+#include "net/certificate_monitor.hpp"
 #include "net/net_metrics.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
@@ -21,6 +22,7 @@ std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& addres
     made->max_connections_ = static_cast<std::size_t>(std::max<std::int64_t>(max_connections, 1));
     if (!tls.is_empty() && network.is_real()) {
         made->certificates_ = server_certificates(tls.to_std(), network.warning());
+        network.runtime.get<CertificateMonitor>().watch(made->certificates_, *network.net);
     }
     try {
         made->bound_ =
@@ -63,11 +65,12 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
         if ((is_full && !evict_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
             return;
         }
-        made = Connection::open(net_,
-                                certificates_
-                                    ? secure(std::move(stream), certificates_->new_session(false))
-                                    : std::move(stream),
-                                network_.runtime, Connection::Side::server);
+        made = Connection::open(
+            net_,
+            certificates_
+                ? secure(std::move(stream), certificates_->new_session(false), certificates_)
+                : std::move(stream),
+            network_.runtime, Connection::Side::server);
         connections_.push_back(made);
     }
     enqueue(std::move(made));

@@ -7,6 +7,7 @@
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
+#include "net/certificate_monitor.hpp"
 #include "net/flusher.hpp"
 #include "net/node_network.hpp"
 #include "task/completion.hpp"
@@ -58,7 +59,13 @@ std::shared_ptr<Certificates> Network::certificates_in(std::string const& folder
 {
     LockGuard const guard(lock_);
     auto& known = certificates_[folder];
-    return known ? known : known = client_certificates(folder, warning());
+    if (!known) {
+        known = client_certificates(folder, warning());
+        if (folder != "system") {
+            runtime.get<CertificateMonitor>().watch(known, *net);
+        }
+    }
+    return known;
 }
 
 Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadline)
@@ -84,8 +91,9 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
     if (session == nullptr) {
         fail_because("TLS: the host name is not valid in a certificate; use another name");
     }
-    auto const made = Connection::open(net, secure(std::move(dialled.result()), session), runtime,
-                                       Connection::Side::client);
+    auto const made =
+        Connection::open(net, secure(std::move(dialled.result()), session, certificates), runtime,
+                         Connection::Side::client);
     made->set_reader(&current_cell());
     auto handshake =
         until([&] { return made->stream().unsent() == 0 || made->has_ended(); }, deadline);

@@ -17,28 +17,15 @@ TlsContext new_context()
     return made;
 }
 
-bool has_expired(X509 const* certificate)
-{
-    int days = 0;
-    int seconds = 0;
-    ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)); // from now
-    return days < 0 || seconds < 0;
-}
-
 } // namespace
 
 std::shared_ptr<Certificates> server_certificates(std::string const& folder, Warn warn)
 {
-    auto const load = [warn](TlsFolder const& files) {
+    auto const load = [](TlsFolder const& files) {
         TlsContext const made = new_context();
         if (!files.load_identity(made.get(), TlsFolder::Use::socket)) {
             files.refuse_without_identity(
                 fmt::format("To create test certificates, run: janusc cert test {}", files.path()));
-        }
-        if (has_expired(SSL_CTX_get0_certificate(made.get()))) {
-            warn(fmt::format(
-                "the certificate in '{}' has expired, and clients will refuse it. Replace it",
-                files.path()));
         }
         if (files.load_client_authority(made.get())) {
             SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
@@ -49,7 +36,7 @@ std::shared_ptr<Certificates> server_certificates(std::string const& folder, War
         SSL_CTX_set_session_id_context(made.get(), name, sizeof name);
         return made;
     };
-    return std::make_shared<Certificates>(folder, load, warn);
+    return std::make_shared<Certificates>(folder, load, std::move(warn));
 }
 
 std::shared_ptr<Certificates> client_certificates(std::string const& folder, Warn warn)

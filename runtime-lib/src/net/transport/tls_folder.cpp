@@ -163,8 +163,12 @@ void Certificates::reload()
             return attempt == max_attempts || folder_.version() == version;
         };
         try {
-            if (TlsContext const context = load_(folder_); is_final()) {
-                context_ = context;
+            if (TlsContext const loaded = load_(folder_); is_final()) {
+                if (context_ && trusts_less(loaded.get(), context_.get())) {
+                    has_withdrawn_trust_ = true;
+                }
+                context_ = loaded;
+                validities_ = certificates_of(loaded.get());
                 loaded_version_ = version;
                 return;
             }
@@ -176,10 +180,9 @@ void Certificates::reload()
     }
 }
 
-SSL* Certificates::new_session(bool has_dialled)
+void Certificates::reload_if_changed(TlsFolder::Version const& version)
 {
-    LockGuard const guard(lock_);
-    if (TlsFolder::Version const version = folder_.version(); version != loaded_version_) {
+    if (version != loaded_version_) {
         try {
             reload();
         } catch (ClusterError const& error) { // perhaps only some of the files are replaced yet
@@ -188,6 +191,12 @@ SSL* Certificates::new_session(bool has_dialled)
             }
         }
     }
+}
+
+SSL* Certificates::new_session(bool has_dialled)
+{
+    LockGuard const guard(lock_);
+    reload_if_changed(folder_.version());
     SSL* const session = SSL_new(context_.get());
     if (has_dialled) {
         SSL_set_connect_state(session);
@@ -195,6 +204,45 @@ SSL* Certificates::new_session(bool has_dialled)
         SSL_set_accept_state(session);
     }
     return session;
+}
+
+void Certificates::add_peer(std::weak_ptr<TlsPeer> peer)
+{
+    LockGuard const guard(lock_);
+    // Closed connections are removed so rarely that adding one takes constant time on average.
+    if (peers_.size() == peers_.capacity()) {
+        std::erase_if(peers_, [](auto const& known) { return known.expired(); });
+        peers_.reserve(2 * peers_.size());
+    }
+    peers_.push_back(std::move(peer));
+}
+
+std::vector<std::weak_ptr<TlsPeer>> Certificates::peers()
+{
+    LockGuard const guard(lock_);
+    return peers_;
+}
+
+bool Certificates::poll()
+{
+    TlsFolder::Version const version = folder_.version();
+    LockGuard const guard(lock_);
+    if (std::exchange(polled_version_, version) == version) {
+        reload_if_changed(version);
+    }
+    return std::exchange(has_withdrawn_trust_, false);
+}
+
+TlsContext Certificates::context()
+{
+    LockGuard const guard(lock_);
+    return context_;
+}
+
+std::vector<CertificateValidity> Certificates::validities()
+{
+    LockGuard const guard(lock_);
+    return validities_;
 }
 
 std::string tls_error()

@@ -12,6 +12,7 @@
 #include <openssl/types.h>
 
 #include "seams/lock.hpp"
+#include "transport/tls_context.hpp"
 
 namespace janus::detail {
 
@@ -55,6 +56,16 @@ private:
     std::string path_;
 };
 
+/// An open connection, whose peer can be verified again.
+class TlsPeer {
+public:
+    /// Aborts the connection unless `context` trusts the peer. Returns whether it has done so.
+    virtual bool close_unless_trusted(SSL_CTX* context) = 0;
+
+protected:
+    ~TlsPeer() = default;
+};
+
 /// Keeps the context that was made from a folder, and makes it again when the folder has changed.
 /// Any thread may use it.
 class Certificates {
@@ -67,9 +78,21 @@ public:
 
     /// Returns a new session, which the caller owns. It is the client's side if `has_dialled`.
     SSL* new_session(bool has_dialled);
+    /// Remembers a connection that uses a session of this object.
+    void add_peer(std::weak_ptr<TlsPeer> peer);
+    std::vector<std::weak_ptr<TlsPeer>> peers();
+
+    /// Reloads files that have changed and have then stayed the same since the previous call.
+    /// Returns whether any reload since that call may have withdrawn the trust in a peer.
+    bool poll();
+    TlsContext context();
+    /// Describes the certificates that are in use.
+    std::vector<CertificateValidity> validities();
+    std::string const& path() const { return folder_.path(); }
 
 private:
     void reload();
+    void reload_if_changed(TlsFolder::Version const& version);
 
     TlsFolder const folder_;
     Load const load_;
@@ -77,7 +100,11 @@ private:
     Lock lock_;
     TlsFolder::Version loaded_version_; // of the files that `context_` was made from
     TlsFolder::Version warned_version_; // of the files that last failed to load
+    TlsFolder::Version polled_version_; // of the files at the previous `poll`
     TlsContext context_;
+    std::vector<CertificateValidity> validities_;
+    bool has_withdrawn_trust_ = false; // since the previous `poll`
+    std::vector<std::weak_ptr<TlsPeer>> peers_;
 };
 
 /// Returns the reason for this thread's OpenSSL error, and clears the error queue.

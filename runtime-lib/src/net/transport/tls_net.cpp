@@ -135,7 +135,14 @@ TlsContext cluster_context(TlsFolder const& files, TlsSettings& settings)
 
 class TlsNet final : public Net {
 public:
-    TlsNet(Net& plain, TlsSettings settings) : plain_(plain), settings_(std::move(settings)) {}
+    TlsNet(Net& plain, TlsSettings settings) : plain_(plain), settings_(std::move(settings))
+    {
+        if (settings_.watch) {
+            settings_.watch(certificates_);
+        }
+    }
+    // A reload on the network thread uses `settings_`.
+    ~TlsNet() override { plain_.stop(); }
 
     std::string listen(std::string const& address, Accepted accepted) override
     {
@@ -165,8 +172,8 @@ private:
                 return certificate == nullptr ||
                        !has_role(certificate, node_path, settings_.cluster);
             }};
-        return stream ? secure(std::move(stream), certificates_.new_session(has_dialled),
-                               std::move(callbacks))
+        return stream ? secure(std::move(stream), certificates_->new_session(has_dialled),
+                               certificates_, std::move(callbacks))
                       : nullptr;
     }
 
@@ -188,10 +195,10 @@ private:
 
     Net& plain_;
     TlsSettings settings_;
-    Certificates certificates_{
+    std::shared_ptr<Certificates> const certificates_ = std::make_shared<Certificates>(
         settings_.folder,
         [this](TlsFolder const& files) { return cluster_context(files, settings_); },
-        settings_.warn};
+        settings_.warn);
 };
 
 } // namespace

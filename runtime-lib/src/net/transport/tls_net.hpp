@@ -8,15 +8,19 @@
 
 namespace janus::detail {
 
+class Certificates;
+
 struct TlsSettings {
     std::string folder;  // see TlsFolder
     std::string cluster; // if it is empty, this side's own certificate decides
     std::function<void(std::string line)> warn; // called on the network thread
     bool is_client = false;
+    // Receives the loaded certificates. Only callbacks of the plain Net may reload them.
+    std::function<void(std::shared_ptr<Certificates> const&)> watch = nullptr;
 };
 
-// `plain` must outlive the result. Throws ClusterError if other nodes would reject this node's
-// certificate.
+// `plain` must outlive the result, whose destructor stops it. Throws ClusterError if other nodes
+// would reject this node's certificate.
 std::unique_ptr<Net> open_tls_net(Net& plain, TlsSettings settings);
 
 } // namespace janus::detail

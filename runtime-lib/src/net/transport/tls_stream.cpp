@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t record_size = 16'384;
 
 // Serializes access to a session with a lock, because OpenSSL allows no concurrent calls on one.
-class TlsSession {
+class TlsSession final : public TlsPeer {
 public:
     TlsSession(std::unique_ptr<Stream> stream, SSL* ssl)
         : plain(std::move(stream)), ssl_(ssl, &SSL_free)
@@ -37,6 +37,9 @@ public:
     bool decrypt(std::string_view piece, std::string& text)
     {
         LockGuard const guard(lock_);
+        if (has_failed) {
+            return false;
+        }
         BIO_write(SSL_get_rbio(ssl_.get()), piece.data(), static_cast<int>(piece.size()));
         ERR_clear_error();
         std::array<char, record_size> record;
@@ -44,7 +47,7 @@ public:
             text.append(record.data(), size);
         }
         int const outcome = SSL_get_error(ssl_.get(), 0);
-        if (outcome == SSL_ERROR_SSL && !has_failed) {
+        if (outcome == SSL_ERROR_SSL) {
             long const verdict = SSL_get_verify_result(ssl_.get());
             failure = "TLS: " +
                       (verdict == X509_V_OK ? tls_error() : X509_verify_cert_error_string(verdict));
@@ -64,7 +67,23 @@ public:
         return callbacks.is_client && callbacks.is_client(SSL_get0_peer_certificate(ssl_.get()));
     }
 
+    // An unfinished handshake is ended too, because it would still use the former authorities.
+    bool close_unless_trusted(SSL_CTX* context) override
+    {
+        LockGuard const guard(lock_);
+        if (has_failed || SSL_get_SSL_CTX(ssl_.get()) == context ||
+            (is_established && trusts_peer(context, ssl_.get()))) {
+            return false;
+        }
+        failure = "TLS: the certificate of the other side is no longer trusted";
+        has_failed = true;
+        plain->abort();
+        return true;
+    }
+
     std::unique_ptr<Stream> const plain;
+    // The folder stays watched while the connection is open, even after its listener has stopped.
+    std::shared_ptr<Certificates> certificates;
     TlsCallbacks callbacks;
     std::function<void()> all_sent;
     std::string failure; // valid once `has_failed` is set
@@ -167,10 +186,14 @@ private:
 
 } // namespace
 
-std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session, TlsCallbacks callbacks)
+std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
+                               std::shared_ptr<Certificates> const& certificates,
+                               TlsCallbacks callbacks)
 {
     auto made = std::make_shared<TlsSession>(std::move(plain), session);
     made->callbacks = std::move(callbacks);
+    made->certificates = certificates;
+    certificates->add_peer(made);
     return std::make_unique<TlsStream>(std::move(made));
 }
 

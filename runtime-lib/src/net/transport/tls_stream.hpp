@@ -7,6 +7,8 @@
 
 namespace janus::detail {
 
+class Certificates;
+
 // The links of a cluster use these callbacks. Either may be empty.
 struct TlsCallbacks {
     // Called when the handshake or a record fails, with the reason and with OpenSSL's verification
@@ -16,8 +18,9 @@ struct TlsCallbacks {
     std::function<bool(X509 const* certificate)> is_client;
 };
 
-// Takes ownership of `session`, which must already be in the connect or accept state.
+// Takes ownership of `session`, which `certificates` must have made.
 std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
+                               std::shared_ptr<Certificates> const& certificates,
                                TlsCallbacks callbacks = {});
 
 } // namespace janus::detail
