@@ -41,6 +41,15 @@ run("janusc", "cert", "test", "web")
 shutil.copy("web/node.pem", "tls/cert.pem")
 shutil.copy("web/node.key", "tls/key.pem")
 
+# A node exits at once if its database is not up yet, so no unit may limit the number of starts.
+for path in [
+    "examples/shop/shop.service",
+    "templates/project/service/@name@.service.in",
+    "docs/tutorial/07-cluster.md",
+]:
+    restarts = r"(?m)^StartLimitIntervalSec=0\n[^[]*\[Service][^[]*^RestartSec=[1-9]"
+    expect(re.search(restarts, (ROOT / path).read_text()), f"the unit in {path} gives up")
+
 if shutil.which("systemd-analyze"):
     Path("shop.service").write_text(unit.replace("/usr/local/bin/shop", shutil.which("shop")))
     report = attempt("systemd-analyze", "verify", "./shop.service")
