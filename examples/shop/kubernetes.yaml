@@ -16,6 +16,25 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile: { type: RuntimeDefault }
+      # The loss of one machine or zone must leave a majority. Only pods of the same version count,
+      # so that a rolling update ends with an even spread.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector: { matchLabels: { app: shop } }
+          matchLabelKeys: [pod-template-hash]
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: shop } }
+          matchLabelKeys: [pod-template-hash]
       containers:
         - name: shop
           image: registry.example/shop:1
@@ -29,6 +48,17 @@ spec:
             - "8080"
           ports:
             - { name: http, containerPort: 8080 }
+            - { name: cluster, containerPort: 7470 }
+            - { name: admin, containerPort: 7471 }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          # Adapt these to your load. There is no CPU limit, because a throttled node answers the
+          # probes of the other nodes late.
+          resources:
+            requests: { cpu: 500m, memory: 512Mi }
+            limits: { memory: 512Mi }
           env:
             - name: JANUS_STORE
               valueFrom: { secretKeyRef: { name: shop-store, key: url } }
@@ -46,6 +76,15 @@ spec:
         # spiffe://DOMAIN/janus/shop. Mount it without subPath, so that renewals reach the pod.
         - name: tls
           secret: { secretName: shop-tls }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: shop }
 ---
 apiVersion: v1
 kind: Service

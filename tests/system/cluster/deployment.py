@@ -50,6 +50,19 @@ for path in [
     restarts = r"(?m)^StartLimitIntervalSec=0\n[^[]*\[Service][^[]*^RestartSec=[1-9]"
     expect(re.search(restarts, (ROOT / path).read_text()), f"the unit in {path} gives up")
 
+# The pod must pass the security level "restricted", and a majority must survive a lost machine.
+for setting in [
+    "runAsNonRoot: true",
+    "allowPrivilegeEscalation: false",
+    "drop: [ALL]",
+    "type: RuntimeDefault",
+    "requests:",
+    "topologyKey: kubernetes.io/hostname",
+    "kind: PodDisruptionBudget",
+    "containerPort: " + re.search(r"--admin=.*:(\d+)", manifest)[1],
+]:
+    expect(setting in re.sub("#.*", "", manifest), f"the manifest lacks `{setting}`")
+
 if shutil.which("systemd-analyze"):
     Path("shop.service").write_text(unit.replace("/usr/local/bin/shop", shutil.which("shop")))
     report = attempt("systemd-analyze", "verify", "./shop.service")
