@@ -5,6 +5,13 @@
 groups:
   - name: janus-nodes
     rules:
+      - alert: JanusServiceDown
+        expr: group by (job) (last_over_time(janus_workers[1d])) unless group by (job) (janus_workers)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus cannot scrape any node of {{ $labels.job }}."
+          description: "Read the log of a node that fails to start, and check the store."
       - alert: JanusNodeDown
         expr: up == 0 and on (job, instance) last_over_time(janus_workers[1d])
         for: 2m
@@ -13,7 +20,9 @@ groups:
           summary: "Prometheus cannot scrape the node {{ $labels.instance }}."
           description: "Check whether the process is running. Other nodes take over its grains."
       - alert: JanusNodeRestarting
-        expr: changes(process_start_time_seconds[30m]) > 2 and on (job, instance) janus_workers
+        expr: >-
+          changes(process_start_time_seconds[30m]) > 2
+          and on (job, instance) last_over_time(janus_workers[30m])
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes."
@@ -34,6 +43,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
           description: "Raise the limit with `ulimit -n` or LimitNOFILE, or lower `max_connections`."
+      - alert: JanusCertificateExpiring
+        expr: janus_certificates_expiring > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has a TLS certificate that is due for renewal."
+          description: "Search the log for `tls:`, which names the certificate and its expiry."
+      - alert: JanusCertificateExpiryImminent
+        expr: >-
+          (janus_certificate_expiry_time_seconds > 0) - time() < 2 * 86400
+          and on (job, instance) janus_certificates_expiring > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A TLS certificate of {{ $labels.instance }} has expired, or will within two days."
+          description: "Replace it now. Once it has expired, no broken connection can be opened again."
 
   - name: janus-cluster
     rules:

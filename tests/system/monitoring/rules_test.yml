@@ -11,6 +11,8 @@ tests:
         values: 1x5 0x40
       - series: 'janus_workers{job="shop",instance="a"}'
         values: 2x5 stale
+      - series: 'janus_workers{job="shop",instance="b"}'
+        values: 2x45
       - series: 'up{job="db",instance="x"}'
         values: 0x45
     promql_expr_test:
@@ -35,6 +37,57 @@ tests:
         expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="JanusNodeRestarting",job="shop",instance="a"}', value: 1 }
+
+  - name: JanusNodeRestarting stays on while a scrape fails
+    interval: 1m
+    input_series:
+      - series: 'process_start_time_seconds{job="shop",instance="a"}'
+        values: 1 stale 2 stale 3 stale 4 stale
+      - series: 'janus_workers{job="shop",instance="a"}'
+        values: 2 stale 2 stale 2 stale 2 stale
+    promql_expr_test:
+      - { eval_time: 5m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 7m
+        expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="JanusNodeRestarting",job="shop",instance="a"}', value: 1 }
+
+  - name: JanusServiceDown reports a service whose new pods never come up
+    interval: 1m
+    input_series:
+      - series: 'janus_workers{job="shop",instance="a"}'
+        values: 2x5 stale
+      - series: 'up{job="shop",instance="new"}'
+        values: _x6 0x30
+    promql_expr_test:
+      - { eval_time: 7m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 30m
+        expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="JanusServiceDown",job="shop"}', value: 1 }
+
+  - name: A certificate becomes critical two days before its end, unless it is merely short-lived
+    interval: 1m
+    input_series:
+      - series: 'janus_certificates_expiring{job="shop",instance="a"}'
+        values: 0x4 1x10
+      - series: 'janus_certificate_expiry_time_seconds{job="shop",instance="a",kind="own"}'
+        values: 173400x15
+      - series: 'janus_certificate_expiry_time_seconds{job="shop",instance="a",kind="authority"}'
+        values: 0x15
+      - series: 'janus_certificate_expiry_time_seconds{job="shop",instance="b",kind="own"}'
+        values: 3600x15
+    promql_expr_test:
+      - { eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 6m
+        expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="JanusCertificateExpiring",job="shop",instance="a"}', value: 1 }
+      - eval_time: 12m
+        expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="JanusCertificateExpiring",job="shop",instance="a"}', value: 1 }
+          - { labels: '{alertname="JanusCertificateExpiryImminent",job="shop",instance="a",kind="own"}', value: 1 }
 
   - name: JanusWorkersSaturated reports workers that are 95 % busy, after being 50 % busy
     interval: 1m
