@@ -1,7 +1,8 @@
 # Tests clusters of real processes from an operator's point of view. Simulated clusters are tested
 # in tests/runtime, and killed processes in tests/system/crash.
 
-foreach(name upgrade joint_stop failover refusals pooler deployment examples
+foreach(name certificates managed_postgresql
+    upgrade joint_stop failover refusals pooler deployment examples
     remote_actors posts queries
     clients)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")

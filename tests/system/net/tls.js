@@ -66,6 +66,23 @@ tests({
     assert.equal(await get("three"), "0");
     await pod.end();
   },
+  async "open connections end when their authority is removed, and the others stay"() {
+    await run("janusc cert test four && janusc cert test five");
+    const server = await start("exec net_site four");
+    const trust = { ca: fs.readFileSync("four/ca.pem") };
+    const as = (folder) => ({ ...trust, cert: fs.readFileSync(`${folder}/node.pem`), key: fs.readFileSync(`${folder}/node.key`) });
+    const echoes = async (socket) => { socket.write("a\n"); await once(socket, "data"); return socket; };
+    const lines = (options) => echoes(tls.connect(server.ports[1], "127.0.0.1", options));
+    const closing = (socket) => new Promise((done) => socket.on("error", () => {}).on("close", done));
+    const anonymous = await lines(trust);
+    await Promise.all([closing(anonymous), run("cat four/ca.pem five/ca.pem > four/clients.pem")]);
+    const [honest, leaked] = [await lines(as("four")), await lines(as("five"))];
+    const web = new WebSocket(`wss://127.0.0.1:${server.ports[0]}/echo`, as("five"));
+    await once(web, "open");
+    await Promise.all([closing(leaked), closing(web), run("cp four/ca.pem four/clients.pem")]);
+    (await echoes(honest)).end();
+    await server.end();
+  },
   async "a broken link to the clients' authority is an error, not an open door"() {
     await run("ln -s nowhere three/clients.pem");
     assert.match(await run("net_site three"), /cannot use 'three\/clients.pem'/);
