@@ -8,6 +8,7 @@
 #include "admin/grain_json.hpp"
 #include "admin/inspector.hpp"
 #include "admin/stored_rows.hpp"
+#include "delivery/post_state.hpp"
 #include "message/inbox_level.hpp"
 #include "message/signal.hpp"
 #include "schema/state_json.hpp"
@@ -64,8 +65,8 @@ json::value describe_activation(Cell& cell, StoreKey const& grain)
     state.object->encode(writer);
     described["source"] = "memory";
     add_state(described, activation.type(), writer.take());
-    if (state.posts) {
-        add_posts(described, activation.host(), grain, state.posts->stored());
+    if (auto const* const posts = state.hidden.find<PostState>()) {
+        add_posts(described, activation.host(), grain, posts->stored());
     }
     return described;
 }

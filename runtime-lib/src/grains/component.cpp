@@ -8,7 +8,13 @@
 #include "message/node_directory.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
+#include "parts/expiry/expiry.hpp"
+#include "parts/keys/keyed_calls.hpp"
+#include "parts/posts/posts_part.hpp"
 #include "parts/queries/backfill.hpp"
+#include "parts/queries/columns_part.hpp"
+#include "parts/reminders/grain_reminders.hpp"
+#include "parts/session/grain_session.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::detail {
@@ -62,8 +68,8 @@ private:
     // expiry.
     void start_scans()
     {
-        if (!node_.is_simulated() || has_expiring_types(*host_)) {
-            start_reminder_scan(*host_);
+        if (!node_.is_simulated() || always_needs_scan(*host_)) {
+            start_due_scan(*host_);
         }
         if (!node_.is_simulated()) {
             start_backfills(*host_);
@@ -126,6 +132,12 @@ std::string hide_store_passwords(std::string const& option, std::string const& v
 
 JANUS_COMPONENT(grains)
 {
+    add_part_kind(expiry_kind());
+    add_part_kind(session_kind());
+    add_part_kind(reminders_kind());
+    add_part_kind(keys_kind());
+    add_part_kind(posts_kind());
+    add_part_kind(columns_kind());
     add_component({.name = "grains",
                    .level = 2,
                    .make_module = &construct_module<GrainsModule>,

@@ -7,6 +7,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by a timeout
+// A caller on this node, which does not exist, stands for the post at the start of a chain.
+constexpr std::uint64_t node_of_post = UINT64_MAX;
 
 // A caller in a received chain. `waiter` is set only on the caller's own node, because a request to
 // that caller ends up there.
@@ -28,6 +30,10 @@ List<ActorName> export_callers(ReplySlot const& request, PeerReferences& table)
          link = link->parent) {
         if (link->operations == &RemoteLink::own_operations) {
             callers.push(static_cast<RemoteLink const*>(link)->name);
+        } else if (link->is_post) {
+            ActorName post;
+            post.node = node_of_post;
+            callers.push(std::move(post));
         } else if (link->waiter != nullptr && link->waiter->kind.load()->protocols != nullptr) {
             if (Address const caller = address_of(*link->waiter);
                 caller.generation == link->waiter_generation) {
@@ -44,6 +50,7 @@ void import_callers(ReplySlot& request, List<ActorName> const& callers, Referenc
 {
     for (std::int64_t i = std::min(callers.len(), max_chain_length); i-- > 0;) {
         auto* const link = new RemoteLink(callers[i]);
+        link->is_post = link->name.node == node_of_post;
         if (link->name.node == table.this_node()) {
             Address const caller = table.import_actor(link->name, {});
             link->waiter = caller.cell;

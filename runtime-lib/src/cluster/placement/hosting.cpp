@@ -210,7 +210,7 @@ bool Hosting::try_begin_migration()
     // If this node has just lost its member id, the chooser takes that id for another member.
     if (target != 0 && target != context_.self) {
         migration_->target = target;
-        migration_->was_active = context_.grain.is_active();
+        migration_->was_active = context_.grain.is_in_use();
         migration_->in_flight.emplace(placement.migrations);
         return true;
     }

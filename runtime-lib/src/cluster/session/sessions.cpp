@@ -42,7 +42,7 @@ SessionKey session_key_of(GrainContext const& grain)
 
 Sessions::Sessions(Placement& placement) : placement_(placement)
 {
-    placement.host.sessions = this;
+    placement.host.runtime().slots.set<SessionKeeper>(this);
     placement.peers.frames().add<SessionFrame>([this](Peer& peer, SessionFrame frame) {
         inbox_.post([from = peer.context().node, frame = std::move(frame)](
                         SessionService& service) { service.on_frame(from, frame); });

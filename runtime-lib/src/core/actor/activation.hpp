@@ -17,8 +17,8 @@ namespace janus::detail {
 class GrainActivation;
 class TaskEffectQueue;
 
-/// The name of the error with which a grain ends if it crashes while it handles a post.
-inline constexpr std::string_view post_failed = "PostFailed";
+/// The name of the error with which a grain ends if it crashes in a turn that is repeated.
+inline constexpr std::string_view repeated_turn_failed = "PostFailed";
 
 class Activation {
 public:
@@ -28,9 +28,8 @@ public:
         wait,             // park until the cell is woken
         wait_for_message, // park until the cell is woken or a message arrives
         failed,
-        fire_reminder,
-        begin_post,
-        yield, // let other actors run first
+        begin_turn, // a turn that the runtime starts, instead of the next message
+        yield,      // let other actors run first
         hibernate,
         sleep
     };
@@ -60,15 +59,13 @@ public:
     virtual AskError error_for_callers() const = 0;
     /// After the step `sleep`, returns the reason that the grain's monitors will get.
     virtual ExitReason exit_reason() const = 0;
-    /// After the step `fire_reminder`, returns the hook to run before the next message.
-    virtual Behaviour fire_reminder() = 0;
-    /// After the step `begin_post`, returns the hook to run before the next message. If the result
-    /// is empty, the grain must be resumed at once to take a post from its mailbox.
-    virtual Behaviour begin_post() = 0;
+    /// After the step `begin_turn`, returns the hook to run before the next message. If the result
+    /// is empty, the grain must be resumed at once to take the first message of its mailbox.
+    virtual Behaviour begin_turn() = 0;
     /// Called just before the grain resumes from a wait for a message.
     virtual void begin_message() noexcept = 0;
-    /// Returns true if a crash now is the fault of a post, which will be retried or returned.
-    virtual bool is_handling_post() const = 0;
+    /// Returns true if the runtime would repeat the present turn after a crash.
+    virtual bool repeats_turn() const = 0;
     // These bracket a message that is handled in the middle of another message. In between, change
     // tracking covers only the inner message. Pass the result of the first to the second.
     virtual bool begin_interleaved() noexcept = 0;

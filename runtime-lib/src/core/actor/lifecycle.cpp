@@ -390,9 +390,10 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
         }
     }
     Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
-    bool const blames_post = grain != nullptr && grain->is_handling_post();
-    return end_incarnation(cell, blames_post ? ExitReason{ExitReason::error{String(post_failed)}}
-                                             : described.reason);
+    bool const is_repeated = grain != nullptr && grain->repeats_turn();
+    return end_incarnation(cell, is_repeated
+                                     ? ExitReason{ExitReason::error{String(repeated_turn_failed)}}
+                                     : described.reason);
 }
 
 Turn end_incarnation(Cell& cell, ExitReason const& reason)

@@ -113,9 +113,9 @@ Turn resume(Cell& cell)
     return Turn::continues;
 }
 
-Turn begin_post(Cell& cell, Activation& grain)
+Turn begin_turn_of_grain(Cell& cell, Activation& grain)
 {
-    if (Behaviour hook = grain.begin_post()) {
+    if (Behaviour hook = grain.begin_turn()) {
         run_between_messages(cell, std::move(hook));
         return Turn::continues;
     }
@@ -146,11 +146,8 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
     case Activation::Step::failed:
         outcome = crash(cell, cold_state.grain->failure());
         return false;
-    case Activation::Step::fire_reminder:
-        run_between_messages(cell, cold_state.grain->fire_reminder());
-        return false;
-    case Activation::Step::begin_post:
-        outcome = begin_post(cell, *cold_state.grain);
+    case Activation::Step::begin_turn:
+        outcome = begin_turn_of_grain(cell, *cold_state.grain);
         return false;
     case Activation::Step::yield:
         requeue(cell);

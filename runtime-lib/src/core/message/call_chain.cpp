@@ -45,6 +45,17 @@ bool closes_cycle(ReplySlot const& request, Address to) noexcept
     return true;
 }
 
+bool serves_post(ReplySlot const& request) noexcept
+{
+    for (ReplySlot const* link = &request; link != nullptr && !link->has_reply();
+         link = link->parent) {
+        if (link->is_post) {
+            return true;
+        }
+    }
+    return false;
+}
+
 String cycle_text(ReplySlot const& request, Address to)
 {
     std::string text = actor_text(*to.cell);

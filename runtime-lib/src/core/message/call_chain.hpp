@@ -44,6 +44,8 @@ private:
 
 // Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.
 bool closes_cycle(ReplySlot const& request, Address to) noexcept;
+// Returns whether the handler of a durable message waits, directly or indirectly, for the request.
+bool serves_post(ReplySlot const& request) noexcept;
 // Describes the cycle that the request closes, as in `Bank <4> -> Account <5> -> Bank <4>`.
 String cycle_text(ReplySlot const& request, Address to);
 

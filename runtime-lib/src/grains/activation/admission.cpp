@@ -9,23 +9,17 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/part_kind.hpp"
 #include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
-#include "parts/posts/post_messages.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-std::string name_of_message(Envelope& envelope)
-{
-    PayloadOperations const& payload = *envelope.operations;
-    return message_text(payload.type_name, payload.case_name(envelope.payload()));
-}
 
 // Drops the selected messages from `*link` to the end of the mailbox.
 template <class Predicate>
@@ -60,7 +54,8 @@ template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_s
 bool may_write(GrainType const& type, Envelope& message)
 {
     return type.persist == Persist::turn &&
-           std::ranges::count(type.writing_messages, name_of_message(message)) != 0;
+           (role_of_request(message) == RequestRole::call ||
+            std::ranges::count(type.writing_messages, name_of_message(message)) != 0);
 }
 
 void refuse_late_activations(GrainContext const& grain, StoreGate::Need need)
@@ -120,21 +115,32 @@ bool is_read(GrainType const& type, Envelope& message)
            !type.writing_messages.empty() && !may_write(type, message);
 }
 
-void refuse_while_outbox_is_full(GrainContext const& grain)
+std::string name_of_message(Envelope& envelope)
 {
-    bool is_behind_send = false;
-    auto const is_refused = [&](Envelope& message) {
-        is_behind_send = is_behind_send || !is_ask(message);
-        return is_ask(message) && (is_behind_send || !is_read(grain.type(), message));
-    };
-    drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::MailboxFull{}},
-                     is_refused);
+    PayloadOperations const& payload = *envelope.operations;
+    return message_text(payload.type_name, payload.case_name(envelope.payload()));
+}
+
+void refuse_asks_if(Cell& cell, AskError const& error,
+                    std::function<bool(Envelope&)> const& is_refused)
+{
+    drop_messages_if(cell, &cell.queue, error,
+                     [&](Envelope& message) { return is_refused(message) && is_ask(message); });
+}
+
+void refuse_first_ask(Cell& cell, AskError const& error)
+{
+    Envelope* const ask = std::exchange(cell.queue, cell.queue->next);
+    count_out(cell, *ask);
+    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    drop_silently(ask, error);
+    current().effects = effects;
 }
 
 bool has_activating_message(Cell& cell)
 {
     auto const is_query = [](Envelope& message) {
-        return message.operations == &payload_operations<OutboxQuery>;
+        return role_of_request(message) == RequestRole::query;
     };
     while (has_message(cell)) {
         if (!is_query(*cell.queue)) {
@@ -183,11 +189,7 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing)
             gate.admit(grain, request, {.requests = is_committing ? 2U : 1U})) {
             return;
         }
-        cell.queue = ask->next;
-        count_out(cell, *ask);
-        EffectBuffer* const effects = std::exchange(current().effects, nullptr);
-        drop_silently(ask, AskError{AskError::Overloaded{}});
-        current().effects = effects;
+        refuse_first_ask(cell, AskError{AskError::Overloaded{}});
     }
 }
 
@@ -208,13 +210,6 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64
         refuse_late_activations(grain, {requests, false});
     }
     return true;
-}
-
-void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)
-{
-    report_dead_letter(
-        grain.runtime(), "failed",
-        fmt::format("{} to {}, which failed with {}", message, grain.text(), error.name().view()));
 }
 
 void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error)

@@ -2,6 +2,8 @@
 // How a grain turns away messages that it has not begun to handle. Call these functions only in the
 // turns of the grain's cell.
 
+#include <functional>
+
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 
@@ -22,12 +24,15 @@ void refuse_all_asks(Cell& cell);
 /// posts.
 bool is_read(GrainType const& type, Envelope& message);
 
-/// Fails the asks to a grain whose outbox is full with `MailboxFull`. Reads stay, unless they are
-/// behind a send, which has to wait.
-void refuse_while_outbox_is_full(GrainContext const& grain);
-
+/// Returns a name such as `AccountMsg.Deposit`.
+std::string name_of_message(Envelope& envelope);
+/// Calls `is_refused` for all messages in order, and fails the asks for which it returns true.
+void refuse_asks_if(Cell& cell, AskError const& error,
+                    std::function<bool(Envelope&)> const& is_refused);
+/// Fails the first message, which must be an ask, without waiting for a commit.
+void refuse_first_ask(Cell& cell, AskError const& error);
 /// Returns true if an inactive grain has a message for which it must be activated. Refuses the
-/// queries of mark pruning, because `on_activate` could bring an erased grain back.
+/// requests with the role `query`.
 bool has_activating_message(Cell& cell);
 
 /// Turns the sends in the mailbox into dead letters, except those of timers.
@@ -50,9 +55,6 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing);
 /// wait, so check afterwards whether the grain is still needed. See StoreGate.
 bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
                      bool is_urgent = false);
-
-/// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
-void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);
 
 /// Destroys a message that is in no mailbox. An ask fails with `error`, and a send becomes a dead
 /// letter.

@@ -6,12 +6,11 @@
 #include <janus/spawn.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/part_kind.hpp"
 #include "activation/scan_cursor.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/runtime.hpp"
-#include "parts/expiry/expiry.hpp"
-#include "parts/reminders/reminder_alarm.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {
@@ -28,26 +27,33 @@ constexpr std::size_t congested_page_size = 32;
 
 using GrainTypes = std::vector<GrainType const*>;
 
-GrainTypes types_with_stored_reminders(GrainHost const& host)
+ScanNeed scan_need_of(GrainType const* type)
+{
+    ScanNeed need = ScanNeed::none;
+    for (PartKind const* const kind : part_kinds()) {
+        need = std::max(need, kind->scan_need(*type));
+    }
+    return type->persist == Persist::never ? ScanNeed::none : need;
+}
+
+GrainTypes types_to_scan(GrainHost const& host)
 {
     GrainTypes types = host.types();
-    std::erase_if(types, [](GrainType const* type) {
-        return !(type->has_reminder_hook || type->posts || expires(*type)) ||
-               type->persist == Persist::never;
-    });
+    std::erase_if(types,
+                  [](GrainType const* type) { return scan_need_of(type) == ScanNeed::none; });
     return types;
 }
 
-class ReminderScan final : public Body {
+class DueScan final : public Body {
 public:
-    ReminderScan(GrainHost& host, GrainTypes types) : host_(host), types_(std::move(types)) {}
+    DueScan(GrainHost& host, GrainTypes types) : host_(host), types_(std::move(types)) {}
 
     std::string_view name() const noexcept override { return "reminder scan"; }
     Behaviour run() override
     {
         while (!host_.is_stopping()) {
             if (Store* const store = try_to_open_store()) {
-                if (host_.routes == nullptr && !store->is_shared() && !has_expiring_types(host_)) {
+                if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
                 Task<> scanned = scan_page(*store);
@@ -120,16 +126,16 @@ private:
 
 } // namespace
 
-bool has_expiring_types(GrainHost const& host)
+bool always_needs_scan(GrainHost const& host)
 {
-    return std::ranges::any_of(host.types(), [](GrainType const* type) { return expires(*type); });
+    return std::ranges::count(host.types(), ScanNeed::always, &scan_need_of) != 0;
 }
 
-void start_reminder_scan(GrainHost& host)
+void start_due_scan(GrainHost& host)
 {
-    GrainTypes types = types_with_stored_reminders(host);
+    GrainTypes types = types_to_scan(host);
     if (!types.empty()) {
-        start_background_scan(host, std::make_unique<ReminderScan>(host, std::move(types)));
+        start_background_scan(host, std::make_unique<DueScan>(host, std::move(types)));
     }
 }
 

@@ -1,8 +1,6 @@
 #pragma once
-// The reminder scan activates grains whose stored reminder is overdue. It finds the reminders that
-// no process has in memory, such as those from before a restart or those of a node that has died.
-// It also finds expired rows, which have their expiry time in place of a reminder.
-// A row whose outbox is not empty counts as overdue too.
+// The scan activates the grains whose rows are overdue. It finds the due times for which no process
+// has an alarm, such as those from before a restart or those of a node that has died.
 
 #include <memory>
 
@@ -14,11 +12,11 @@ class GrainHost;
 /// Runs `scan` as a service of the runtime, which does not keep the program alive.
 void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan);
 
-/// Returns true if some grain type expires. The scan is then needed even with a private store.
-bool has_expiring_types(GrainHost const& host);
+/// Returns true if the scan is needed even with a private store.
+bool always_needs_scan(GrainHost const& host);
 
-/// Starts the scan, unless no durable grain type posts, expires or has an `on_reminder` hook. The
-/// scan runs until the node stops its grains. Call it once, from any thread.
-void start_reminder_scan(GrainHost& host);
+/// Starts the scan, unless no grain type needs it. The scan runs until the node stops its grains.
+/// Call it once, from any thread.
+void start_due_scan(GrainHost& host);
 
 } // namespace janus::detail

@@ -7,9 +7,11 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
+#include "activation/activation_alarm.hpp"
 #include "activation/admission.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
@@ -17,9 +19,6 @@
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
-#include "parts/posts/crashed_posts.hpp"
-#include "parts/posts/grain_posts.hpp"
-#include "parts/posts/post_alarm.hpp"
 
 namespace janus::detail {
 
@@ -42,12 +41,12 @@ ReplySlot* first_request(Cell const& cell) noexcept
 
 GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::string const& key,
                                  Cell& cell)
-    : GrainContext(host, type, key, cell),
-      session(type.has_session ? std::make_unique<GrainSession>(*this) : nullptr),
+    : GrainContext(host, host, type, key, cell),
       former_generation_(cell.generation.load(std::memory_order_relaxed))
 {
     if (host.routes != nullptr) {
-        set_route(host.routes->open(*this));
+        own_route_ = host.routes->open(*this);
+        set_route(own_route_.get());
     }
 }
 
@@ -55,8 +54,10 @@ GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::st
 GrainActivation::~GrainActivation()
 {
     release_store_permit();
+    parts = {};
     incarnation_.reset();
     set_route(nullptr);
+    own_route_.reset();
 }
 
 void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
@@ -66,8 +67,11 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
     if (route() != nullptr) {
         route()->resume(std::move(hibernation.route));
     }
-    incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get(), std::move(kept));
+    incarnation_ = std::make_unique<Incarnation>(*this, std::move(kept));
     move_into_cell(hibernation, *this);
+    for (auto const& part : parts) {
+        part->on_resume();
+    }
 }
 
 GrainActivation::Step GrainActivation::try_activate()
@@ -80,9 +84,6 @@ GrainActivation::Step GrainActivation::try_activate()
             route()->locate(is_activation_requested_);
         }
         return Step::wait;
-    }
-    if (post_alarm && post_alarm->take_activation_request() && !host().is_stopping()) {
-        is_activation_requested_ = true;
     }
     GrainRoute::Place place = GrainRoute::Place::here;
     if (route() != nullptr) {
@@ -98,11 +99,10 @@ GrainActivation::Step GrainActivation::try_activate()
         return begin_incarnation();
     }
     release_store_permit();
-    reminders.drop_alarm();
+    leave();
     if (place == GrainRoute::Place::unknown) {
         return Step::wait;
     }
-    post_alarm.reset();
     is_activation_requested_ = false;
     listeners.notify(ListenerEvent::activated);
     return Step::wait_for_message;
@@ -153,12 +153,12 @@ GrainActivation::Step GrainActivation::begin_incarnation()
         return Step::wait_for_message;
     }
     if (host().is_stopping()) {
-        reminders.drop_alarm();
+        leave();
     }
-    is_activation_requested_ = reminders.take_activation_request() || is_activation_requested_;
     // The gate may refuse or drop the messages for which the grain is needed.
     auto const is_needed = [this] {
-        return has_activating_message(cell()) || is_activation_requested_;
+        return has_activating_message(cell()) || is_activation_requested_ ||
+               (alarm_ && alarm_->has_fired());
     };
     if (is_needed() && !try_acquire_store_permit() && is_needed()) {
         return Step::wait;
@@ -168,8 +168,11 @@ GrainActivation::Step GrainActivation::begin_incarnation()
         cell().cold_state->stop_requested = false;
         return Step::wait_for_message;
     }
-    is_activation_requested_ = false;
-    incarnation_ = std::make_unique<Incarnation>(*this, reminders, session.get());
+    bool const is_for_use =
+        std::exchange(is_activation_requested_, false) ||
+        (has_message(cell()) && role_of_request(*cell().queue) != RequestRole::command);
+    incarnation_ = std::make_unique<Incarnation>(
+        *this, is_for_use ? Incarnation::Purpose::use : Incarnation::Purpose::maintenance);
     RequestShare(first_request(cell())).give_to(cell());
     cell().body = type().make_body(cell(), *this, key());
     begin_activation_span(cell());
@@ -186,10 +189,9 @@ bool GrainActivation::try_release()
 {
     JANUS_ASSERT(!incarnation_ && !former_commits_);
     ColdState const& cold_state = *cell().cold_state;
-    bool const is_remembered = reminders.has_alarm() || post_alarm || crashed_posts ||
-                               (session && session->must_be_kept()) || !listeners.is_empty() ||
-                               !cold_state.monitors.empty() || !cold_state.links.empty() ||
-                               cold_state.crashes;
+    bool const is_remembered = alarm_ || parts.any(&GrainPart::needs_cell) ||
+                               !listeners.is_empty() || !cold_state.monitors.empty() ||
+                               !cold_state.links.empty() || cold_state.crashes;
     if (is_remembered) {
         return false;
     }
@@ -198,7 +200,7 @@ bool GrainActivation::try_release()
 
 bool GrainActivation::hibernate()
 {
-    if (crashed_posts || post_alarm || (route() != nullptr && !route()->may_hibernate())) {
+    if (route() != nullptr && !route()->may_hibernate()) {
         incarnation_->idle().postpone_hibernation();
         return false;
     }
@@ -210,7 +212,7 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
     if (wait == Wait::message) {
         turn_metrics_.on_receive(*this);
     }
-    return incarnation_->before_wait(wait, !listeners.is_empty());
+    return incarnation_->before_wait(wait);
 }
 
 // A grain that has hibernated first runs to its receive, without taking a message.
@@ -268,38 +270,60 @@ ExitReason GrainActivation::exit_reason() const
     }
 }
 
-Behaviour GrainActivation::fire_reminder()
-{
-    turn_metrics_.begin(*this);
-    return reminders.fire(incarnation_->state());
-}
-
 // A grain that has hibernated must first run to its receive, and then gets this step again.
-Behaviour GrainActivation::begin_post()
+Behaviour GrainActivation::begin_turn()
 {
     begin_message();
-    return has_yet_to_run(cell()) ? Behaviour() : incarnation_->posts()->begin_turn();
+    return has_yet_to_run(cell()) ? Behaviour() : incarnation_->scheduler().begin_turn();
 }
 
-bool GrainActivation::is_handling_post() const
+bool GrainActivation::repeats_turn() const
 {
-    return incarnation_ && incarnation_->posts() != nullptr &&
-           incarnation_->posts()->is_in_turn() && !incarnation_->posts()->is_in_keyed_call() &&
+    return parts.any(&GrainPart::repeats_turn) &&
            which(error_for_callers()) == AskError::Case::ActorCrashed;
 }
 
-bool GrainActivation::delays_reminders() const
+bool GrainActivation::is_in_use() const
 {
-    return reminders.is_backing_off() || post_alarm ||
-           (incarnation_ && incarnation_->has_pending_posts());
+    return incarnation_ && !incarnation_->is_for_maintenance();
 }
 
-void GrainActivation::set_post_alarm()
+bool GrainActivation::may_stay_overdue() const
 {
-    if (post_alarm) {
-        post_alarm->back_off(); // the activation has failed
-    } else if (incarnation_->has_pending_posts()) {
-        post_alarm = std::make_unique<PostAlarm>(*this);
+    return (alarm_ && alarm_->is_backing_off()) || parts.any(&GrainPart::is_backing_off) ||
+           parts.any(&GrainPart::keeps_active);
+}
+
+// An alarm that has outlived its activation still stands for work that the parts may not have seen.
+void GrainActivation::set_alarm(std::optional<Duration> delay, bool has_failed)
+{
+    if (host().is_stopping()) {
+        return leave();
+    }
+    if (alarm_ && has_failed) {
+        if (alarm_->has_fired()) {
+            alarm_->back_off();
+            alarm_->set(Duration());
+        } else if (delay && !alarm_->is_backing_off()) {
+            alarm_->set(*delay);
+        }
+        return;
+    }
+    alarm_ = delay ? std::make_unique<ActivationAlarm>(*this) : nullptr;
+    if (alarm_) {
+        if (has_failed) {
+            alarm_->back_off();
+        }
+        alarm_->set(*delay);
+    }
+}
+
+// The grain's owner does its pending work. If there is no owner, the scan reports the row again.
+void GrainActivation::leave()
+{
+    alarm_.reset();
+    for (auto const& part : parts) {
+        part->on_leave();
     }
 }
 
@@ -322,13 +346,8 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     release_store_permit();
     AskError const error = error_for_callers();
     if (incarnation_) {
-        // A grain handles no message until it has expired, so a failing hook is tried only once.
-        is_repeating_expiry_ = incarnation_->idle().reason() == DeactivationReason::expired &&
-                               incarnation_->state().row.stored_at.is_some() &&
-                               which(error) == AskError::Case::ActorCrashed;
-        is_activation_requested_ = is_activation_requested_ || is_repeating_expiry_;
-        set_post_alarm();
-        incarnation_->end(phase, reason);
+        std::optional<Duration> const delay = incarnation_->end(phase, reason);
+        set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
         former_commits_ = incarnation_->committer().queue();
         incarnation_.reset();
         runtime().get<GrainMetrics>().grains.add(-1, type().name);
@@ -346,7 +365,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
 
 void GrainActivation::request_activation()
 {
-    is_activation_requested_ = !incarnation_ || phase() == Phase::stopping;
+    is_activation_requested_ = !is_in_use() || phase() == Phase::stopping;
 }
 
 void GrainActivation::request_deactivation(DeactivationReason reason)
@@ -400,14 +419,14 @@ void GrainActivation::notify_when_inactive(Address listener, std::shared_ptr<Cal
     }
 }
 
-// An active grain looks at its reminders whenever its cell is woken, as it is now.
+// The parts of an active grain look for due work whenever its cell is woken, as it is now.
 void GrainActivation::note_overdue_row()
 {
-    if (!incarnation_) {
-        reminders.note_overdue_row();
-        if (type().posts && !post_alarm) {
-            post_alarm = std::make_unique<PostAlarm>(*this);
+    if (!incarnation_ && !may_stay_overdue()) {
+        if (!alarm_) {
+            alarm_ = std::make_unique<ActivationAlarm>(*this);
         }
+        alarm_->set(Duration());
     }
 }
 

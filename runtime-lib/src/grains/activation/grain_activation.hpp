@@ -12,16 +12,14 @@
 #include "activation/turn_metrics.hpp"
 #include "actor/activation.hpp"
 #include "commit/grain_context.hpp"
-#include "parts/reminders/grain_reminders.hpp"
+#include "commit/grain_part.hpp"
 #include "store/store_permit.hpp"
 
 namespace janus::detail {
 
+class ActivationAlarm;
 class CommitQueue;
-class CrashedPosts;
-class GrainSession;
 class Incarnation;
-class PostAlarm;
 struct Hibernation;
 
 class GrainActivation final : public Pooled, public Activation, public GrainContext {
@@ -47,9 +45,8 @@ public:
     std::exception_ptr failure() const override;
     AskError error_for_callers() const override;
     ExitReason exit_reason() const override;
-    Behaviour fire_reminder() override;
-    Behaviour begin_post() override;
-    bool is_handling_post() const override;
+    Behaviour begin_turn() override;
+    bool repeats_turn() const override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
     std::shared_ptr<TaskEffectQueue> task_effect_queue() override;
@@ -58,6 +55,8 @@ public:
     // -- Commands
     /// Activates the grain even if it has no message.
     void request_activation();
+    /// Activates the grain again once its present incarnation has ended.
+    void request_reactivation() { is_activation_requested_ = true; }
     /// Deactivates the grain, if it is active, once its mailbox is empty.
     void request_deactivation(DeactivationReason reason);
     /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at
@@ -72,7 +71,7 @@ public:
     void notify_when_active(Address listener, std::shared_ptr<Call> work);
     /// Runs `work` in the cell of `listener` once the grain is inactive.
     void notify_when_inactive(Address listener, std::shared_ptr<Call> work);
-    /// Reports that the reminder scan has found the grain's row overdue.
+    /// Reports that the scan has found the grain's row overdue.
     void note_overdue_row();
     /// Empties the mailbox. Asks fail with `error`, and sends become logged dead letters.
     void refuse_messages(AskError const& error);
@@ -81,38 +80,40 @@ public:
     void release_store_permit() noexcept;
 
     bool is_active() const { return incarnation_ != nullptr; }
-    /// Returns true if the previous incarnation has expired, but failed before erasing the state.
-    bool is_repeating_expiry() const { return is_repeating_expiry_; }
-    /// Returns true while the row may stay overdue, because a reminder is being delayed after a
-    /// failure or because posts are pending.
-    bool delays_reminders() const;
+    /// Returns true if the grain is active for more than maintenance; see Incarnation.
+    bool is_in_use() const;
+    /// Returns true while the row may stay overdue, because work is delayed or still in progress.
+    bool may_stay_overdue() const;
     /// The grain must be active.
     Incarnation& incarnation() const { return *incarnation_; }
     /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
     CommitQueue* commits() const;
 
-    GrainReminders reminders{*this};
-    std::unique_ptr<PostAlarm> post_alarm; ///< Null unless the grain must be activated to post.
-    std::unique_ptr<CrashedPosts> crashed_posts; ///< Null until a post has crashed the grain.
+    GrainParts parts;
     ActivationListeners listeners;
-    std::unique_ptr<GrainSession> const session; ///< Null unless the type has session fields.
 
 private:
+    friend Incarnation;
+
     bool settle_former_commits();
     bool try_acquire_store_permit();
     Step begin_incarnation();
-    void set_post_alarm();
+    void set_alarm(std::optional<Duration> delay, bool has_failed);
+    void leave();
 
+    std::unique_ptr<GrainRoute> own_route_;
+    std::unique_ptr<ActivationAlarm> alarm_;
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
     GrainTurnMetrics turn_metrics_;
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
-    bool is_repeating_expiry_ = false;
     StorePermit store_permit_ = StorePermit::none;
 };
 
 /// The cell must belong to a grain.
 GrainActivation& activation_of(Cell& cell) noexcept;
+/// Returns the grain whose turn is running. Panics in any other actor, and in a task.
+GrainActivation& own_activation();
 
 } // namespace janus::detail

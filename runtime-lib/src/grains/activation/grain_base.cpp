@@ -1,7 +1,6 @@
 // Connects the public headers, which know a GrainActivation only by name, to its parts.
 
 #include <janus/detail/grain/grain_base.hpp>
-
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/grain.hpp>
 #include <janus/values/panic.hpp>
@@ -11,12 +10,24 @@
 #include "actor/cold_state.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/runtime.hpp"
-#include "parts/posts/grain_posts.hpp"
-#include "parts/posts/post_alarm.hpp"
 
 namespace janus::detail {
 
 namespace {
+
+// Lets the activation see each new message, but never takes one.
+struct EndlessReceive : Waiter {
+    explicit EndlessReceive(Cell& owner) : Waiter{&is_ready, true}, cell(owner) {}
+
+    static bool is_ready(Waiter const&) noexcept { return false; }
+    bool await_ready() const noexcept { return false; }
+    void await_suspend(std::coroutine_handle<> caller) noexcept { suspend(cell, caller, *this); }
+    void await_resume() const noexcept {}
+
+    Cell& cell;
+};
+
+} // namespace
 
 GrainActivation& own_activation()
 {
@@ -27,8 +38,6 @@ GrainActivation& own_activation()
     }
     return activation_of(cell);
 }
-
-} // namespace
 
 bool Loading::await_ready()
 {
@@ -96,14 +105,7 @@ void Grain::finish_activation()
     activation_->runtime().get<GrainMetrics>().activations.increment(activation_->type().name,
                                                                      "ok");
     activation_->incarnation().finish_activation();
-    activation_->post_alarm.reset();
     activation_->listeners.notify(ActivationListeners::Event::activated);
-}
-
-void Grain::complete_reminder()
-{
-    Incarnation& incarnation = activation_->incarnation();
-    activation_->reminders.complete(incarnation.state(), incarnation.committer());
 }
 
 DeactivationReason Grain::deactivation_reason() const
@@ -121,11 +123,8 @@ Option<String> Grain::destination() const
 
 Saving Grain::save_last()
 {
-    if (GrainPosts* const posts = activation_->incarnation().posts()) {
-        posts->clean_up();
-    }
-    if (deactivation_reason() == DeactivationReason::expired) {
-        activation_->incarnation().state().erase(true);
+    for (auto const& part : activation_->parts) {
+        part->before_last_commit();
     }
     if (activation_->type().persist != Persist::manual) {
         activation_->incarnation().committer().request_save();
@@ -142,10 +141,17 @@ void Grain::finish_deactivation()
     current().effects = nullptr;
 }
 
-bool Grain::has_expiry_hook_failed() const
+bool Grain::skips_code() const
 {
-    return activation_->is_repeating_expiry() &&
-           deactivation_reason() == DeactivationReason::expired;
+    return activation_->incarnation().is_for_maintenance();
+}
+
+Behaviour Grain::run_without_code()
+{
+    for (;;) {
+        EndlessReceive waiting(activation_->cell());
+        co_await waiting;
+    }
 }
 
 Behaviour Grain::deactivate_without_hooks()
@@ -180,12 +186,6 @@ void note_varying_field_used() noexcept
     }
 }
 
-void add_to_outbox(GrainId const& receiver, Envelope* message)
-{
-    OwnedEnvelope const owned(message);
-    own_activation().incarnation().ensure_posts().add(receiver, *message);
-}
-
 } // namespace janus::detail
 
 namespace janus {
@@ -207,8 +207,7 @@ void reload()
 
 void erase()
 {
-    detail::GrainActivation& grain = detail::own_activation();
-    grain.incarnation().state().erase(grain.type().persist != Persist::never);
+    detail::own_activation().incarnation().committer().erase();
 }
 
 Option<Timestamp> stored_at()
@@ -222,40 +221,9 @@ void grain_save()
     detail::own_activation().incarnation().committer().save_now();
 }
 
-Option<String> post_id()
-{
-    detail::GrainPosts const* const posts = detail::own_activation().incarnation().posts();
-    return posts != nullptr ? posts->id_of_turn() : none;
-}
-
 void state_unchanged()
 {
     detail::own_activation().incarnation().state().is_untouched = true;
-}
-
-void grain_remind(String const& name, Duration after, Duration every)
-{
-    detail::GrainActivation& grain = detail::own_activation();
-    grain.reminders.remind(grain.incarnation().state(), name, after, every);
-}
-
-void grain_remind(String const& name, Timestamp at, Duration every)
-{
-    detail::GrainActivation& grain = detail::own_activation();
-    grain.reminders.remind_at(grain.incarnation().state(), name, at, every);
-}
-
-void grain_remind_cron(String const& name, String const& cron, String const& zone,
-                       std::source_location where)
-{
-    detail::GrainActivation& grain = detail::own_activation();
-    grain.reminders.remind_cron(grain.incarnation().state(), name, {cron, zone}, where);
-}
-
-void grain_forget(String const& name)
-{
-    detail::GrainState& state = detail::own_activation().incarnation().state();
-    state.reminders_changed |= state.reminders.forget(name);
 }
 
 } // namespace janus

@@ -134,8 +134,9 @@ public:
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
         auto const* const error = get_if<ExitReason::error>(&reason.value);
-        // The crashes of a post do not count, so that one bad message cannot stop a node.
-        if (reason == node_lost() || (error != nullptr && error->item0.view() == post_failed)) {
+        // A repeated turn does not count, so that one bad message cannot stop a node.
+        if (reason == node_lost() ||
+            (error != nullptr && error->item0.view() == repeated_turn_failed)) {
             reactivate();
         } else if (error != nullptr && is_unavailability(error->item0)) {
             arm_retry();

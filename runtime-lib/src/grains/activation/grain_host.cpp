@@ -10,6 +10,7 @@
 
 #include "activation/hibernation.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_kind.hpp"
 #include "activation/schemas.hpp"
 #include "activation/unread_state.hpp"
 #include "actor/cold_state.hpp"
@@ -19,7 +20,6 @@
 #include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "parts/posts/grain_posts.hpp"
 #include "store/faulty_store.hpp"
 #include "store/recovering_store.hpp"
 #include "store/view/view_request.hpp"
@@ -174,12 +174,16 @@ void GrainHost::accept_transferred(Address grain, OwnedEnvelope message)
 bool GrainHost::try_intercept(Cell& cell, Envelope& request)
 {
     GrainActivation& grain = activation_of(cell);
-    if (!grain.is_active()) {
+    if (!grain.is_active() || !grain.incarnation().try_intercept(request)) {
         return false;
     }
-    grain.incarnation().ensure_posts().accept(request);
     wake(cell);
     return true;
+}
+
+std::string GrainHost::name_of_request(Envelope& call)
+{
+    return kind_for_request(call)->name_of_call(call);
 }
 
 Address GrainHost::find(GrainType const& type, std::string key)

@@ -28,10 +28,8 @@
 namespace janus::detail {
 
 class RecoveringStore;
-class SessionKeeper;
-class StateObserver;
 
-class GrainHost final : public GrainDirectory {
+class GrainHost final : public GrainDirectory, public GrainStorage {
 public:
     // `where` and `program` are passed to `open_store` when the store is first needed. `stores`
     // replaces the real stores in a simulation, and is otherwise null.
@@ -54,7 +52,7 @@ public:
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
     bool try_intercept(Cell& cell, Envelope& request) override;
-    std::string name_of_request(Envelope& keyed_call) override;
+    std::string name_of_request(Envelope& call) override;
     // Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
     /// Wakes every grain's cell, ends the hibernating grains without a hook, and empties the
@@ -65,24 +63,23 @@ public:
     bool try_release(Cell& cell, std::function<NameRecord::State()> const& pack = {});
     // Returns true if so many grains have a cell that the idle ones should hibernate.
     bool is_under_memory_pressure() noexcept;
-    // Opens the store on first use. Throws StoreError.
-    Store& store();
+    Store& store() override;
     // Returns the store of a node in a cluster. Throws StoreError.
     RecoveringStore& shared_store();
     // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
-    StoreOutage& outage() noexcept { return outage_; }
-    StoreGate& store_gate() noexcept { return store_gate_; }
-    CompletionQueue& completions() noexcept { return completions_; }
+    StoreOutage& outage() noexcept override { return outage_; }
+    StoreGate& store_gate() noexcept override { return store_gate_; }
+    CompletionQueue& completions() noexcept override { return completions_; }
     // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
     // clock.
     void sweep(std::int64_t elapsed_milliseconds);
-    /// Activates the grain, wherever it lives, unless its reminders are backing off. An empty
+    /// Activates the grain, wherever it lives, unless its due work is backing off. An empty
     /// address is ignored.
     void note_overdue_row(Address grain);
 
     // -- The end of the program; see shutdown.hpp.
-    /// From now on reminders do not fire, and every deactivation has the reason `shutdown`.
+    /// From now on alarms do not fire, and every deactivation has the reason `shutdown`.
     void begin_stopping() noexcept { stage_ = Stage::stopping; }
     /// From now on messages to inactive grains fail with ActorDead.
     void refuse_activations() noexcept { stage_ = Stage::closed; }
@@ -104,15 +101,12 @@ public:
     /// the host.
     void inspect(std::uint32_t generation, std::function<void(NameRecord const&)> const& visit);
 
-    Runtime& runtime() { return runtime_; }
+    Runtime& runtime() override { return runtime_; }
     /// Returns the grain types of the program that this node runs.
     std::vector<GrainType const*> types() const;
 
-    // These are set before the first lookup. They are null outside a cluster.
+    /// This is set before the first lookup. It is null outside a cluster.
     GrainRoutes* routes = nullptr;
-    SessionKeeper* sessions = nullptr;
-
-    StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.
 
 private:
     enum class Stage : std::uint8_t { running, stopping, closed };

@@ -13,11 +13,6 @@
 
 namespace janus::detail {
 
-inline StoreKey row_of(GrainContext const& grain)
-{
-    return {std::string(grain.type().name), grain.key()};
-}
-
 /// What the route of a hibernating grain keeps. Any thread may destroy it.
 class HibernatingRoute {
 public:

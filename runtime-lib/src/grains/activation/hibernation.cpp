@@ -27,10 +27,8 @@ bool is_unattached(ColdState const& cold_state)
 
 bool fits_hibernation(GrainContext const& grain, GrainState const& state)
 {
-    // In a cluster, a session stays open for as long as the incarnation holds its replica.
-    bool const holds_replica = grain.type().has_session && grain.route() != nullptr;
-    return grain.type().hibernates && !holds_replica && !state.reminders_changed &&
-           state.reminders.is_empty() && state.unknown.is_empty() && state.newer_revision == 0 &&
+    return grain.type().hibernates && !state.must_write && !state.has_pending_work() &&
+           state.unknown.is_empty() && state.newer_revision == 0 &&
            state.unstored_values == UnstoredValues::none && grain.cell().waiter->ready == nullptr &&
            is_unattached(*grain.cell().cold_state);
 }
@@ -48,7 +46,7 @@ bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration tim
         kept->grain.reset(state.object);
         kept->grain->set_activation(nullptr);
         kept->row = std::move(state.row);
-        kept->posts = std::move(state.posts);
+        kept->hidden = std::move(state.hidden);
         if (GrainRoute* const route = grain.route()) {
             kept->route = route->hibernate();
         }

@@ -15,7 +15,7 @@ namespace janus::detail {
 struct Hibernation : ResumeTimer { // the timer fires at the idle timeout
     std::unique_ptr<Grain> grain;
     KnownRow row;
-    std::unique_ptr<PostState> posts;        // null unless the grain has ever used posts or keys
+    RankedList<HiddenField> hidden;
     std::unique_ptr<HibernatingRoute> route; // null outside a cluster
 };
 

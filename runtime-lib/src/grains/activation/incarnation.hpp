@@ -1,7 +1,7 @@
 #pragma once
 // An Incarnation is the life of a grain from one activation to the following deactivation or crash.
-// Before each wait of the grain it consults the lease, the commits, the reminders, the posts and
-// the idle timeout, in that order. Only the grain's own turns use it.
+// Before each wait of the grain it checks the lease, and drives the requests to the store. Only the
+// grain's own turns use it.
 
 #include <cstdint>
 #include <exception>
@@ -11,23 +11,28 @@
 #include "activation/hibernation.hpp"
 #include "activation/idle_tracker.hpp"
 #include "activation/row_loading.hpp"
+#include "activation/turn_scheduler.hpp"
 #include "actor/activation.hpp"
 #include "commit/committer.hpp"
 #include "commit/grain_state.hpp"
-#include "parts/reminders/grain_reminders.hpp"
 
 namespace janus::detail {
-
-class GrainPosts;
 
 class Incarnation final : public Pooled {
 public:
     using Step = Activation::Step;
 
-    /// Begins a new incarnation, or continues the one of a grain that has hibernated.
-    /// `session` is null unless the grain has session fields.
-    Incarnation(GrainContext const& grain, GrainReminders& reminders, GrainSession* session,
-                std::unique_ptr<Hibernation> resumed = nullptr);
+    enum class Purpose : std::uint8_t {
+        use,
+        /// Only the runtime's bookkeeping needs the grain. No hook runs, because a hook could renew
+        /// the state or bring an erased one back.
+        maintenance
+    };
+
+    /// Begins a new incarnation. Until `restore` has returned, its purpose may still become `use`.
+    Incarnation(GrainActivation& grain, Purpose purpose);
+    /// Continues the incarnation of a grain that has hibernated.
+    Incarnation(GrainActivation& grain, std::unique_ptr<Hibernation> resumed);
     ~Incarnation();
 
     // -- The steps of an activation, in order. Those that can fail throw.
@@ -37,8 +42,10 @@ public:
     void restore();
     void finish_activation();
 
-    /// Implements `Activation::before_wait`. `has_listeners` prevents hibernation.
-    Step before_wait(Activation::Wait wait, bool has_listeners);
+    /// Implements `Activation::before_wait`.
+    Step before_wait(Activation::Wait wait);
+    /// Implements `GrainDirectory::try_intercept`.
+    bool try_intercept(Envelope& request);
     /// Returns the exception after the step `failed`.
     std::exception_ptr failure() const;
     /// Returns the error for the callers that an abnormal end leaves without a reply.
@@ -47,17 +54,18 @@ public:
     bool is_waiting_for_lease() const { return is_waiting_for_lease_; }
     /// Requests the deactivation for a shutdown. Returns false if that has been done before.
     bool begin_shutdown();
-    /// Drops the held effects, and hands over the reminders and claims. `phase` is the phase in
-    /// which the incarnation has ended.
-    void end(Phase phase, ExitReason const& reason);
+    /// Drops the held effects, notifies the parts and gives up the claims. `phase` is the phase in
+    /// which the incarnation has ended. Returns after how long a part needs the grain again.
+    std::optional<Duration> end(Phase phase, ExitReason const& reason);
+
+    bool is_for_maintenance() const { return purpose_ == Purpose::maintenance; }
+    /// Makes the deactivation that is about to begin run no hook.
+    void skip_remaining_hooks() { purpose_ = Purpose::maintenance; }
 
     GrainState& state() { return state_; }
     Committer& committer() { return committer_; }
     IdleTracker& idle() { return idle_; }
-    /// Returns null unless the grain has ever made or received a post.
-    GrainPosts* posts() const { return posts_.get(); }
-    GrainPosts& ensure_posts();
-    bool has_pending_posts() const;
+    TurnScheduler& scheduler() { return scheduler_; }
 
 private:
     using LoadTask = PolledTask<LoadedRow>;
@@ -71,30 +79,22 @@ private:
     void poll_store();
     void admit_messages();
     void bind_own_messages();
-    bool has_tasks() const;
-    bool is_between_handlers() const;
-    bool may_leave() const;
-    bool is_due_to_expire() const;
-    Moment moment_in_receive() const;
-    Step between_messages(bool has_listeners);
-    bool awaits_only_messages() const;
-    Step step_for_posts(Moment moment, bool is_committing);
-    Step step_during_commit(Moment moment);
-    Step step_to_next_message(bool may_hibernate);
+    void restore_parts(StoreRow const& row);
+    Step settle(Activation::Wait wait);
 
-    GrainContext const& grain_;
-    GrainReminders& reminders_;
+    GrainActivation& grain_;
     GrainState state_;
-    Committer committer_{grain_, state_, reminders_};
+    Committer committer_;
     IdleTracker idle_{grain_};
-    std::unique_ptr<GrainPosts> posts_;
+    TurnScheduler scheduler_{grain_, state_, committer_, idle_};
     // This exists until `on_activate` has returned.
     std::unique_ptr<std::variant<LoadTask, LoadedRow>> load_;
     // This is kept until the first turn, because the thread that resumes the grain may hold the
     // lock of the timer wheel, which destroying the timer needs.
     std::unique_ptr<Hibernation> resumed_from_;
     std::unique_ptr<Failure> failure_; // null unless the runtime has failed the incarnation
-    std::uint32_t messages_ = 0;
+    Purpose purpose_;
+    bool may_requests_stay_ = false;
     bool is_waiting_for_lease_ = false;
     bool is_shutting_down_ = false;
 };

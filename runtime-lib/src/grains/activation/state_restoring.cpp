@@ -7,9 +7,9 @@
 #include <janus/error.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/part_kind.hpp"
 #include "actor/failure.hpp"
 #include "memory/prefault.hpp"
-#include "parts/expiry/expiry.hpp"
 
 namespace janus::detail {
 
@@ -48,16 +48,6 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
     grain.host().report_once(LogLevel::warning, std::move(line));
 }
 
-// A field that is absent leaves the grain without posts.
-void restore_posts(StateReader& reader, GrainState& state)
-{
-    Option<StoredPosts> stored;
-    reader.read_field(StoredPosts::tag, stored);
-    if (stored.is_some()) {
-        state.ensure_posts() = PostState(*std::move(stored)); // a delivery may already refer to it
-    }
-}
-
 // Runs the schema migration. Each step sees the result of the previous step, which `encode`
 // returns, and fields that no step carries over are dropped. Returns false if no step applies, in
 // which case the state must be compatible as it is.
@@ -80,9 +70,8 @@ bool run_migration_steps(GrainType const& type, StoreRow const& row, Object& obj
 
 bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
 {
-    state.reminders.read(OldState(row.bytes));
     StateReader reader(std::string_view(row.bytes), Unknown::skip);
-    restore_posts(reader, state);
+    read_hidden_fields(reader, state);
     return run_migration_steps(type, row, *state.object, [&] { return state.encoded(); });
 }
 
@@ -130,7 +119,7 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     }
     if (!row.has_fields()) {
         StateReader reader(std::string_view(row.bytes), Unknown::skip);
-        restore_posts(reader, state);
+        read_hidden_fields(reader, state);
         throw_if_unreadable(type, reader.reason());
         return type.initial_state_varies;
     }
@@ -140,8 +129,7 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     }
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type.unknown);
-    state.reminders.read(reader);
-    restore_posts(reader, state);
+    read_hidden_fields(reader, state);
     state.object->decode(reader);
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     throw_if_unreadable(type, decoding_problem(reader, row.revision, loaded.dropped_field, type));
@@ -168,25 +156,13 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
     }
 }
 
-void defer_changes_of_hooks(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
-{
-    if (has_expired(grain, state)) {
-        state.defer_changes(); // a write would renew the state, which would then never expire
-    } else if (grain.type().persist == Persist::manual && grain.type().has_reminder_hook &&
-               !loaded.is_transferred && state.defer_changes()) {
-        // Such a grain stores the completion of a reminder only while it has no unsaved change.
-        state.unstored_values = UnstoredValues::seen;
-    }
-}
-
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
 {
     throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
     StateReader reader(std::string_view(row.bytes), type.unknown);
     // The hidden fields are read only so that they do not count as unknown.
-    Reminders().read(reader);
-    Option<StoredPosts> posts;
-    reader.read_field(StoredPosts::tag, posts);
+    GrainState ignored;
+    read_hidden_fields(reader, ignored);
     auto const encode = [&] {
         StateWriter writer;
         object.encode(writer);

@@ -20,9 +20,6 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
 void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
                             bool has_tasks);
 
-/// Handles the grains whose activation must not count as a change. Call it after the hooks.
-void defer_changes_of_hooks(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
-
 /// Decodes a row that has the grain's fields into a new object, as an activation would. Throws if
 /// the row cannot be read.
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object);

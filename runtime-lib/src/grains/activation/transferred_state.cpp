@@ -23,16 +23,14 @@ try {
     return std::nullopt;
 }
 
-std::unique_ptr<TransferredState> reminders_to_transfer(GrainActivation const& grain)
+std::unique_ptr<TransferredState> parts_to_transfer(GrainActivation const& grain)
 {
-    Reminders const* const reminders = grain.reminders.kept();
-    if (grain.type().persist != Persist::never || reminders == nullptr || reminders->is_empty()) {
-        return nullptr;
-    }
     StateWriter writer;
-    reminders->write(writer);
-    return std::make_unique<TransferredState>(
-        TransferredState{writer.take(), grain.type().revision});
+    for (auto const& part : grain.parts) {
+        part->write_for_transfer(writer);
+    }
+    TransferredState state{writer.take(), grain.type().revision};
+    return state.bytes.empty() ? nullptr : std::make_unique<TransferredState>(std::move(state));
 }
 
 void report_lost_state(GrainContext const& grain, std::string_view reason)
@@ -59,7 +57,7 @@ bool can_encode_state(GrainActivation const& grain)
 std::unique_ptr<TransferredState> state_to_transfer(GrainActivation const& grain)
 {
     if (!grain.is_active()) {
-        return reminders_to_transfer(grain);
+        return parts_to_transfer(grain);
     }
     if (!transfers_state(grain.type())) {
         return nullptr;
@@ -85,7 +83,6 @@ void restore_transferred_state(GrainContext const& grain, TransferredState trans
     }
     Option<Timestamp> const stored_at = state.row.stored_at;
     auto const restore_from = [&](LoadedRow const& source) {
-        state.reminders = {};
         state.unknown = {};
         restore_state(grain, source, state);
         state.row.stored_at = stored_at;

@@ -27,7 +27,7 @@ bool transfers_state(GrainType const& type);
 bool can_encode_state(GrainActivation const& grain);
 
 /// Returns what the next host needs besides the row, or null if it needs nothing. That is the state
-/// of an active grain, or the reminders of an inactive one that stores nothing. If the state cannot
+/// of an active grain, or what the parts of an inactive one keep in memory. If the state cannot
 /// be encoded, it logs a warning and returns null.
 std::unique_ptr<TransferredState> state_to_transfer(GrainActivation const& grain);
 

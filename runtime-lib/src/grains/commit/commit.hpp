@@ -47,6 +47,9 @@ struct Commit {
     std::uint8_t send = 0;
     /// One span for each sampled turn whose changes the commit holds.
     std::vector<Span> spans = {};
+
+    /// Returns true if the commit writes a row that holds the user's state.
+    bool stores_fields() const { return row && !row->erase && row->revision != no_fields_revision; }
 };
 
 } // namespace janus::detail

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
-#include "activation/admission.hpp"
-#include "activation/grain_host.hpp"
+#include "commit/completion_queue.hpp"
 #include "commit/grain_metrics.hpp"
+#include "commit/store_gate.hpp"
 #include "commit/write_retry.hpp"
 #include "message/runtime.hpp"
+#include "store/store_outage.hpp"
 
 namespace janus::detail {
 
@@ -135,8 +136,8 @@ void CommitQueue::write_row()
         runtime.get<GrainMetrics>().commit_duration.is_enabled()) {
         sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());
     }
-    request_number_ = grain_.host().store_gate().load().begin_request();
-    CompletionQueue& completions = grain_.host().completions();
+    request_number_ = grain_.storage().store_gate().load().begin_request();
+    CompletionQueue& completions = grain_.storage().completions();
     if (!completions.is_worthwhile()) {
         return store_->commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
             self->end_request();
@@ -160,7 +161,7 @@ void CommitQueue::write_row()
 
 void CommitQueue::end_request() const
 {
-    grain_.host().store_gate().load().end_request(request_number_);
+    grain_.storage().store_gate().load().end_request(request_number_);
 }
 
 void CommitQueue::complete()
@@ -187,7 +188,7 @@ void CommitQueue::poll()
     if (result.status == StoreStatus::done) {
         return on_row_written();
     }
-    grain_.host().outage().report_permanent(grain_.text(), result.failure);
+    grain_.storage().outage().report_permanent(grain_.text(), result.failure);
     bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;
     fail({AskError{AskError::StorageFailed{maybe_committed}}, std::move(result.failure)});
 }
@@ -204,11 +205,11 @@ void CommitQueue::stop_retrying(AskError const& error)
 void CommitQueue::on_row_written()
 {
     if (sent_at_) {
-        Runtime& runtime = grain_.host().runtime(); // The cell is seldom in this thread's cache.
+        Runtime& runtime = grain_.storage().runtime(); // The cell is seldom in this thread's cache.
         runtime.get<GrainMetrics>().commit_duration.observe(
             nanoseconds(runtime.elapsed_nanoseconds()) - *sent_at_);
     }
-    grain_.host().outage().note_success(StoreAccess::write);
+    grain_.storage().outage().note_success(StoreAccess::write);
     ++etag_;
     write_replicas(0);
 }

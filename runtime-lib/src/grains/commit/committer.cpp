@@ -5,7 +5,7 @@
 
 #include <janus/values/panic.hpp>
 
-#include "activation/grain_host.hpp"
+#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/state_observer.hpp"
@@ -14,10 +14,7 @@
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 #include "message/task_effects.hpp"
-#include "parts/expiry/expiry.hpp"
-#include "parts/reminders/grain_reminders.hpp"
 #include "spans/span_recorder.hpp"
-#include "store/view/columns.hpp"
 
 namespace janus::detail {
 
@@ -25,6 +22,13 @@ namespace {
 
 // This is longer than the default timeout of anything else for which a handler may be waiting.
 constexpr Duration max_task_deferral = seconds(60);
+
+[[noreturn]] void panic_at_partial_turn()
+{
+    panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
+                  "`save()` or wait after a `send` once it has changed the state or posted, "
+                  "because a retry would repeat that change; do the waiting first");
+}
 
 } // namespace
 
@@ -78,11 +82,26 @@ void Committer::limit_deferral()
     }
 }
 
-void Committer::drop_effects_of_turn(AskError const& reason)
+void Committer::undo_turn(AskError const& reason)
 {
+    JANUS_ASSERT(is_atomic_);
+    if (!state_.is_untouched) {
+        state_.reload();
+        for (auto const& part : parts_) {
+            part->roll_back();
+        }
+    }
     effects_.drop(reason);
     if (tasks_) {
         tasks_->drop_dependent(reason);
+    }
+}
+
+void Committer::erase()
+{
+    state_.erase(grain_.type().persist != Persist::never);
+    for (auto const& part : parts_) {
+        part->on_erase();
     }
 }
 
@@ -145,8 +164,8 @@ void Committer::end_message(Moment moment)
 {
     // A task that keeps changing the state must not keep the next message out with one commit after
     // another. An atomic turn, however, has to begin with a committed state, so in a grain with
-    // posts the tasks pause during the second commit.
-    if (is_waiting_with_tasks_ && effects_.empty() && !state_.posts) [[unlikely]] {
+    // bookkeeping the tasks pause during the second commit.
+    if (is_waiting_with_tasks_ && effects_.empty() && !state_.has_bookkeeping()) [[unlikely]] {
         return;
     }
     // During a commit, the effects of tasks stay in their bounded queue, unless the grain's own
@@ -157,10 +176,16 @@ void Committer::end_message(Moment moment)
     if (handling_ != Handling::nothing || !effects_.empty()) {
         note_values_seen();
     }
-    if (expires(grain_.type()) && handling_ != Handling::nothing && !is_atomic_) {
-        renew_expiry(grain_, state_);
+    if (is_atomic_) [[unlikely]] {
+        if (parts_.any(&GrainPart::has_unwritten_changes)) {
+            panic_at_partial_turn(); // another message would see changes that may be undone
+        }
+    } else if (handling_ != Handling::nothing) {
+        for (auto const& part : parts_) {
+            part->on_message_end();
+        }
     }
-    if (grain_.type().persist != Persist::never || state_.session != nullptr) {
+    if (grain_.type().persist != Persist::never || has_replica_) {
         if (commit(moment, take_due_save()) && is_waiting_with_tasks_) [[unlikely]] {
             tasks_->set_state_frozen(true);
         }
@@ -195,9 +220,9 @@ void Committer::settle_wait()
         }
         // The last wait of an incarnation must at least write an `erase`.
         bool const is_due = must_save || grain_.phase() == Phase::stopping;
-        // A session is committed before any effect leaves, whatever `@persist` says.
-        bool const may_commit = state_.session != nullptr ? is_due || !effects_.empty()
-                                                          : is_due && persist != Persist::never;
+        // A replica is written before any effect leaves, whatever `@persist` says.
+        bool const may_commit =
+            has_replica_ ? is_due || !effects_.empty() : is_due && persist != Persist::never;
         if (!may_commit || !commit(Moment::mid_turn, must_save)) {
             is_save_requested_ = false;
             effects_.release();
@@ -221,15 +246,15 @@ void Committer::end_activation()
     bool const must_write = grain_.type().persist == Persist::turn &&
                             (state_.unstored_values == UnstoredValues::seen || state_.is_erased() ||
                              state_.has_changed(Moment::mid_turn));
-    if (!must_write && !queue_ && state_.session == nullptr) {
+    if (!must_write && !queue_ && !has_replica_) {
         effects_.release();
     }
 }
 
-// A write would renew a state that has expired.
 void Committer::note_values_seen()
 {
-    if (state_.unstored_values == UnstoredValues::unseen && !has_expired(grain_, state_)) {
+    if (state_.unstored_values == UnstoredValues::unseen &&
+        !parts_.any(&GrainPart::discards_state)) {
         state_.unstored_values = UnstoredValues::seen;
     }
 }
@@ -270,8 +295,7 @@ bool Committer::has_unstored_turns() const noexcept
 bool Committer::take_due_save()
 {
     Persist const persist = grain_.type().persist;
-    // A crash must not lose a reminder, so only `@persist(.manual)` may delay storing one.
-    if (persist == Persist::turn || (state_.reminders_changed && persist != Persist::manual)) {
+    if (persist == Persist::turn || (state_.must_write && persist != Persist::manual)) {
         return true;
     }
     if (interval_ && interval_->fired.load(std::memory_order_acquire)) {
@@ -286,30 +310,31 @@ bool Committer::take_due_save()
     return is_save_requested_;
 }
 
-// Returns whether a commit was started. The changes to a session are always included.
+// Returns whether a commit was started. The changes for replicas are always included.
 bool Committer::commit(Moment moment, bool includes_changes)
 {
     if (is_commit_forbidden(moment)) {
-        panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
-                      "`save()` or wait after a `send` once it has changed the state or posted, "
-                      "because a retry would repeat that change; do the waiting first");
+        panic_at_partial_turn();
     }
     bool const is_durable = grain_.type().persist != Persist::never;
-    StateObserver* const observer = grain_.host().state_observer;
+    StateObserver* const observer = grain_.storage().state_observer;
     if (observer != nullptr && state_.is_erased()) [[unlikely]] {
         observer->on_erase(grain_, state_.erased_fields());
     }
     Commit commit;
-    if (state_.session != nullptr && !state_.is_untouched) {
-        if (std::optional<ReplicaWrite> write = state_.session->take_write(*state_.object)) {
-            commit.replicas.push_back(*std::move(write));
-        }
-    }
     if (is_durable) {
         commit.row = state_.take_write(moment, includes_changes);
     }
     if (commit.row) {
         complete_row_write(*commit.row);
+    }
+    for (auto const& part : parts_) {
+        part->add_to_commit(commit);
+    }
+    if (commit.row) {
+        state_.row.stored_at = commit.stores_fields()
+                                   ? Timestamp::from_milliseconds(commit.row->stored_at)
+                                   : Option<Timestamp>();
     }
     if (observer != nullptr) [[unlikely]] {
         observer->on_commit(grain_, state_, commit,
@@ -326,16 +351,13 @@ bool Committer::commit(Moment moment, bool includes_changes)
         commit.send = message_number(grain_.cell());
     }
     if (!queue_) {
-        Store* const store = is_durable ? &grain_.host().store() : nullptr;
+        Store* const store = is_durable ? &grain_.storage().store() : nullptr;
         queue_ = std::make_shared<CommitQueue>(grain_, store, state_.row.etag);
     }
-    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        if (commit.row) {
-            sim_observer->writes(activation_of(grain_.cell()), commit.row->write_id);
-        }
-        for (ReplicaWrite const& write : commit.replicas) {
-            sim_observer->changes_session(activation_of(grain_.cell()), write.bytes);
-        }
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
+        sim_observer != nullptr && commit.row) {
+        sim_observer->writes(grain_.cell().cold_state->grain->grain_activation(),
+                             commit.row->write_id);
     }
     queue_->add(std::move(commit), effects_);
     return true;
@@ -360,27 +382,13 @@ void Committer::begin_span(Commit& commit) const
 
 void Committer::complete_row_write(StoreWrite& write)
 {
-    if (ExposedType const* const exposed = grain_.type().exposed;
-        exposed != nullptr && !write.erase) {
-        ColumnValues values;
-        values.reserve(exposed->view.columns.size());
-        state_.object->expose(values);
-        write.columns = encode_columns(exposed->view, std::move(values));
-    }
     write.key = row_of(grain_);
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();
     write.stored_at = wall_milliseconds(grain_.cell());
-    bool const has_fields = !write.erase && !state_.stores_only_posts();
-    if (has_fields && write.next_reminder == 0) {
-        write.next_reminder = expiry_time(grain_, write.stored_at);
-    }
-    write.revision = state_.stores_only_posts()
+    write.revision = state_.stores_only_bookkeeping()
                          ? no_fields_revision
                          : std::max(grain_.type().revision, state_.newer_revision);
-    state_.row.stored_at =
-        has_fields ? Timestamp::from_milliseconds(write.stored_at) : Option<Timestamp>();
-    reminders_.note_written(state_, write.erase);
 }
 
 } // namespace janus::detail

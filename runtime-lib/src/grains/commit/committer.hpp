@@ -8,18 +8,19 @@
 
 #include "commit/commit_queue.hpp"
 #include "commit/grain_context.hpp"
+#include "commit/grain_part.hpp"
 #include "commit/grain_state.hpp"
 #include "message/effect_buffer.hpp"
 
 namespace janus::detail {
 
-class GrainReminders;
 class TaskEffectQueue;
 
 class Committer {
 public:
-    Committer(GrainContext const& grain, GrainState& state, GrainReminders& reminders)
-        : grain_(grain), state_(state), reminders_(reminders)
+    Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts)
+        : grain_(grain), state_(state), parts_(parts),
+          has_replica_(parts.any(&GrainPart::has_replica))
     {}
     ~Committer();
 
@@ -29,8 +30,10 @@ public:
     std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
     /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
     bool take_task_effects();
-    /// Drops the effects of an atomic turn that has been undone.
-    void drop_effects_of_turn(AskError const& reason);
+    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
+    void undo_turn(AskError const& reason);
+    /// Implements `erase()`.
+    void erase();
     /// Discards the uncommitted changes, and the effects of tasks that may have seen them.
     void reload();
     /// Drops all effects that are not yet part of a commit, and any that tasks make later.
@@ -42,11 +45,13 @@ public:
     void save_now();
     /// While the turn is atomic, any attempt to store its changes panics.
     void set_atomic(bool is_atomic);
+    bool is_atomic() const { return is_atomic_; }
     /// Returns true if every requested save is complete.
     bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
 
     /// Reports that the grain is about to take a message.
     void begin_message(bool is_send);
+    bool is_handling_message() const { return handling_ != Handling::nothing; }
     /// Reports that the grain is about to take a message in the middle of another.
     void begin_interleaved() { is_waiting_with_tasks_ = false; }
     /// Ends a message. Its changes are committed, and its effects are queued after that commit.
@@ -81,7 +86,7 @@ private:
 
     GrainContext const& grain_;
     GrainState& state_;
-    GrainReminders& reminders_;
+    GrainParts const& parts_;
     std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
     std::shared_ptr<CommitQueue> queue_;
@@ -92,6 +97,7 @@ private:
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
     bool is_atomic_ = false;
+    bool const has_replica_;
     bool has_committed_mid_turn_ = false;
 };
 

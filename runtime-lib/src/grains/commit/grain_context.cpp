@@ -1,22 +1,13 @@
 #include "commit/grain_context.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/timer.hpp>
 
-#include "activation/grain_route.hpp"
+#include "message/dead_letter.hpp"
+#include "message/runtime.hpp"
 
 namespace janus::detail {
-
-GrainContext::GrainContext(GrainHost& host, GrainType const& type, std::string const& key,
-                           Cell& cell)
-    : host_(host), type_(type), key_(key), cell_(cell)
-{}
-
-GrainContext::~GrainContext() = default;
-
-void GrainContext::set_route(std::unique_ptr<GrainRoute> route)
-{
-    route_ = std::move(route);
-}
 
 std::string GrainContext::text() const
 {
@@ -26,6 +17,23 @@ std::string GrainContext::text() const
 Duration GrainContext::now() const
 {
     return milliseconds(now_milliseconds(cell_));
+}
+
+Duration wall_time(GrainContext const& grain)
+{
+    return nanoseconds(grain.runtime().clock().wall_nanoseconds());
+}
+
+std::int64_t wall_milliseconds(Cell const& cell)
+{
+    return cell.runtime->clock().wall_nanoseconds() / 1'000'000;
+}
+
+void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)
+{
+    report_dead_letter(
+        grain.runtime(), "failed",
+        fmt::format("{} to {}, which failed with {}", message, grain.text(), error.name().view()));
 }
 
 } // namespace janus::detail

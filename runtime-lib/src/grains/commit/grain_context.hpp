@@ -1,10 +1,11 @@
 #pragma once
 // GrainContext says which grain a cell belongs to. Every part of a GrainActivation refers to it.
 
-#include <memory>
 #include <string>
 
 #include <janus/detail/grain/grain_base.hpp>
+
+#include "commit/grain_storage.hpp"
 
 namespace janus::detail {
 
@@ -17,13 +18,14 @@ public:
     GrainContext& operator=(GrainContext const&) = delete;
 
     GrainHost& host() const { return host_; }
+    GrainStorage& storage() const { return storage_; }
     GrainType const& type() const { return type_; }
     /// Returns the encoded key.
     std::string const& key() const { return key_; }
     /// Returns the grain's name for messages, such as `Account("ann")`.
     std::string text() const;
     /// Returns null outside a cluster.
-    GrainRoute* route() const { return route_.get(); }
+    GrainRoute* route() const { return route_; }
     Cell& cell() const { return cell_; }
     Runtime& runtime() const { return *cell_.runtime; }
     Phase phase() const { return cell_.phase.load(std::memory_order_relaxed); }
@@ -32,17 +34,34 @@ public:
 
 protected:
     /// `key` must outlive the context.
-    GrainContext(GrainHost& host, GrainType const& type, std::string const& key, Cell& cell);
-    ~GrainContext();
+    GrainContext(GrainHost& host, GrainStorage& storage, GrainType const& type,
+                 std::string const& key, Cell& cell)
+        : host_(host), storage_(storage), type_(type), key_(key), cell_(cell)
+    {}
+    ~GrainContext() = default;
 
-    void set_route(std::unique_ptr<GrainRoute> route);
+    void set_route(GrainRoute* route) { route_ = route; }
 
 private:
     GrainHost& host_;
+    GrainStorage& storage_;
     GrainType const& type_;
     std::string const& key_;
     Cell& cell_;
-    std::unique_ptr<GrainRoute> route_;
+    GrainRoute* route_ = nullptr;
 };
+
+inline StoreKey row_of(GrainContext const& grain)
+{
+    return {std::string(grain.type().name), grain.key()};
+}
+
+/// Returns the time since 1970.
+Duration wall_time(GrainContext const& grain);
+/// Returns the same time in milliseconds, as rows hold it.
+std::int64_t wall_milliseconds(Cell const& cell);
+
+/// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
+void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);
 
 } // namespace janus::detail

@@ -8,16 +8,17 @@ namespace janus::detail {
 
 std::string GrainState::encoded()
 {
-    return encode(used_posts());
+    return encode(Bookkeeping::included);
 }
 
-std::string GrainState::encode(PostState const* with_posts)
+std::string GrainState::encode(Bookkeeping bookkeeping)
 {
     StateWriter writer(&unknown);
     object->encode(writer);
-    reminders.write(writer);
-    if (with_posts != nullptr) {
-        writer.write_field(StoredPosts::tag, with_posts->stored());
+    for (auto const& field : hidden) {
+        if (bookkeeping == Bookkeeping::included || !field->is_bookkeeping()) {
+            field->write(writer);
+        }
     }
     if (writer.failed()) {
         throw EscapedError(
@@ -30,19 +31,32 @@ std::string GrainState::encode(PostState const* with_posts)
 void GrainState::show(StateParts& parts)
 {
     object->show(parts);
-    reminders.show(parts);
-    if (used_posts() != nullptr) {
-        parts.show(StoredPosts::tag, posts->stored());
+    for (auto const& field : hidden) {
+        field->show(parts);
     }
 }
 
 bool GrainState::has_changed(Moment moment)
 {
-    bool const must_write = reminders_changed || (posts && posts->is_changed());
-    if (is_untouched && !must_write) {
+    bool const is_forced = must_write || hidden.any(&HiddenField::is_changed);
+    if (is_untouched && !is_forced) {
         return false;
     }
-    return row.contents.has_changed(*this, moment) || must_write;
+    return row.contents.has_changed(*this, moment) || is_forced;
+}
+
+std::int64_t GrainState::due_time() const
+{
+    std::int64_t time = 0;
+    for (auto const& field : hidden) {
+        time = earliest_due_time(time, field->due_time());
+    }
+    return time;
+}
+
+void GrainState::set_unstored_fields(std::string fields)
+{
+    unstored_fields = std::make_unique<std::string>(std::move(fields));
 }
 
 // The changes that followed an `erase` replace the row instead of leaving it erased.
@@ -50,32 +64,32 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
 {
     std::unique_ptr<Erasure> const erased = std::move(erased_);
     if (erased) {
-        if (posts) {
-            posts->unstored_fields = erased->fields;
+        if (has_bookkeeping()) {
+            set_unstored_fields(erased->fields);
         }
         row.contents.restart(std::move(erased->fields));
         newer_revision = 0;
+        includes_changes |= hidden.any(
+            [](HiddenField const& field) { return field.is_bookkeeping() && !field.is_empty(); });
     }
     std::optional<StoreWrite> write;
     bool const has_seen_values = unstored_values == UnstoredValues::seen;
-    if ((includes_changes || (erased && used_posts() != nullptr)) &&
-        (has_seen_values || has_changed(moment))) {
+    if (includes_changes && (has_seen_values || has_changed(moment))) {
         if (has_seen_values) {
             row.contents.restart({}); // only a snapshot includes values that have not changed
         }
         row.contents.write(*this, moment, write.emplace());
-        reminders_changed = false;
-        write->next_reminder = reminders.earliest();
-        if (stores_only_posts() && (has_seen_values || !reminders.is_empty() ||
-                                    *posts->unstored_fields != encode(nullptr))) {
-            posts->unstored_fields.reset();
+        must_write = false;
+        write->next_reminder = due_time();
+        if (stores_only_bookkeeping() &&
+            (has_seen_values || *unstored_fields != encode(Bookkeeping::omitted))) {
+            unstored_fields.reset();
         }
-        if (!stores_only_posts()) {
+        if (!stores_only_bookkeeping()) {
             unstored_values = UnstoredValues::none;
         }
-        if (used_posts() != nullptr) {
-            posts->note_written();
-            write->next_reminder = posts->stored().next_activation(write->next_reminder);
+        for (auto const& field : hidden) {
+            field->note_written();
         }
     } else if (erased) {
         write.emplace().erase = true;
@@ -89,19 +103,18 @@ void GrainState::reload()
     if (auto const erased = std::move(erased_)) {
         unstored_values = erased->unstored_before;
     }
-    reminders = {};
-    reminders.read(reader);
-    if (posts) {
-        // The field is read only so that it does not count as unknown. The program can have changed
-        // it only by posting.
-        StoredPosts written;
-        reader.read_field(StoredPosts::tag, written);
-        posts->discard_unwritten();
+    for (auto const& field : hidden) {
+        field->roll_back(reader);
     }
     object->decode(reader);
     unknown = reader.take_unknown();
-    if (posts && row.stored_at.is_none()) {
-        posts->unstored_fields = encode(nullptr);
+    note_unstored_fields();
+}
+
+void GrainState::note_unstored_fields()
+{
+    if (has_bookkeeping() && row.stored_at.is_none()) {
+        set_unstored_fields(encode(Bookkeeping::omitted));
     }
 }
 
@@ -111,36 +124,20 @@ void GrainState::erase(bool is_durable)
     object->construct();
     unstored_values = UnstoredValues::none;
     unknown = {};
-    if (session != nullptr) {
-        session->erase_unknown_fields();
+    must_write = false;
+    for (auto const& field : hidden) {
+        field->erase();
     }
-    reminders = {};
-    reminders_changed = false;
     if (is_durable) {
-        erased_ = std::make_unique<Erasure>(Erasure{encode(nullptr), unstored_before});
+        erased_ = std::make_unique<Erasure>(Erasure{encode(Bookkeeping::omitted), unstored_before});
     }
-    // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
-    if (used_posts() != nullptr) {
-        posts->mark_changed();
-    }
-}
-
-PostState& GrainState::ensure_posts()
-{
-    if (!posts) {
-        posts = std::make_unique<PostState>();
-        if (row.stored_at.is_none()) {
-            posts->unstored_fields = row.contents.rewind();
-        }
-    }
-    return *posts;
 }
 
 void GrainState::begin(std::string_view loaded)
 {
     row.contents.begin(*this, loaded);
-    if (posts && !posts->is_changed() && row.stored_at.is_none()) {
-        posts->unstored_fields = encode(nullptr);
+    if (!hidden.any(&HiddenField::is_changed)) {
+        note_unstored_fields();
     }
 }
 

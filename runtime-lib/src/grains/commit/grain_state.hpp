@@ -1,7 +1,7 @@
 #pragma once
-// GrainState is the durable state of an active grain: the fields of its object, its reminders, its
-// posts, and the stored fields that the program does not know. It tracks how that state differs
-// from the row, and prepares the next write. Only the grain's turns use it.
+// GrainState is the durable state of an active grain: the fields of its object, the hidden fields
+// of its parts, and the stored fields that the program does not know. It tracks how that state
+// differs from the row, and prepares the next write. Only the grain's turns use it.
 
 #include <cstdint>
 #include <memory>
@@ -12,10 +12,9 @@
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/store.hpp>
 
+#include "commit/hidden_field.hpp"
+#include "commit/ranked_list.hpp"
 #include "commit/stored_state.hpp"
-#include "delivery/post_state.hpp"
-#include "parts/reminders/reminders.hpp"
-#include "parts/session/grain_session.hpp"
 
 namespace janus::detail {
 
@@ -51,33 +50,53 @@ public:
     std::optional<StoreWrite> take_write(Moment moment, bool includes_changes);
     /// Discards all changes since the last write.
     void reload();
-    /// Resets all fields and reminders. If `is_durable`, the next write removes the row, unless the
-    /// state has been changed again by then. A row with posts or marks is never removed, but
-    /// gets `no_fields_revision`.
+    /// Resets the user's state. If `is_durable`, the next write removes the row, unless the state
+    /// has been changed again by then. A row with bookkeeping gets `no_fields_revision` instead.
     void erase(bool is_durable);
-    PostState& ensure_posts();
+
+    /// Returns the hidden field of class `T`, which is made on first use.
+    template <class T> T& ensure_field()
+    {
+        if (T* const field = hidden.find<T>()) {
+            return *field;
+        }
+        bool const had_bookkeeping = has_bookkeeping();
+        T& field = hidden.ensure<T>();
+        if (field.is_bookkeeping() && !had_bookkeeping && row.stored_at.is_none()) {
+            set_unstored_fields(row.contents.rewind());
+        }
+        return field;
+    }
+    bool has_bookkeeping() const { return hidden.any(&HiddenField::is_bookkeeping); }
+    bool has_pending_work() const { return hidden.any(&HiddenField::has_pending_work); }
+    /// Returns the earliest due time of the hidden fields, or 0.
+    std::int64_t due_time() const;
+
     /// Makes the present state count as unchanged, given the bytes that were loaded.
     void begin(std::string_view loaded);
+    /// Sets `unstored_fields` if the row lacks the user's state, which must be unchanged.
+    void note_unstored_fields();
     /// Makes the changes so far count as unchanged, although the next write includes them. Returns
     /// whether there were any.
     bool defer_changes();
     /// Reports that the program uses a field whose initial value varies; see `grain_use`.
     void note_varying_field_used();
-    /// Returns true if the last write, or else the loaded row, holds only the posts.
-    bool stores_only_posts() const { return posts && posts->unstored_fields; }
+    /// Returns true if the last write, or else the loaded row, holds none of the user's state.
+    bool stores_only_bookkeeping() const { return unstored_fields != nullptr; }
 
     Grain* object = nullptr;
-    GrainSession* session = nullptr; ///< Null unless the grain has session fields.
-    Reminders reminders;
-    std::unique_ptr<PostState> posts; ///< Null unless the grain has ever made or received a post.
+    RankedList<HiddenField> hidden;
     UnknownFields unknown;
     KnownRow row;
+    /// Is set while the row exists only for bookkeeping. It then holds the encoding of the user's
+    /// state, so that its first change can be noticed.
+    std::unique_ptr<std::string> unstored_fields;
     /// The revision of a state that a newer program has written, or 0. Writes keep it, because that
     /// program would otherwise migrate the state a second time.
     std::uint32_t newer_revision = 0;
-    /// True if the reminders or the expiry time have changed since the last write, including during
-    /// `on_activate`.
-    bool reminders_changed = false;
+    /// True if a part has changed the user's state in a way that a crash must not lose. Only
+    /// `@persist(.manual)` may then delay the next write.
+    bool must_write = false;
     /// True if the message being handled changes no field, which saves encoding and comparing them.
     bool is_untouched = false;
     UnstoredValues unstored_values = UnstoredValues::none;
@@ -88,10 +107,10 @@ private:
         UnstoredValues unstored_before; // what `reload` returns to
     };
 
-    // Returns the posts if they belong into the row. A request alone must not change the encoding,
-    // because its atomic turn would take that for a change of its handler.
-    PostState* used_posts() const { return posts && !posts->is_unused() ? posts.get() : nullptr; }
-    std::string encode(PostState const* with_posts);
+    enum class Bookkeeping : std::uint8_t { included, omitted };
+
+    std::string encode(Bookkeeping bookkeeping);
+    void set_unstored_fields(std::string fields);
 
     std::unique_ptr<Erasure> erased_;
 };

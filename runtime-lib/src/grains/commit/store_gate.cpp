@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 
@@ -171,7 +170,7 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
                        : OverloadReport::delay_text("for the store", delay, left);
     });
     if (load_.has_backlog()) { // the store is then open
-        load_.probe_if_stalled(grain.host().store(), time);
+        load_.probe_if_stalled(grain.storage().store(), time);
     }
     return false;
 }

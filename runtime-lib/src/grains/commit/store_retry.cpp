@@ -1,6 +1,5 @@
 #include "commit/store_retry.hpp"
 
-#include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -8,14 +7,14 @@ namespace janus::detail {
 StoreRetry::~StoreRetry()
 {
     if (backoff_.has_begun()) {
-        grain_.host().outage().remove_retry(access_);
+        grain_.storage().outage().remove_retry(access_);
         grain_.runtime().end_pending();
     }
 }
 
 void StoreRetry::back_off(StoreFailure const& failure)
 {
-    StoreOutage& outage = grain_.host().outage();
+    StoreOutage& outage = grain_.storage().outage();
     if (!backoff_.has_begun()) {
         grain_.runtime().begin_pending();
         outage.add_retry(access_);

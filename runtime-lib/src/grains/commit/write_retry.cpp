@@ -1,9 +1,9 @@
 #include "commit/write_retry.hpp"
 
-#include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/store_retry.hpp"
+#include "message/runtime.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -45,7 +45,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         store.commit(write, writing.callback());
         result = co_await writing;
     }
-    grain.host().outage().note_success(StoreAccess::write);
+    grain.storage().outage().note_success(StoreAccess::write);
     result.status = StoreStatus::done;
     co_return result;
 }

@@ -4,8 +4,10 @@
 #include <utility>
 #include <vector>
 
+#include <janus/codec.hpp>
 #include <janus/detail/grain/grain_base.hpp>
 
+#include "codec/baseline.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -40,11 +42,25 @@ PostState::PostState(StoredPosts stored)
     }
 }
 
+void PostState::write(StateWriter& writer) const
+{
+    if (!is_empty()) {
+        writer.write_field(StoredPosts::tag, stored_);
+    }
+}
+
+void PostState::show(StateParts& parts) const
+{
+    if (!is_empty()) {
+        parts.show(StoredPosts::tag, stored_);
+    }
+}
+
 void PostState::note_written()
 {
     written_clock_ = stored_.clock;
+    is_in_row_ = !is_empty();
     is_changed_ = false;
-    is_in_row_ = true;
 }
 
 void PostState::add(StoredPost post, std::string_view sender_type, Duration wall_time)
@@ -58,8 +74,6 @@ void PostState::add(StoredPost post, std::string_view sender_type, Duration wall
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
     outbox_bytes_ += size_of(post);
     stored_.outbox.set(stored_.clock, std::move(post));
-    // The post may have its cause in the fields, so the row must have them from now on.
-    unstored_fields.reset();
     is_changed_ = true;
 }
 
@@ -91,8 +105,12 @@ Option<StoredPost> PostState::take_dead_letter(PostNumber number)
     return taken;
 }
 
-void PostState::discard_unwritten()
+// The field is read only so that it does not count as unknown. The program can have changed it only
+// by posting.
+void PostState::roll_back(StateReader& written)
 {
+    StoredPosts ignored;
+    written.read_field(StoredPosts::tag, ignored);
     for (auto const& [number, post] : stored_.outbox.range(written_clock_ + 1, INT64_MAX)) {
         remove(number);
     }

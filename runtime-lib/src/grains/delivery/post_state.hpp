@@ -3,29 +3,37 @@
 // knows when a commit is needed and how large the outbox is. Only the grain's turns use it.
 
 #include <cstddef>
-#include <optional>
-#include <string>
 #include <string_view>
 
+#include "commit/hidden_field.hpp"
 #include "delivery/stored_posts.hpp"
 
 namespace janus::detail {
 
 struct GrainType;
 
-class PostState {
+class PostState final : public HiddenField {
 public:
+    static constexpr int rank = 20;
+
     PostState() = default;
     explicit PostState(StoredPosts stored);
 
     StoredPosts const& stored() const { return stored_; }
-    /// Returns true if the next commit must write the row, even if no other field has changed.
-    bool is_changed() const { return is_changed_; }
-    /// Returns true if the row has no such field, and need not get one yet.
-    bool is_unused() const { return !is_changed_ && !is_in_row_; }
-    void mark_changed() { is_changed_ = true; }
-    /// Reports that a write of the present state has begun.
-    void note_written();
+
+    bool is_bookkeeping() const override { return true; }
+    // A request alone must not change the encoding, because its atomic turn would take that for a
+    // change of its handler.
+    bool is_empty() const override { return !is_changed_ && !is_in_row_; }
+    bool is_changed() const override { return is_changed_; }
+    bool has_pending_work() const override { return !stored_.outbox.is_empty(); }
+    std::int64_t due_time() const override { return stored_.next_activation(0); }
+    void write(StateWriter& writer) const override;
+    void show(StateParts& parts) const override;
+    void note_written() override;
+    void roll_back(StateReader& written) override;
+    // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
+    void erase() override { is_changed_ = !is_empty(); }
 
     // -- As a sender
 
@@ -37,13 +45,12 @@ public:
     void move_to_dead_letters(PostNumber number);
     /// Removes a dead letter and returns it, or null if there is none with this number.
     Option<StoredPost> take_dead_letter(PostNumber number);
-    /// Removes the posts that were added after the last write.
-    void discard_unwritten();
     void raise_clock(PostNumber minimum);
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();
     /// Returns true if the outbox is so large that the grain must not take more work.
     bool is_full(GrainType const& type) const;
+    std::size_t outbox_bytes() const { return outbox_bytes_; }
 
     // -- As a receiver
 
@@ -56,10 +63,6 @@ public:
     void add_reply(String const& key, StoredReply reply);
     void expire_replies(Timestamp now);
     bool has_space_for_replies() const;
-
-    /// Is set while the grain's row exists only for this state. It then holds the encoding of the
-    /// grain's own fields, so that their first change can be noticed.
-    std::optional<std::string> unstored_fields;
 
 private:
     StoredPosts stored_;

@@ -94,7 +94,7 @@ void ProgressCheck::check(std::span<Runtime* const> nodes, std::map<StoreKey, St
             }
             GrainActivation const& grain = activation_of(cell);
             std::uintptr_t const inbox = cell.inbox.load(std::memory_order_relaxed);
-            if (grain.delays_reminders()) {
+            if (grain.may_stay_overdue()) {
                 backing_off.insert(row_of(grain));
             }
             if (grain.is_active() && (inbox & receiving) == 0) {

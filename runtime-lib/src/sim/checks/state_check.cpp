@@ -5,10 +5,11 @@
 
 #include <fmt/format.h>
 
+#include "activation/incarnation.hpp"
 #include "codec/change_log.hpp"
 #include "commit/commit.hpp"
 #include "commit/grain_state.hpp"
-#include "parts/expiry/expiry.hpp"
+#include "parts/session/grain_session.hpp"
 
 namespace janus::detail {
 
@@ -148,7 +149,9 @@ void StateCheck::on_erase(GrainContext const& grain, std::string_view initial)
 void StateCheck::on_commit(GrainContext const& grain, GrainState& state, Commit const& commit,
                            Occasion occasion)
 {
-    if (state.session != nullptr && occasion.has_effects) {
+    GrainActivation const& activation = activation_of(grain.cell());
+    if (grain.type().has_session && occasion.has_effects && activation.is_in_use() &&
+        !activation.incarnation().committer().is_atomic()) {
         compare_session(grain, state);
     }
     bool const is_last = grain.phase() == Phase::stopping;
@@ -170,9 +173,10 @@ void StateCheck::on_commit(GrainContext const& grain, GrainState& state, Commit 
         }
     }
     row.budget_bytes += check_budget_bytes_per_commit;
-    if (occasion.saves_fields && (row.budget_bytes > 0 || is_last) && !has_expired(grain, state)) {
+    if (occasion.saves_fields && (row.budget_bytes > 0 || is_last) &&
+        !activation.parts.any(&GrainPart::discards_state)) {
         row.budget_bytes -= std::ssize(row.bytes);
-        compare_with_row(grain, state, row, occasion.has_effects);
+        compare_with_row(grain, state, row, occasion.has_effects && activation.is_in_use());
     }
 }
 
@@ -198,9 +202,10 @@ void StateCheck::compare_with_row(GrainContext const& grain, GrainState& state, 
 // SessionCheck follows a session from its write to the next activation.
 void StateCheck::compare_session(GrainContext const& grain, GrainState& state)
 {
-    std::string const fields = state.session->encoded(*state.object);
-    if (fields != state.session->written()) {
-        StateDifference difference(fields, state.session->written());
+    GrainSession& session = *activation_of(grain.cell()).parts.find<GrainSession>();
+    std::string const fields = session.encoded();
+    if (fields != session.written()) {
+        StateDifference difference(fields, session.written());
         state.object->show_session(difference);
         report(grain, difference.field, "it has not replicated");
     }

@@ -186,8 +186,10 @@ protected:
     Option<String> destination() const;
     Saving save_last();
     void finish_deactivation();
-    // Returns true if the grain is expiring, and its hooks have failed at the previous attempt.
-    bool has_expiry_hook_failed() const;
+
+    // Returns true if the runtime needs only the state, so that these two replace the grain's code.
+    bool skips_code() const;
+    Behaviour run_without_code();
     Behaviour deactivate_without_hooks();
 
 private:

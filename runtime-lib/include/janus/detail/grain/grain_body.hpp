@@ -45,14 +45,13 @@ public:
     {}
 
     std::string_view name() const noexcept override { return actor_traits<T>::name; }
-    Behaviour run() override { return actor_->run(inbox_); }
+    Behaviour run() override { return skips_code() ? run_without_code() : actor_->run(inbox_); }
     Behaviour run_interleaved() override { return interleaved_.begin(inbox_.cell(), *actor_); }
     void end_interleaved() noexcept override { interleaved_.end(); }
     Behaviour on_start() override { return activate(); }
     Behaviour on_stop(ExitReason const&) override
     {
-        return has_expiry_hook_failed() ? deactivate_without_hooks()
-                                        : deactivate(deactivation_reason());
+        return skips_code() ? deactivate_without_hooks() : deactivate(deactivation_reason());
     }
     Behaviour on_down([[maybe_unused]] Pid pid, [[maybe_unused]] ExitReason const& reason) override
     {
@@ -179,6 +178,10 @@ private:
         co_await loading;
         construct();
         restore();
+        if (skips_code()) {
+            finish_activation();
+            co_return;
+        }
         if constexpr (requires { actor_->on_start(); }) {
             Task<> hook = ended([this] { return actor_->on_start(); });
             co_await hook;

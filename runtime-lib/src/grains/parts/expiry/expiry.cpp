@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "parts/reminders/reminder_alarm.hpp"
+#include "activation/incarnation.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::detail {
@@ -13,16 +13,13 @@ namespace {
 // that is only read would be written more often. With fewer steps, rows would be kept for longer.
 constexpr std::int64_t expiry_steps = 8;
 
-bool can_expire(GrainState const& state)
+bool expires(GrainType const& type)
 {
-    bool const has_pending_posts = state.posts && !state.posts->stored().outbox.is_empty();
-    return state.row.stored_at.is_some() && state.reminders.is_empty() && !state.is_erased() &&
-           !has_pending_posts;
+    return type.expiry > Duration();
 }
 
-} // namespace
-
-// The key shifts the steps, so that the grains of a type do not all expire at the same moments.
+// Returns when a row with this `stored_at` expires, or 0 if the type does not expire. The key
+// shifts the steps, so that the grains of a type do not all expire at the same moments.
 std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
 {
     if (!expires(grain.type())) {
@@ -35,30 +32,139 @@ std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
     return earliest + step - (earliest + shift) % step;
 }
 
-bool has_expired(GrainContext const& grain, GrainState const& state)
-{
-    return expires(grain.type()) && can_expire(state) &&
-           wall_milliseconds(grain.cell()) >= expiry_time(grain, state.row.stored_at->millis());
-}
+class ExpiryPart final : public GrainPart {
+public:
+    // It is first, so that it sees the user's changes before the bookkeeping of other parts.
+    static constexpr int rank = 10;
 
-void renew_expiry(GrainContext const& grain, GrainState& state)
-{
-    if (can_expire(state) && expiry_time(grain, wall_milliseconds(grain.cell())) >
-                                 expiry_time(grain, state.row.stored_at->millis())) {
-        state.reminders_changed = true;
-    }
-}
+    explicit ExpiryPart(GrainActivation& grain) : grain_(grain) {}
 
-void reconcile_expiry(GrainContext const& grain, StoreRow const& row, GrainState& state)
-{
-    bool const is_marked_for_posts = state.posts && state.posts->stored().recover_at != 0;
-    if (!can_expire(state) || is_marked_for_posts ||
-        row.next_reminder == expiry_time(grain, row.stored_at)) {
-        return;
+    // A row that was written with another setting does not tell when the grain was last used, so
+    // the idle time starts again.
+    void on_restore(StoreRow const& row) override
+    {
+        if (can_expire() &&
+            row.next_reminder != earliest_due_time(state().due_time(), deadline())) {
+            bool const has_expired_by_both =
+                discards_state() && row.next_reminder != 0 && row.next_reminder <= now();
+            state().must_write |= !has_expired_by_both;
+        }
     }
-    bool const has_expired_by_both = has_expired(grain, state) && row.next_reminder != 0 &&
-                                     row.next_reminder <= wall_milliseconds(grain.cell());
-    state.reminders_changed |= !has_expired_by_both;
+
+    void before_commit(Moment moment) override
+    {
+        is_bookkeeping_ = state().has_bookkeeping() &&
+                          !grain_.incarnation().committer().is_handling_message() &&
+                          !state().is_erased() && !state().has_changed(moment);
+    }
+
+    // A message that changes nothing causes a write if the row could otherwise expire too early.
+    void on_message_end() override
+    {
+        state().must_write |= can_expire() && expiry_time(grain_, now()) > deadline();
+    }
+
+    void add_to_commit(Commit& commit) override
+    {
+        if (!commit.stores_fields()) {
+            return;
+        }
+        StoreWrite& write = *commit.row;
+        if (is_bookkeeping_ && state().row.stored_at.is_some()) {
+            write.stored_at = state().row.stored_at->millis();
+        }
+        if (!state().has_pending_work()) {
+            write.next_reminder =
+                earliest_due_time(write.next_reminder, expiry_time(grain_, write.stored_at));
+        }
+    }
+
+    Step next_step(bool is_committing) override
+    {
+        is_bookkeeping_ = false;
+        Incarnation& incarnation = grain_.incarnation();
+        if (!grain_.is_in_use() || !incarnation.scheduler().may_leave() || !discards_state()) {
+            return Step::proceed;
+        }
+        if (is_committing) {
+            return Step::wait;
+        }
+        if (has_hook_failed_) {
+            incarnation.skip_remaining_hooks();
+        }
+        incarnation.idle().set_reason(DeactivationReason::expired);
+        return Step::sleep;
+    }
+
+    void before_last_commit() override
+    {
+        if (is_expiring()) {
+            grain_.incarnation().committer().erase();
+        }
+        before_commit(Moment::mid_turn);
+    }
+
+    // A grain handles no message until it has expired, so a failing hook is tried only once.
+    std::optional<Duration> on_end(IncarnationEnd const& end) override
+    {
+        is_bookkeeping_ = false;
+        has_hook_failed_ = is_expiring() && state().row.stored_at.is_some() &&
+                           which(end.error) == AskError::Case::ActorCrashed;
+        if (has_hook_failed_) {
+            grain_.request_reactivation();
+        }
+        return std::nullopt;
+    }
+
+    bool needs_code() const override { return discards_state(); }
+    bool discards_state() const override
+    {
+        return expires(grain_.type()) && can_expire() && now() >= deadline();
+    }
+
+private:
+    GrainState& state() const { return grain_.incarnation().state(); }
+    std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
+    std::int64_t deadline() const { return expiry_time(grain_, state().row.stored_at->millis()); }
+    bool can_expire() const
+    {
+        return state().row.stored_at.is_some() && !state().is_erased() &&
+               !state().has_pending_work();
+    }
+    bool is_expiring() const
+    {
+        return grain_.incarnation().idle().reason() == DeactivationReason::expired;
+    }
+
+    GrainActivation& grain_;
+    bool is_bookkeeping_ = false; // the program has no share in the commit that is being prepared
+    bool has_hook_failed_ = false;
+};
+
+class ExpiryKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<ExpiryPart>(grain);
+    }
+    bool belongs_to(GrainType const& type) const override { return expires(type); }
+    // The row of a type that no longer expires must lose its due time.
+    bool is_needed_for(GrainState const& state, StoreRow const& row) const override
+    {
+        return row.next_reminder != state.due_time();
+    }
+    ScanNeed scan_need(GrainType const& type) const override
+    {
+        return expires(type) ? ScanNeed::always : ScanNeed::none;
+    }
+};
+
+} // namespace
+
+PartKind const& expiry_kind()
+{
+    static constexpr ExpiryKind kind{};
+    return kind;
 }
 
 } // namespace janus::detail

@@ -1,16 +1,13 @@
 // The caller's side of an `ask` with a key, which repeats the call until it has an outcome.
 
-#include <janus/keyed_ask.hpp>
-
 #include <janus/detail/actor/cancellation.hpp>
+#include <janus/keyed_ask.hpp>
 #include <janus/spawn.hpp>
 
-#include "activation/grain_host.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
-#include "parts/posts/post_messages.hpp"
+#include "parts/keys/keyed_call.hpp"
 #include "seams/backoff.hpp"
-#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -62,12 +59,6 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
 }
 
 } // namespace
-
-std::string GrainHost::name_of_request(Envelope& keyed_call)
-{
-    JANUS_ASSERT(keyed_call.operations == &payload_operations<KeyedCall>);
-    return text_of_message(static_cast<KeyedCall*>(keyed_call.payload())->message);
-}
 
 Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout)
 {

@@ -1,10 +1,19 @@
 #include "parts/keys/keyed_calls.hpp"
 
+#include <list>
+
 #include <fmt/format.h>
 
+#include <janus/detail/wire/wire_message.hpp>
+
+#include "activation/admission.hpp"
+#include "activation/incarnation.hpp"
+#include "actor/cold_state.hpp"
 #include "commit/grain_bugs.hpp"
+#include "delivery/injected_ask.hpp"
+#include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
-#include "parts/posts/post_timing.hpp"
+#include "parts/keys/keyed_call.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::detail {
@@ -13,7 +22,8 @@ namespace {
 
 // Keys often come from clients, and a few huge ones must not fill a grain's space for replies.
 constexpr std::size_t max_call_key_bytes = 256;
-// The waiting calls have left the mailbox, so its limit does not bound them.
+// Calls wait in the mailbox, where admission control sees them. They must leave it early only while
+// a handler has a `receive` of its own, and this limit then takes the place of the mailbox's.
 constexpr std::size_t max_waiting_keyed_calls = 10'000;
 constexpr Duration key_expiry_interval = seconds(1);
 
@@ -27,22 +37,88 @@ KeyedReply rejection(std::string_view name)
     return {AskError{AskError::Failed{String(name)}}};
 }
 
-} // namespace
+class KeyedCalls final : public GrainPart {
+public:
+    // A call leaves the mailbox only when no other request is waiting, so its turn comes first.
+    static constexpr int rank = 40;
 
-void KeyedCalls::accept(KeyedCall call)
+    explicit KeyedCalls(GrainActivation& grain) : grain_(grain) {}
+
+    bool accept(Envelope& request, bool may_stay) override;
+    void before_commit(Moment) override;
+    bool has_turn() const override { return message_ != nullptr; }
+    Behaviour begin_turn() override;
+    void end_turn() override;
+    void before_last_commit() override
+    {
+        if (!committer().is_atomic()) {
+            expire_replies();
+        }
+    }
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+    bool has_requests() const override { return !calls_.empty(); }
+    bool needs_cell() const override { return !calls_.empty(); }
+
+private:
+    PostState& state() const { return grain_.incarnation().state().ensure_field<PostState>(); }
+    Committer& committer() const { return grain_.incarnation().committer(); }
+    ReplySlot& request() const { return *calls_.front().reply.reply_slot(); }
+    void expire_replies();
+    void take_from_mailbox();
+    void examine(KeyedCall& call);
+    Option<AskError> find_overload(Envelope& message) const;
+
+    GrainActivation& grain_;
+    std::list<KeyedCall> calls_;
+    OwnedEnvelope message_; // of the first call, until its handler begins
+    std::optional<InjectedAsk> turn_;
+    Duration next_expiry_; // a time of `GrainContext::now`
+    bool wants_call_ = false;
+};
+
+bool KeyedCalls::accept(Envelope& request, bool may_stay)
 {
+    if (!std::exchange(wants_call_, false) && may_stay) {
+        return false;
+    }
+    KeyedCall call = std::move(*static_cast<KeyedCall*>(request.payload()));
     if (calls_.size() >= max_waiting_keyed_calls) {
         call.reply.fail(AskError{AskError::MailboxFull{}});
     } else if (call.reply) {
         calls_.push_back(std::move(call));
     }
+    return true;
 }
 
-void KeyedCalls::prepare_turn()
+void KeyedCalls::expire_replies()
 {
-    if (!has_turn() && !calls_.empty() && grain_.now() >= next_expiry_) {
-        state_.expire_replies(Timestamp::from_milliseconds(wall_time(grain_).millis()));
-        next_expiry_ = grain_.now() + key_expiry_interval;
+    state().expire_replies(Timestamp::from_milliseconds(wall_time(grain_).millis()));
+    next_expiry_ = grain_.now() + key_expiry_interval;
+}
+
+// Looking for a message passes the request at the front of the mailbox to `accept`.
+void KeyedCalls::take_from_mailbox()
+{
+    Cell& cell = grain_.cell();
+    if (has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
+        !grain_.parts.any(&GrainPart::has_requests)) {
+        refuse_late_writes(grain_, committer().has_unstored_turns());
+        wants_call_ = true;
+        has_message(cell);
+        wants_call_ = false;
+    }
+}
+
+// Replies to calls until it finds one that the grain must handle.
+void KeyedCalls::before_commit(Moment)
+{
+    if (has_turn() || grain_.phase() != Phase::running ||
+        !grain_.incarnation().scheduler().is_between_handlers()) {
+        return;
+    }
+    take_from_mailbox();
+    if (!calls_.empty() && grain_.now() >= next_expiry_) {
+        expire_replies();
     }
     while (!has_turn() && !calls_.empty()) {
         examine(calls_.front());
@@ -61,13 +137,10 @@ void KeyedCalls::examine(KeyedCall& call)
     if (call.key.view().size() > max_call_key_bytes) {
         return call.reply.send(rejection("KeyTooLong"));
     }
-    if (Option<StoredReply> const known = state_.stored().replies.get(call.key);
+    if (Option<StoredReply> const known = state().stored().replies.get(call.key);
         known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
         bool const is_repetition = known->message_hash == hash_of_message(call.message);
         return call.reply.send(is_repetition ? known->reply : rejection("KeyReused"));
-    }
-    if (Option<AskError> const error = find_overload()) {
-        return call.reply.fail(*error);
     }
     LoadedMessage loaded =
         load_message(grain_.runtime(), call.message, protocols_of(*grain_.type().kind));
@@ -76,46 +149,89 @@ void KeyedCalls::examine(KeyedCall& call)
                                           grain_.text(), loaded.reason));
         return call.reply.fail(AskError{AskError::Unhandled{}});
     }
+    if (Option<AskError> const error = find_overload(*loaded.envelope)) {
+        return call.reply.fail(*error);
+    }
     message_ = std::move(loaded.envelope);
 }
 
 // A grain without space refuses new keys, because forgetting an old one could repeat its call.
-Option<AskError> KeyedCalls::find_overload() const
+Option<AskError> KeyedCalls::find_overload(Envelope& message) const
 {
     if (request().is_abandoned()) {
         return AskError{AskError::Timeout{}};
     }
-    if (state_.is_full(grain_.type())) {
+    if (grain_.parts.any([&](GrainPart const& part) { return part.refuses(message, request()); })) {
         return AskError{AskError::MailboxFull{}};
     }
-    if (!state_.has_space_for_replies()) {
+    if (!state().has_space_for_replies()) {
         return AskError{AskError::Overloaded{}};
     }
     return none;
 }
 
-// An error is stored too. A late duplicate could otherwise succeed after the caller was refused.
-void KeyedCalls::finish_turn(KeyedReply reply)
+Behaviour KeyedCalls::begin_turn()
 {
+    committer().set_atomic(true);
+    turn_.emplace(grain_.cell(), std::move(message_), &request());
+    return {};
+}
+
+// An error is stored too. A late duplicate could otherwise succeed after the caller was refused.
+void KeyedCalls::end_turn()
+{
+    KeyedReply reply = turn_->stored_reply();
     KeyedCall& call = calls_.front();
     Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
-    state_.add_reply(call.key, {hash_of_message(call.message),
-                                Timestamp::from_milliseconds(expiry.millis()), reply});
+    state().add_reply(call.key, {hash_of_message(call.message),
+                                 Timestamp::from_milliseconds(expiry.millis()), reply});
     call.reply.send(std::move(reply));
     calls_.pop_front();
+    turn_.reset();
 }
 
-void KeyedCalls::fail_turn(AskError const& error)
-{
-    calls_.front().reply.fail(error);
-    calls_.pop_front();
-}
-
-void KeyedCalls::fail_waiting()
+// `Restarting` tells the callers whose handlers have not begun to repeat their calls.
+std::optional<Duration> KeyedCalls::on_end(IncarnationEnd const& end)
 {
     for (KeyedCall& call : std::exchange(calls_, {})) {
-        call.reply.fail(AskError{AskError::Restarting{}});
+        call.reply.fail(turn_ ? end.error : AskError{AskError::Restarting{}});
+        turn_.reset();
     }
+    message_.reset();
+    return std::nullopt;
+}
+
+class KeysKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<KeyedCalls>(grain);
+    }
+    bool is_needed_for(GrainState const& state, StoreRow const&) const override
+    {
+        auto const* const field = state.hidden.find<PostState>();
+        return field != nullptr && !field->stored().replies.is_empty();
+    }
+    RequestRole role_of(Envelope const& request) const override
+    {
+        return request.operations == &payload_operations<KeyedCall> ? RequestRole::call
+                                                                    : RequestRole::none;
+    }
+    std::string name_of_call(Envelope& request) const override
+    {
+        return text_of_message(static_cast<KeyedCall*>(request.payload())->message);
+    }
+};
+
+} // namespace
+
+PartKind const& keys_kind()
+{
+    static constexpr KeysKind kind{};
+    return kind;
 }
 
 } // namespace janus::detail
+
+janus::WireMessage const janus::type_info<janus::detail::KeyedCall>::wire =
+    janus::wire_message<janus::detail::KeyedCall>();

@@ -13,6 +13,7 @@ public:
     {
         attempts_.set(origin, {post.number, post.crashes});
     }
+    bool is_empty() const { return attempts_.is_empty(); }
     void remove(PostOrigin const& origin) { attempts_.remove(origin); }
     /// Returns true if the post's count of crashes lacks the latest one.
     bool is_uncounted(PostOrigin const& origin, DeliveredPost const& post) const

@@ -8,9 +8,6 @@ janus::WireMessage const janus::type_info<janus::detail::PostDelivery>::wire =
 janus::WireMessage const janus::type_info<janus::detail::OutboxQuery>::wire =
     janus::wire_message<janus::detail::OutboxQuery>();
 
-janus::WireMessage const janus::type_info<janus::detail::KeyedCall>::wire =
-    janus::wire_message<janus::detail::KeyedCall>();
-
 janus::WireMessage const janus::type_info<janus::detail::DeadLetterCommand>::wire =
     janus::wire_message<janus::detail::DeadLetterCommand>();
 

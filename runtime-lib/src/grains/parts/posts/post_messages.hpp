@@ -1,7 +1,7 @@
 #pragma once
-// The requests that the runtime makes for posts and for calls with a key. They travel
-// like any `ask` to a grain, but the grain's own code never sees them. Each request and each reply
-// leaves only after the commit of the state that it describes.
+// The requests that the runtime makes for posts. They travel like any `ask` to a grain, but the
+// grain's own code never sees them. Each request and each reply leaves only after the commit of the
+// state that it describes.
 
 #include <cstdint>
 
@@ -55,6 +55,7 @@ struct PostDelivery {
     PostNumber clock = 0; ///< The sender's clock.
     List<DeliveredPost> posts = {};
     Reply<PostReceipt> reply = {};
+    bool is_sender_stalled = false; ///< The receiver must not pause; see OutboxBackpressure.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -62,6 +63,7 @@ struct PostDelivery {
         archive& stored_field("clock", clock, "#2");
         archive& stored_field("posts", posts, "#3");
         archive& stored_field("reply", reply, "#4");
+        archive& stored_field("is_sender_stalled", is_sender_stalled, "#5");
     }
 };
 
@@ -94,32 +96,7 @@ struct OutboxQuery {
 /// Returns the reply of a sender with these posts.
 OutboxReport report_of(StoredPosts const& posts, OutboxQuery const& query);
 
-/// Carries the message of an `ask` with a key. If the ask itself fails, the grain has not stored an
-/// outcome for it, or its commit is in doubt.
-struct KeyedCall {
-    String key;
-    StoredMessage message;
-    Reply<KeyedReply> reply = {};
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("key", key, "#1");
-        archive& stored_field("message", message, "#2");
-        archive& stored_field("reply", reply, "#3");
-    }
-};
-
 } // namespace janus::detail
-
-template <> struct janus::reply_field<janus::detail::KeyedCall> {
-    static constexpr auto pointer = &janus::detail::KeyedCall::reply;
-};
-
-template <> struct janus::type_info<janus::detail::KeyedCall> {
-    static constexpr std::string_view name = "@KeyedCall";
-    static constexpr bool is_for_runtime = true;
-    static WireMessage const wire;
-};
 
 template <> struct janus::type_info<janus::detail::PostDelivery> {
     static constexpr std::string_view name = "@PostDelivery";

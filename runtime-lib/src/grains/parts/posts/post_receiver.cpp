@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "activation/grain_activation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_message.hpp"
@@ -67,7 +66,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
                                                           PostNumber mark)
 {
     chosen_ = &post;
-    if (crashed_posts() && crashed_posts()->is_uncounted(deliveries_.front().origin, post)) {
+    if (crashed_.is_uncounted(deliveries_.front().origin, post)) {
         return PostReceipt{PostReceipt::crashed, post.number};
     }
     // The receiver decides to give up, because the sender cannot know whether a late copy of the
@@ -117,23 +116,13 @@ void PostReceiver::finish_turn(Option<AskError> refusal)
     grain_.runtime().get<GrainMetrics>().posts.increment(refusal.is_some() ? "returned"
                                                                            : "handled");
     state_.set_mark(deliveries_.front().origin, {chosen_->number, std::move(refusal)});
-    if (crashed_posts()) {
-        crashed_posts()->remove(deliveries_.front().origin);
-    }
-}
-
-std::unique_ptr<CrashedPosts>& PostReceiver::crashed_posts() const
-{
-    return activation_of(grain_.cell()).crashed_posts;
+    crashed_.remove(deliveries_.front().origin);
 }
 
 void PostReceiver::report_crash()
 {
     grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
-    if (!crashed_posts()) {
-        crashed_posts() = std::make_unique<CrashedPosts>();
-    }
-    crashed_posts()->add(deliveries_.front().origin, *chosen_);
+    crashed_.add(deliveries_.front().origin, *chosen_);
     send_receipt({PostReceipt::crashed, chosen_->number});
 }
 

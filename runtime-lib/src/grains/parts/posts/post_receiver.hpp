@@ -17,8 +17,10 @@ class CrashedPosts;
 
 class PostReceiver {
 public:
-    /// Both arguments must outlive the receiver.
-    PostReceiver(GrainContext const& grain, PostState& state) : grain_(grain), state_(state) {}
+    /// All arguments must outlive the receiver.
+    PostReceiver(GrainContext const& grain, PostState& state, CrashedPosts& crashed)
+        : grain_(grain), state_(state), crashed_(crashed)
+    {}
 
     void accept(PostDelivery delivery) { deliveries_.push_back(std::move(delivery)); }
     /// Replies to deliveries until it finds a post that the grain must handle. Call it just before
@@ -30,6 +32,8 @@ public:
     OwnedEnvelope begin_turn() { return std::move(message_); }
     /// Returns a string that identifies that post among all posts.
     String id_of_turn() const;
+    /// Returns `PostDelivery::is_sender_stalled` for that post.
+    bool is_sender_stalled() const { return deliveries_.front().is_sender_stalled; }
     /// Records that the post was handled, or that it is returned with `refusal`.
     void finish_turn(Option<AskError> refusal);
     /// Notifies the sender that the handler of the post has crashed.
@@ -38,11 +42,11 @@ public:
 private:
     std::optional<PostReceipt> examine(PostDelivery const& delivery);
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
-    std::unique_ptr<CrashedPosts>& crashed_posts() const;
     void send_receipt(PostReceipt receipt);
 
     GrainContext const& grain_;
     PostState& state_;
+    CrashedPosts& crashed_;
     std::deque<PostDelivery> deliveries_;
     std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
     DeliveredPost const* chosen_ = nullptr; // a post of the first delivery

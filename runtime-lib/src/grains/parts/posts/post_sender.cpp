@@ -38,22 +38,22 @@ void PostSender::distribute_new_posts()
     }
     for (auto const& [number, post] : stored.outbox.range(first, INT64_MAX)) {
         if (post.error.is_some()) {
-            acknowledged_.returned.push_back(number);
+            progress_.returned.push_back(number);
             continue;
         }
         GrainId const receiver = with_present_name(grain_.host(), post.receiver);
         StoreKey key{receiver.type.to_std(), std::string(receiver.key.view())};
-        sequences_.try_emplace(std::move(key), grain_, state_, acknowledged_)
+        sequences_.try_emplace(std::move(key), grain_, state_, progress_)
             .first->second.append(number);
     }
 }
 
 void PostSender::remove_handled()
 {
-    for (PostNumber const number : acknowledged_.handled) {
+    for (PostNumber const number : progress_.handled) {
         state_.remove(number);
     }
-    acknowledged_.handled.clear();
+    progress_.handled.clear();
 }
 
 void PostSender::clean_up()
@@ -68,7 +68,7 @@ PolledTask<> PostSender::clean_up_regularly()
 {
     for (;;) {
         co_await until([this] {
-            return !acknowledged_.handled.empty() ||
+            return !progress_.handled.empty() ||
                    (state_.stored().outbox.is_empty() && state_.stored().recover_at != 0);
         });
         Countdown const pause(grain_.cell(), outbox_cleaning_interval);

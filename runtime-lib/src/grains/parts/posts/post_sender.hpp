@@ -21,8 +21,9 @@ public:
     /// Starts to deliver the new posts of the outbox, and takes in the receipts. Call it just
     /// before a commit, which releases the deliveries.
     void poll();
+    DeliveryProgress& progress() { return progress_; }
     /// Returns the posts that have been returned since the last call.
-    std::vector<PostNumber> take_returned() { return std::exchange(acknowledged_.returned, {}); }
+    std::vector<PostNumber> take_returned() { return std::exchange(progress_.returned, {}); }
     /// Removes the handled posts from the outbox, which makes a commit necessary.
     void remove_handled();
     /// Does what `remove_handled` does, and cancels the recovery if the outbox is then empty.
@@ -36,7 +37,7 @@ private:
 
     GrainContext const& grain_;
     PostState& state_;
-    AcknowledgedPosts acknowledged_;
+    DeliveryProgress progress_;
     std::map<StoreKey, PostSequence> sequences_; // by the present name of the receiver
     PostNumber distributed_up_to_ = 0;           // a value of the clock
     PolledTask<> cleaning_;

@@ -29,9 +29,8 @@ constexpr Duration min_logged_delay = minutes(1);
 
 } // namespace
 
-PostSequence::PostSequence(GrainContext const& grain, PostState& state,
-                           AcknowledgedPosts& acknowledged)
-    : grain_(grain), state_(state), acknowledged_(acknowledged), timeout_(min_delivery_timeout),
+PostSequence::PostSequence(GrainContext const& grain, PostState& state, DeliveryProgress& progress)
+    : grain_(grain), state_(state), progress_(progress), timeout_(min_delivery_timeout),
       backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
 {}
 
@@ -75,6 +74,7 @@ PostDelivery PostSequence::next_delivery() const
     StoredPosts const& stored = state_.stored();
     GrainId const sender{stored.sender_type, Bytes(std::string_view(grain_.key()))};
     PostDelivery delivery{{sender, oldest().receiver.type}, stored.clock};
+    delivery.is_sender_stalled = progress_.is_stalled;
     if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
         delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
     }
@@ -113,10 +113,11 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
         if (pending_.front() == receipt.number && receipt.error.is_some()) {
             StoredPost const& post = oldest();
             state_.update(receipt.number, {post.receiver, post.message, 0, {}, receipt.error});
-            acknowledged_.returned.push_back(receipt.number);
+            progress_.returned.push_back(receipt.number);
         } else {
-            acknowledged_.handled.push_back(pending_.front());
+            progress_.handled.push_back(pending_.front());
         }
+        ++progress_.acknowledged;
         pending_.pop_front();
     }
     if (receipt.number < first) {

@@ -16,16 +16,19 @@
 
 namespace janus::detail {
 
-/// Lists posts that are still in the outbox, but need no further delivery.
-struct AcknowledgedPosts {
+/// What the sequences of one sender share.
+struct DeliveryProgress {
+    // These posts are still in the outbox, but need no further delivery.
     std::vector<PostNumber> handled;
     std::vector<PostNumber> returned;
+    std::uint64_t acknowledged = 0; ///< Counts the posts that were ever added to those lists.
+    bool is_stalled = false;        ///< See `PostDelivery::is_sender_stalled`.
 };
 
 class PostSequence {
 public:
     /// All three arguments must outlive the sequence.
-    PostSequence(GrainContext const& grain, PostState& state, AcknowledgedPosts& acknowledged);
+    PostSequence(GrainContext const& grain, PostState& state, DeliveryProgress& progress);
     PostSequence(PostSequence const&) = delete;
     PostSequence& operator=(PostSequence const&) = delete;
 
@@ -47,7 +50,7 @@ private:
 
     GrainContext const& grain_;
     PostState& state_;
-    AcknowledgedPosts& acknowledged_;
+    DeliveryProgress& progress_;
     std::deque<PostNumber> pending_;
     Duration timeout_;
     RetryBackoff backoff_;           // has begun only if the last delivery has failed

@@ -11,12 +11,6 @@
 
 namespace janus::detail {
 
-/// Returns the time since 1970.
-inline Duration wall_time(GrainContext const& grain)
-{
-    return nanoseconds(grain.runtime().clock().wall_nanoseconds());
-}
-
 /// Returns when a post may be tried again after its given number of crashes. The delay doubles from
 /// one second, so the default of ten attempts covers almost nine minutes.
 inline Timestamp retry_time_after(GrainContext const& grain, std::uint32_t crashes)

@@ -29,6 +29,10 @@ public:
     /// Chooses the next post for the hook, and counts that attempt in the state. Call it just
     /// before a commit, so that the count survives a crash of the hook.
     void prepare_turn();
+    bool needs_hook() const
+    {
+        return !waiting_.empty() && grain_.type().returned_protocols != nullptr;
+    }
     bool has_turn() const { return message_ != nullptr; }
     /// Returns the hook for the chosen post.
     Behaviour begin_turn(Grain& object);

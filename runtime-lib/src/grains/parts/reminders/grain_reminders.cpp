@@ -5,15 +5,16 @@
 #include <fmt/format.h>
 
 #include <janus/error.hpp>
+#include <janus/grain.hpp>
 #include <janus/values/panic.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
 #include "calendar/schedule.hpp"
-#include "commit/committer.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
-#include "parts/expiry/expiry.hpp"
+#include "parts/reminders/reminder_timer.hpp"
 
 namespace janus::detail {
 
@@ -39,122 +40,132 @@ Behaviour fail_to_fire(String name, DecodeError error)
     co_return;
 }
 
-} // namespace
+class RemindersField final : public HiddenField {
+public:
+    static constexpr int rank = 10;
 
-// A type without the hook has no alarm. Its reminders stay stored for a version that has one.
-ReminderAlarm* GrainReminders::ensure_alarm()
-{
-    if (!alarm_ && grain_.type().has_reminder_hook) {
-        alarm_ = std::make_unique<ReminderAlarm>(grain_.cell());
+    bool is_bookkeeping() const override { return false; }
+    bool is_empty() const override { return value.is_empty(); }
+    bool has_pending_work() const override { return !value.is_empty(); }
+    std::int64_t due_time() const override { return value.earliest(); }
+    void write(StateWriter& writer) const override { value.write(writer); }
+    void show(StateParts& parts) const override { value.show(parts); }
+    void erase() override { value = {}; }
+    void roll_back(StateReader& written) override
+    {
+        value = {};
+        value.read(written);
     }
-    return alarm_.get();
-}
 
-// A type without the hook has an alarm only until the activation that checks its expiry.
-void GrainReminders::note_overdue_row()
-{
-    if (!alarm_ && expires(grain_.type())) {
-        alarm_ = std::make_unique<ReminderAlarm>(grain_.cell());
+    Reminders value;
+};
+
+// A type without the hook fires nothing. Its reminders stay stored for a version that has one.
+class RemindersPart final : public GrainPart {
+public:
+    static constexpr int rank = 30;
+
+    explicit RemindersPart(GrainActivation& grain) : grain_(grain), timer_(grain.cell()) {}
+
+    Reminders& reminders() const { return state().ensure_field<RemindersField>().value; }
+    std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
+    void set(Reminder const& reminder)
+    {
+        reminders().set(reminder, now());
+        state().must_write = true;
     }
-    if (ensure_alarm() != nullptr) {
-        alarm_->note_overdue_row();
+    void forget(String const& name) { state().must_write |= reminders().forget(name); }
+    // Removes or advances the reminder whose hook has just returned.
+    void complete();
+
+    void on_restore(StoreRow const&) override;
+    void on_activated(bool is_transferred) override;
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+    void on_leave() override { timer_.stored = {}; }
+    void write_for_transfer(StateWriter& writer) const override
+    {
+        if (grain_.type().persist == Persist::never) {
+            timer_.stored.write(writer);
+        }
+    }
+    Step next_step(bool is_committing) override;
+    Behaviour begin_turn() override;
+    void add_to_commit(Commit& commit) override
+    {
+        if (commit.row) {
+            timer_.stored = commit.row->erase ? Reminders() : reminders();
+        }
+    }
+    bool needs_code() const override { return has_hook() && is_due(reminders()); }
+    bool needs_cell() const override { return !timer_.stored.is_empty() || timer_.is_firing(); }
+    bool is_backing_off() const override
+    {
+        return has_hook() ? timer_.is_backing_off() : is_due(timer_.stored);
+    }
+
+private:
+    GrainState& state() const { return grain_.incarnation().state(); }
+    bool has_hook() const { return grain_.type().has_reminder_hook; }
+    bool is_due(Reminders const& any) const
+    {
+        return !any.is_empty() && *timer_.time_until_first(any) <= Duration();
+    }
+
+    GrainActivation& grain_;
+    ReminderTimer timer_;
+};
+
+// An inactive grain that stores nothing has its reminders only in the timer.
+void RemindersPart::on_restore(StoreRow const&)
+{
+    if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
+        reminders() = timer_.stored;
+    } else {
+        state().must_write |= has_hook() && reminders().apply_current_zone_rules();
+        timer_.stored = reminders();
     }
 }
 
-// A grain that stores nothing has its reminders only in the alarm.
-void GrainReminders::restore(GrainState& state)
+// A `manual` grain stores the completion of a reminder only while it has no unsaved change.
+void RemindersPart::on_activated(bool is_transferred)
 {
-    if (!grain_.type().has_reminder_hook) {
-        alarm_.reset();
-    } else if (alarm_ && grain_.type().persist == Persist::never) {
-        state.reminders = alarm_->stored;
-    } else if (alarm_ || (!state.reminders.is_empty() && ensure_alarm() != nullptr)) {
-        state.reminders_changed |= state.reminders.apply_current_zone_rules();
-        alarm_->stored = state.reminders;
-    }
-}
-
-void GrainReminders::remind(GrainState& state, String const& name, Duration after, Duration every)
-{
-    std::int64_t const now = wall_milliseconds(grain_.cell());
-    std::int64_t const due = now + std::max(after, min_reminder_time).millis();
-    set(state, {name, due, period_of(every)}, now);
-}
-
-void GrainReminders::remind_at(GrainState& state, String const& name, Timestamp at, Duration every)
-{
-    std::int64_t const due = std::clamp(at.millis(), min_due_time, max_due_time);
-    set(state, {name, due, period_of(every)}, wall_milliseconds(grain_.cell()));
-}
-
-void GrainReminders::remind_cron(GrainState& state, String const& name, CronRule const& rule,
-                                 std::source_location where)
-{
-    if (state.reminders.has_rule(name, rule)) {
-        return;
-    }
-    std::int64_t const now = wall_milliseconds(grain_.cell());
-    Result<Reminder, DecodeError> const reminder = next_cron_reminder(name, rule, now);
-    if (reminder.is_error()) {
-        panic("",
-              fmt::format("reminder '{}' cannot be set: {}", name.view(),
-                          reminder.error().message().view()),
-              where);
-    }
-    set(state, *reminder, now);
-}
-
-void GrainReminders::set(GrainState& state, Reminder const& reminder, std::int64_t now)
-{
-    state.reminders.set(reminder, now);
-    state.reminders_changed = true;
-    ensure_alarm();
-}
-
-void GrainReminders::note_written(GrainState const& state, bool is_erasure)
-{
-    if (alarm_) {
-        alarm_->stored = is_erasure ? Reminders() : state.reminders;
+    if (grain_.type().persist == Persist::manual && has_hook() && !is_transferred &&
+        state().defer_changes()) {
+        state().unstored_values = UnstoredValues::seen;
     }
 }
 
 // Neither the turn before a hook nor the turn after it overlaps with the hook's commit, so that a
 // failed commit is blamed on the right one.
-Activation::Step GrainReminders::step(GrainState const& state, bool is_committing)
+GrainPart::Step RemindersPart::next_step(bool is_committing)
 {
-    using Step = Activation::Step;
     if (!is_committing) {
-        alarm_->confirm(state.reminders);
-    } else if (alarm_->is_firing()) {
+        timer_.confirm(reminders());
+    } else if (timer_.is_firing()) {
         return Step::wait;
     }
-    if (grain_.phase() != Phase::running || grain_.host().is_stopping()) {
+    if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping()) {
         return Step::proceed;
     }
-    if (std::optional<Reminder> due = alarm_->next_to_fire(state.reminders)) {
+    if (std::optional<Reminder> due = timer_.next_to_fire(reminders()); due && grain_.is_in_use()) {
         if (is_committing) {
             return Step::wait;
         }
-        alarm_->begin_firing(*std::move(due));
-        return Step::fire_reminder;
+        timer_.begin_firing(*std::move(due));
+        return Step::begin_turn;
     }
-    alarm_->set_for(state.reminders);
-    if (state.reminders.is_empty() && alarm_->stored.is_empty() && !alarm_->is_firing() &&
-        !is_committing) {
-        alarm_.reset();
-    }
+    timer_.set_for(reminders());
     return Step::proceed;
 }
 
-Behaviour GrainReminders::fire(GrainState& state)
+Behaviour RemindersPart::begin_turn()
 {
-    JANUS_ASSERT(alarm_ && alarm_->is_firing());
-    Reminder const& reminder = alarm_->firing();
+    JANUS_ASSERT(timer_.is_firing());
+    Reminder const& reminder = timer_.firing();
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        sim_observer->reminds(activation_of(grain_.cell()), reminder.due);
+        sim_observer->reminds(grain_, reminder.due);
     }
-    grain_.runtime().get<GrainMetrics>().reminder_delay.observe(
-        milliseconds(wall_milliseconds(grain_.cell()) - reminder.due));
+    grain_.runtime().get<GrainMetrics>().reminder_delay.observe(milliseconds(now() - reminder.due));
     // Without its zone the reminder could not be advanced, and the hook would run again and again.
     if (reminder.rule) {
         auto const schedule =
@@ -163,42 +174,129 @@ Behaviour GrainReminders::fire(GrainState& state)
             return fail_to_fire(reminder.name, schedule.error());
         }
     }
-    return state.object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
+    return state().object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
 }
 
-void GrainReminders::complete(GrainState& state, Committer& committer)
+void RemindersPart::complete()
 {
-    JANUS_ASSERT(alarm_ && alarm_->is_firing());
+    JANUS_ASSERT(timer_.is_firing());
     // A `save()` in the hook comes too early to include the completion. If the program has left
     // nothing unsaved, the completion can be stored without storing anything else.
-    if (grain_.type().persist == Persist::manual && !state.is_erased() &&
-        !state.has_changed(Moment::mid_turn)) {
-        committer.request_save();
+    if (grain_.type().persist == Persist::manual && !state().is_erased() &&
+        !state().has_changed(Moment::mid_turn)) {
+        grain_.incarnation().committer().request_save();
     }
-    state.reminders_changed |=
-        state.reminders.complete(alarm_->firing(), wall_milliseconds(grain_.cell()));
-    alarm_->complete_firing();
+    state().must_write |= reminders().complete(timer_.firing(), now());
+    timer_.complete_firing();
 }
 
-void GrainReminders::hand_to_alarm(GrainState const& state, ReminderAlarm::Ending ending)
+std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
 {
-    using Ending = ReminderAlarm::Ending;
-    if (!alarm_ || grain_.host().is_stopping()) {
-        alarm_.reset();
-        return;
+    using State = IncarnationEnd::State;
+    if (end.state != State::activation_failed && grain_.type().persist == Persist::never) {
+        timer_.stored = reminders();
     }
-    if (ending != Ending::activation_failed && grain_.type().persist == Persist::never) {
-        alarm_->stored = state.reminders;
+    auto const retry = timer_.end_activation(end.state == State::commit_unknown);
+    if (!has_hook() || grain_.host().is_stopping()) {
+        return std::nullopt;
     }
-    if (auto const retry = alarm_->activation_ended(ending)) {
+    if (retry) {
         grain_.runtime().log().write(
             LogLevel::warning,
             fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
                         retry->name.view(), grain_.text(), retry->delay.seconds()));
     }
-    if (ending == Ending::state_known && alarm_->stored.is_empty()) {
-        alarm_.reset();
+    // With `@persist(.manual)`, a reminder that has fired is due again unless that was saved.
+    if (end.state == State::commit_unknown || (!retry && is_due(timer_.stored))) {
+        return min_reminder_time;
     }
+    return timer_.time_until_first(timer_.stored);
+}
+
+RemindersPart& own_reminders()
+{
+    GrainActivation& grain = own_activation();
+    return grain.parts.ensure<RemindersPart>(grain);
+}
+
+class RemindersKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<RemindersPart>(grain);
+    }
+    bool belongs_to(GrainType const& type) const override
+    {
+        return type.has_reminder_hook && type.persist == Persist::manual; // see `on_activated`
+    }
+    void read_fields(StateReader& reader, GrainState& state) const override
+    {
+        Reminders found;
+        found.read(reader);
+        if (!found.is_empty() || state.hidden.find<RemindersField>() != nullptr) {
+            state.ensure_field<RemindersField>().value = std::move(found);
+        }
+    }
+    bool is_needed_for(GrainState const& state, StoreRow const&) const override
+    {
+        return state.hidden.find<RemindersField>() != nullptr;
+    }
+    ScanNeed scan_need(GrainType const& type) const override
+    {
+        return type.has_reminder_hook ? ScanNeed::recovery : ScanNeed::none;
+    }
+};
+
+} // namespace
+
+PartKind const& reminders_kind()
+{
+    static constexpr RemindersKind kind{};
+    return kind;
+}
+
+void Grain::complete_reminder()
+{
+    own_reminders().complete();
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+void grain_remind(String const& name, Duration after, Duration every)
+{
+    auto& part = detail::own_reminders();
+    std::int64_t const delay = std::max(after, detail::min_reminder_time).millis();
+    part.set({name, part.now() + delay, detail::period_of(every)});
+}
+
+void grain_remind(String const& name, Timestamp at, Duration every)
+{
+    std::int64_t const due = std::clamp(at.millis(), detail::min_due_time, detail::max_due_time);
+    detail::own_reminders().set({name, due, detail::period_of(every)});
+}
+
+void grain_remind_cron(String const& name, String const& cron, String const& zone,
+                       std::source_location where)
+{
+    auto& part = detail::own_reminders();
+    if (part.reminders().has_rule(name, {cron, zone})) {
+        return;
+    }
+    auto const reminder = detail::next_cron_reminder(name, {cron, zone}, part.now());
+    if (reminder.is_error()) {
+        panic("",
+              fmt::format("reminder '{}' cannot be set: {}", name.view(),
+                          reminder.error().message().view()),
+              where);
+    }
+    part.set(*reminder);
+}
+
+void grain_forget(String const& name)
+{
+    detail::own_reminders().forget(name);
+}
+
+} // namespace janus

@@ -14,10 +14,8 @@ namespace janus::detail {
 namespace {
 
 // No field of a grain can have these names.
-constexpr std::string_view timed_field = "@reminders";
-constexpr std::string_view scheduled_field = "@schedules";
-constexpr std::uint32_t timed_tag = field_tag(timed_field);
-constexpr std::uint32_t scheduled_tag = field_tag(scheduled_field);
+constexpr std::uint32_t timed_tag = field_tag("@reminders");
+constexpr std::uint32_t scheduled_tag = field_tag("@schedules");
 
 // A reminder whose zone is missing keeps its due time, and reports the error when it fires.
 std::int64_t current_due_time(Reminder const& reminder)
@@ -161,12 +159,6 @@ void Reminders::read(StateReader& reader)
 {
     reader.read_field(timed_tag, timed_);
     reader.read_field(scheduled_tag, scheduled_);
-}
-
-void Reminders::read(OldState const& old)
-{
-    old.read(timed_field, timed_);
-    old.read(scheduled_field, scheduled_);
 }
 
 } // namespace janus::detail

@@ -13,7 +13,6 @@
 
 namespace janus {
 
-class OldState;
 class StateReader;
 class StateWriter;
 
@@ -76,7 +75,6 @@ public:
     void write(StateWriter& writer) const;
     void show(StateParts& parts) const;
     void read(StateReader& reader);
-    void read(OldState const& old);
 
 private:
     void add(Reminder const& reminder);

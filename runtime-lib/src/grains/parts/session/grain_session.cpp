@@ -6,6 +6,7 @@
 #include <janus/error.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/simulation_observer.hpp"
 #include "task/completion.hpp"
@@ -21,7 +22,22 @@ constexpr std::size_t max_session_bytes = std::size_t{16} << 20;
 // Writing or reading this as a record handles only the fields that the program does not know.
 struct NoKnownFields {};
 
+class SessionKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<GrainSession>(grain);
+    }
+    bool belongs_to(GrainType const& type) const override { return type.has_session; }
+};
+
 } // namespace
+
+PartKind const& session_kind()
+{
+    static constexpr SessionKind kind{};
+    return kind;
+}
 
 // The commit queue orders all accesses, because the next incarnation waits for earlier commits.
 class GrainSession::LocalReplica final : public Replica {
@@ -37,73 +53,77 @@ public:
 
 void GrainSession::use_local_replica()
 {
-    JANUS_ASSERT(grain_.host().sessions == nullptr);
-    if (!must_be_kept()) {
+    JANUS_ASSERT(grain_.runtime().find<SessionKeeper>() == nullptr);
+    if (!has_local_copy()) {
         local_ = std::make_shared<LocalReplica>();
     }
     replica_ = local_;
     written_ = local_->bytes;
 }
 
-PolledTask<LoadedRow> GrainSession::load_with_row()
+PolledTask<bool> GrainSession::open()
 {
-    LoadedRow loaded;
-    loaded.result.status = StoreStatus::done;
-    if (grain_.type().persist != Persist::never) {
-        PolledTask<LoadedRow> loading = load_row(grain_);
-        loaded = co_await loading;
-    }
-    SessionKeeper* const keeper = grain_.host().sessions;
+    auto* const keeper = grain_.runtime().find<SessionKeeper>();
     if (keeper == nullptr) {
         use_local_replica();
-    } else if (loaded.result.status == StoreStatus::done) {
-        Completion<std::optional<std::string>> opening(grain_.cell());
-        replica_ = keeper->open(grain_, opening.callback());
-        std::optional<std::string> bytes = co_await opening;
-        loaded.result.status = bytes ? StoreStatus::done : StoreStatus::unavailable;
-        written_ = std::move(bytes).value_or("");
+        co_return true;
     }
-    co_return loaded;
+    Completion<std::optional<std::string>> opening(grain_.cell());
+    replica_ = keeper->open(grain_, opening.callback());
+    std::optional<std::string> const bytes = co_await opening;
+    written_ = bytes.value_or("");
+    co_return bytes.has_value();
+}
+
+std::string GrainSession::decode(std::string_view bytes)
+{
+    StateReader reader(bytes);
+    grain_.incarnation().state().object->decode_session(reader);
+    NoKnownFields rest;
+    reader.read_record(rest);
+    unknown_ = reader.take_unknown();
+    return reader.reason();
+}
+
+// An atomic turn begins after a commit, so the last write has all fields.
+void GrainSession::roll_back()
+{
+    decode(written_);
 }
 
 // `written_` stays as it was loaded, so that the first commit also replicates the values that the
 // initialisers and `on_activate` have produced.
-void GrainSession::restore(Grain& object)
+void GrainSession::on_restore(StoreRow const&)
 {
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        sim_observer->restores_session(activation_of(grain_.cell()), written_);
+        sim_observer->restores_session(grain_, written_);
     }
-    std::string const defaults = encoded(object);
-    StateReader reader{std::string_view(written_)};
-    object.decode_session(reader);
-    NoKnownFields rest;
-    reader.read_record(rest);
-    if (!reader.failed()) {
-        unknown_ = reader.take_unknown();
+    std::string const defaults = encoded();
+    std::string const problem = decode(written_);
+    if (problem.empty()) {
         return;
     }
-    StateReader undoing{std::string_view(defaults)};
-    object.decode_session(undoing);
+    decode(defaults);
     grain_.runtime().get<GrainMetrics>().sessions_lost.increment("unreadable");
     grain_.host().report_once(
         LogLevel::error,
         fmt::format("a session of {} cannot be read, and starts from its defaults: {}. Check an "
                     "upgrade with `janusc schema diff`",
-                    grain_.type().name, reader.reason()));
+                    grain_.type().name, problem));
 }
 
-// A grain with a session hibernates only outside a cluster (see `fits_hibernation`), and only when
+// A grain with a session hibernates only outside a cluster (see `needs_cell`), and only when
 // all of its changes are committed.
-void GrainSession::resume(Grain& object)
+void GrainSession::on_resume()
 {
     use_local_replica();
-    written_ = local_->bytes = encoded(object);
+    written_ = local_->bytes = encoded();
 }
 
-std::string GrainSession::encoded(Grain& object)
+std::string GrainSession::encoded()
 {
     StateWriter writer(&unknown_);
-    object.encode_session(writer);
+    grain_.incarnation().state().object->encode_session(writer);
     writer.write_record(NoKnownFields());
     if (writer.failed()) {
         throw EscapedError(Error(
@@ -113,11 +133,15 @@ std::string GrainSession::encoded(Grain& object)
     return writer.take();
 }
 
-std::optional<ReplicaWrite> GrainSession::take_write(Grain& object)
+// The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
+void GrainSession::add_to_commit(Commit& commit)
 {
-    std::string bytes = encoded(object);
+    if (grain_.incarnation().state().is_untouched || grain_.incarnation().committer().is_atomic()) {
+        return;
+    }
+    std::string bytes = encoded();
     if (bytes == written_) {
-        return std::nullopt;
+        return;
     }
     if (bytes.size() > max_session_bytes) {
         std::string const message =
@@ -127,10 +151,13 @@ std::optional<ReplicaWrite> GrainSession::take_write(Grain& object)
         throw EscapedError(Error("StorageFailed", String(message)));
     }
     written_ = bytes;
-    return ReplicaWrite{replica_, std::move(bytes)};
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+        sim_observer->changes_session(grain_, bytes);
+    }
+    commit.replicas.push_back({replica_, std::move(bytes)});
 }
 
-void GrainSession::end_incarnation()
+std::optional<Duration> GrainSession::on_end(IncarnationEnd const&)
 {
     if (replica_ != nullptr && local_ != nullptr) {
         disarm(local_expiry_);
@@ -139,9 +166,16 @@ void GrainSession::end_incarnation()
     replica_.reset();
     std::string().swap(written_);
     unknown_ = {};
+    return std::nullopt;
 }
 
-bool GrainSession::must_be_kept() const
+// In a cluster, a session stays open for as long as the incarnation holds its replica.
+bool GrainSession::needs_cell() const
+{
+    return grain_.is_active() ? grain_.route() != nullptr : has_local_copy();
+}
+
+bool GrainSession::has_local_copy() const
 {
     return local_ != nullptr && !local_expiry_.fired.load(std::memory_order_acquire);
 }

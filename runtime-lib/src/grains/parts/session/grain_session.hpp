@@ -12,7 +12,7 @@
 #include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/detail/message/timer.hpp>
 
-#include "activation/row_loading.hpp"
+#include "activation/part_kind.hpp"
 #include "commit/commit.hpp"
 #include "commit/grain_context.hpp"
 
@@ -21,7 +21,7 @@ namespace janus::detail {
 /// The language promises that a session survives this long while its grain is inactive.
 inline constexpr Duration session_lifetime = minutes(30);
 
-/// Keeps the sessions of a cluster.
+/// Keeps the sessions of a cluster. The runtime has it in a slot, which is empty without a cluster.
 class SessionKeeper {
 public:
     /// Receives the encoded fields, which are empty for a new session, or nothing after an error.
@@ -35,37 +35,43 @@ protected:
     ~SessionKeeper() = default;
 };
 
-class GrainSession {
-public:
-    explicit GrainSession(GrainContext const& grain) : grain_(grain) {}
+PartKind const& session_kind();
 
-    /// Loads the grain's row, if the grain has stored state, and then its session.
-    PolledTask<LoadedRow> load_with_row();
-    /// Decodes the loaded session into the object. A session that this version of
-    /// the program cannot read is logged, and starts from its defaults.
-    void restore(Grain& object);
-    /// Continues with the object of a grain that has hibernated.
-    void resume(Grain& object);
-    /// Returns the write that brings the replica up to date, if one is needed, and assumes that it
-    /// will succeed. Throws `StorageFailed` if the session is too large.
-    std::optional<ReplicaWrite> take_write(Grain& object);
+class GrainSession final : public GrainPart {
+public:
+    static constexpr int rank = 20;
+
+    explicit GrainSession(GrainActivation& grain) : grain_(grain) {}
+
+    std::optional<PolledTask<bool>> load(StoreRow const&) override { return open(); }
+    /// A session that this version of the program cannot read is logged, and starts from its
+    /// defaults.
+    void on_restore(StoreRow const& row) override;
+    void on_resume() override;
+    std::optional<Duration> on_end(IncarnationEnd const&) override;
+    /// Throws `StorageFailed` if the session is too large.
+    void add_to_commit(Commit& commit) override;
+    void on_erase() override { unknown_ = {}; }
+    void roll_back() override;
+    bool has_replica() const override { return true; }
+    bool has_unwritten_changes() override { return encoded() != written_; }
+    bool needs_cell() const override;
+
     /// Encodes the session fields. Throws `StorageFailed` if they nest too deeply.
-    std::string encoded(Grain& object);
+    std::string encoded();
     /// Returns the bytes of the last write.
     std::string const& written() const { return written_; }
-    /// Drops the fields that only another version of the program knows.
-    void erase_unknown_fields() { unknown_ = {}; }
-    /// Call it when an incarnation ends.
-    void end_incarnation();
-    /// Returns whether this object has the only copy of an inactive grain's session.
-    bool must_be_kept() const;
 
 private:
     class LocalReplica;
 
+    PolledTask<bool> open();
     void use_local_replica();
+    bool has_local_copy() const;
+    // Returns why the bytes cannot be read, or an empty string.
+    std::string decode(std::string_view bytes);
 
-    GrainContext const& grain_;
+    GrainActivation& grain_;
     std::shared_ptr<Replica> replica_;    // null while the grain is inactive
     std::shared_ptr<LocalReplica> local_; // null in a cluster
     Timer local_expiry_;  // wakes the inactive grain, which can then release its cell

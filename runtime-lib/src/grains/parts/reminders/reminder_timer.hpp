@@ -1,6 +1,6 @@
 #pragma once
-// ReminderAlarm decides when the reminders of one grain fire. It outlives the grain's activations,
-// so that it can activate the grain again and can back off after a failure. Only the turns of the
+// ReminderTimer decides when the reminders of one grain fire. It outlives the grain's activations,
+// so that it can back off after a failure. Only the turns of the
 // grain's cell may use it. All times are milliseconds since 1970.
 
 #include <cstdint>
@@ -15,14 +15,9 @@
 
 namespace janus::detail {
 
-/// Returns the wall-clock time that reminders use, in milliseconds since 1970.
-std::int64_t wall_milliseconds(Cell const& cell);
-
-class ReminderAlarm {
+class ReminderTimer {
 public:
-    explicit ReminderAlarm(Cell& cell) : cell_(cell) {}
-
-    // -- While the grain is active
+    explicit ReminderTimer(Cell& cell) : cell_(cell) {}
 
     /// Returns the reminder that should fire before the next message, if there is one. Reminders
     /// fire one at a time, and in rounds: one waiting message is handled between two rounds, so
@@ -38,29 +33,17 @@ public:
     /// Makes sure that the cell is woken when the next of `reminders` may fire.
     void set_for(Reminders const& reminders);
 
-    // -- When an activation ends
+    /// Returns the time until the first of `reminders` may fire, which is negative if it is late.
+    std::optional<Duration> time_until_first(Reminders const& reminders) const;
 
-    enum class Ending : std::uint8_t {
-        state_known,       // the next activation will find `stored`
-        commit_unknown,    // the last commits may have failed, so only the store knows
-        activation_failed, // the state could not be loaded, or `on_activate` failed
-    };
     struct Retry {
         String name;
         Duration delay;
     };
-    /// Sets the alarm for the next activation. An unconfirmed firing counts as a failure, and the
+    /// Stops the timer when an activation ends. An unconfirmed firing counts as a failure, and the
     /// result then says when that reminder is tried again.
-    std::optional<Retry> activation_ended(Ending ending);
-
-    // -- While the grain is inactive
-
-    /// Returns true once when the grain should be activated to look at its reminders.
-    bool take_activation_request();
-    /// Reports that the scan has found the grain's row overdue. A running backoff takes precedence.
-    void note_overdue_row();
-
-    /// Returns true while a reminder or an activation is being delayed after a failure.
+    std::optional<Retry> end_activation(bool is_commit_unknown);
+    /// Returns true while a reminder is being delayed after a failure.
     bool is_backing_off() const;
 
     /// The reminders that the next activation is expected to start with.
@@ -94,7 +77,6 @@ private:
     std::int64_t round_time_ = 0; // the current round fires what was due at this time
     bool round_has_fired_ = false;
     std::map<String, Failure> failures_; // by the name of the reminder
-    Pause activation_;
 };
 
 } // namespace janus::detail

@@ -1,4 +1,4 @@
-#include "parts/reminders/reminder_alarm.hpp"
+#include "parts/reminders/reminder_timer.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,6 +6,7 @@
 #include <janus/mailbox.hpp>
 
 #include "commit/grain_bugs.hpp"
+#include "commit/grain_context.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -13,21 +14,16 @@ namespace janus::detail {
 namespace {
 
 // A longer wait is armed in parts, so that it cannot overflow the runtime's clock.
-constexpr Duration max_alarm_delay = days(36'500);
+constexpr Duration max_timer_delay = days(36'500);
 
 } // namespace
 
-std::int64_t wall_milliseconds(Cell const& cell)
-{
-    return cell.runtime->clock().wall_nanoseconds() / 1'000'000;
-}
-
-void ReminderAlarm::Pause::extend(std::int64_t now)
+void ReminderTimer::Pause::extend(std::int64_t now)
 {
     until = now + backoff.next_without_jitter().millis();
 }
 
-std::optional<std::pair<std::int64_t, Reminder>> ReminderAlarm::first_of(
+std::optional<std::pair<std::int64_t, Reminder>> ReminderTimer::first_of(
     Reminders const& reminders) const
 {
     std::optional<std::pair<std::int64_t, Reminder>> first;
@@ -44,7 +40,7 @@ std::optional<std::pair<std::int64_t, Reminder>> ReminderAlarm::first_of(
     return first;
 }
 
-std::optional<Reminder> ReminderAlarm::next_to_fire(Reminders const& reminders)
+std::optional<Reminder> ReminderTimer::next_to_fire(Reminders const& reminders)
 {
     auto const first = firing_ ? std::nullopt : first_of(reminders);
     if (!first) {
@@ -63,27 +59,26 @@ std::optional<Reminder> ReminderAlarm::next_to_fire(Reminders const& reminders)
     return reminder;
 }
 
-void ReminderAlarm::begin_firing(Reminder reminder)
+void ReminderTimer::begin_firing(Reminder reminder)
 {
     firing_ = Firing{std::move(reminder)};
     round_has_fired_ = true;
 }
 
-void ReminderAlarm::confirm(Reminders const& reminders)
+void ReminderTimer::confirm(Reminders const& reminders)
 {
     if (firing_ && firing_->is_complete) {
         firing_.reset();
     }
     std::erase_if(failures_,
                   [&](auto const& entry) { return !reminders.contains(entry.second.reminder); });
-    activation_ = {};
 }
 
-void ReminderAlarm::set_for(Reminders const& reminders)
+void ReminderTimer::set_for(Reminders const& reminders)
 {
     // While a hook runs, its reminder is still due and would wake the cell again and again.
     if (auto const first = firing_ ? std::nullopt : first_of(reminders)) {
-        wake_at(std::max(first->first, activation_.until));
+        wake_at(first->first);
     } else {
         wake_time_.reset();
         disarm(timer_);
@@ -92,68 +87,47 @@ void ReminderAlarm::set_for(Reminders const& reminders)
 
 // Timers use the monotonic clock and reminders the wall clock, so a timer that has fired may have
 // to be armed again.
-void ReminderAlarm::wake_at(std::int64_t time)
+void ReminderTimer::wake_at(std::int64_t time)
 {
     if (std::exchange(wake_time_, time) == time && !timer_.fired.load(std::memory_order_acquire)) {
         return;
     }
     disarm(timer_);
     std::int64_t const left =
-        std::clamp<std::int64_t>(time - wall_milliseconds(cell_), 1, max_alarm_delay.millis());
+        std::clamp<std::int64_t>(time - wall_milliseconds(cell_), 1, max_timer_delay.millis());
     arm(timer_, cell_, now_milliseconds(cell_) + left);
 }
 
-std::optional<ReminderAlarm::Retry> ReminderAlarm::activation_ended(Ending ending)
+std::optional<ReminderTimer::Retry> ReminderTimer::end_activation(bool is_commit_unknown)
 {
     std::int64_t const now = wall_milliseconds(cell_);
     std::optional<Retry> retry;
     if (std::optional<Firing> const firing = std::exchange(firing_, std::nullopt);
-        firing && (stored.contains(firing->reminder) || ending == Ending::commit_unknown)) {
+        firing && (stored.contains(firing->reminder) || is_commit_unknown)) {
         Failure& failure = failures_[firing->reminder.name];
         failure.reminder = firing->reminder;
         failure.pause.extend(now);
         retry = Retry{failure.reminder.name, failure.pause.backoff.last()};
     }
-    auto const first = first_of(stored);
-    // With `@persist(.manual)`, a reminder that has fired is due again unless that was saved.
-    bool const is_left_over = !retry && first && first->first <= now;
-    if (ending != Ending::state_known || is_left_over) {
-        activation_.extend(now);
-    }
-    if (ending == Ending::commit_unknown) {
-        wake_at(activation_.until);
-    } else {
-        set_for(stored);
-    }
+    set_for({});
     return retry;
 }
 
-bool ReminderAlarm::take_activation_request()
+std::optional<Duration> ReminderTimer::time_until_first(Reminders const& reminders) const
 {
-    if (!wake_time_) {
-        return false;
+    auto const first = first_of(reminders);
+    if (!first) {
+        return std::nullopt;
     }
-    if (wall_milliseconds(cell_) < *wake_time_) {
-        wake_at(*wake_time_);
-        return false;
-    }
-    wake_time_.reset();
-    return true;
+    return milliseconds(
+        std::min(first->first - wall_milliseconds(cell_), max_timer_delay.millis()));
 }
 
-void ReminderAlarm::note_overdue_row()
-{
-    if (!is_backing_off()) {
-        wake_time_ = 0;
-    }
-}
-
-bool ReminderAlarm::is_backing_off() const
+bool ReminderTimer::is_backing_off() const
 {
     std::int64_t const now = wall_milliseconds(cell_);
-    return now < activation_.until ||
-           std::ranges::any_of(
-               failures_, [now](auto const& entry) { return now < entry.second.pause.until; });
+    return std::ranges::any_of(failures_,
+                               [now](auto const& entry) { return now < entry.second.pause.until; });
 }
 
 } // namespace janus::detail

@@ -1,0 +1,43 @@
+#pragma once
+// ActivationAlarm activates an inactive grain when one of its parts needs it. It exists until an
+// activation has succeeded, and backs off while they fail. Only the turns of the grain's cell use
+// it.
+
+#include <algorithm>
+#include <optional>
+
+#include "commit/grain_context.hpp"
+#include "message/countdown.hpp"
+#include "seams/backoff.hpp"
+
+namespace janus::detail {
+
+class ActivationAlarm {
+public:
+    explicit ActivationAlarm(GrainContext const& grain) : grain_(grain) {}
+
+    /// Makes the alarm fire after `delay`, but not during a backoff.
+    void set(Duration delay)
+    {
+        delay = std::min(std::max(delay, backoff_end_ - grain_.now()), max_delay);
+        countdown_.reset();
+        if (delay > Duration()) {
+            countdown_.emplace(grain_.cell(), delay);
+        }
+    }
+    /// Reports that an incarnation has failed before it could do its work. Call `set` afterwards.
+    void back_off() { backoff_end_ = grain_.now() + backoff_.next_without_jitter(); }
+    bool is_backing_off() const { return grain_.now() < backoff_end_; }
+    bool has_fired() const { return !countdown_ || countdown_->has_ended(); }
+
+private:
+    static constexpr Duration max_delay = days(36'500); // more could overflow the runtime's clock
+
+    GrainContext const& grain_;
+    // A transient failure is retried soon, and a permanent one costs one log entry per minute.
+    RetryBackoff backoff_{seconds(1), minutes(1)};
+    Duration backoff_end_;
+    std::optional<Countdown> countdown_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,61 @@
+#pragma once
+// A PartKind says which grains need a GrainPart of one class. Each folder of `parts/` defines one,
+// and the component registers it.
+
+#include <span>
+#include <string>
+
+#include "commit/grain_part.hpp"
+#include "commit/grain_state.hpp"
+
+namespace janus::detail {
+
+/// Says what a request of the runtime needs from its grain.
+enum class RequestRole : std::uint8_t {
+    none,     ///< The request belongs to another kind of part, or to none.
+    query,    ///< It fails with `ActorDead` instead of activating the grain.
+    command,  ///< It needs the grain's state, but none of its code.
+    delivery, ///< It carries messages, and its sender has a backpressure of its own.
+    call,     ///< It carries a caller's message, and is admitted like an ask that writes.
+};
+
+/// Says whether the scan for due rows must look for the grains of a type.
+enum class ScanNeed : std::uint8_t {
+    none,
+    recovery, ///< Only for the due times that another process has stored.
+    always,   ///< The grain's alarm is not set for these due times.
+};
+
+/// Any thread may call the functions that do not take a grain or its state.
+class PartKind {
+public:
+    /// Returns the grain's part of this kind, which is made on first use.
+    virtual GrainPart& ensure(GrainActivation& grain) const = 0;
+    /// Returns true if each grain of the type has the part from the start.
+    virtual bool belongs_to(GrainType const&) const { return false; }
+    /// Decodes the part's hidden fields, if the reader has them.
+    virtual void read_fields(StateReader&, GrainState&) const {}
+    /// Returns true if a state that has just been restored from the row needs the part.
+    virtual bool is_needed_for(GrainState const&, StoreRow const&) const { return false; }
+    virtual ScanNeed scan_need(GrainType const&) const { return ScanNeed::none; }
+
+    virtual RequestRole role_of(Envelope const&) const { return RequestRole::none; }
+    /// Returns the name of the message in a request with the role `call`, such as `Bank.Deposit`.
+    virtual std::string name_of_call(Envelope&) const { return {}; }
+
+protected:
+    ~PartKind() = default;
+};
+
+/// Call it before any node starts. The kind must live until the program ends.
+void add_part_kind(PartKind const& kind);
+std::span<PartKind const* const> part_kinds();
+
+/// Returns the kind of part that handles the message, or null if the grain's own code does.
+PartKind const* kind_for_request(Envelope const& message);
+RequestRole role_of_request(Envelope const& message);
+
+/// Decodes the hidden fields of all kinds.
+void read_hidden_fields(StateReader& reader, GrainState& state);
+
+} // namespace janus::detail

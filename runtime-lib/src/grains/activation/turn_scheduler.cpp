@@ -1,0 +1,264 @@
+#include "activation/turn_scheduler.hpp"
+
+#include "activation/admission.hpp"
+#include "activation/grain_host.hpp"
+#include "activation/hibernation.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/turn.hpp"
+#include "message/backpressure.hpp"
+#include "message/runtime.hpp"
+#include "message/turn_sample.hpp"
+
+namespace janus::detail {
+
+// Tasks share the grain's state, and may outlive the handler that started them.
+bool TurnScheduler::has_tasks() const
+{
+    ColdState const& cold_state = *grain_.cell().cold_state;
+    return cold_state.scopes != nullptr || (cold_state.loose_tasks && cold_state.strand);
+}
+
+// A grain that waits for a message may be inside a handler, which may have its own `receive`.
+bool TurnScheduler::is_between_handlers() const
+{
+    Cell const& cell = grain_.cell();
+    return cell.next == cell.root && cell.cold_state->interrupted.empty();
+}
+
+// Returns whether the grain has no handler or notification to finish before it migrates. Tasks that
+// outlive their handler do not count, because they end with the activation.
+bool TurnScheduler::may_leave() const
+{
+    Cell const& cell = grain_.cell();
+    ColdState const& cold_state = *cell.cold_state;
+    return cell.next == cell.root && cold_state.interrupted.empty() &&
+           cold_state.scopes == nullptr && cold_state.pending_callbacks.empty() &&
+           !has_notices(cold_state) && grain_.phase() == Phase::running;
+}
+
+void TurnScheduler::poll_parts(Moment moment)
+{
+    if (committer_.is_atomic()) {
+        if (!is_between_handlers()) {
+            return;
+        }
+        turn_owner_->end_turn();
+        committer_.set_atomic(false);
+    } else if (!committer_.is_handling_message() && may_leave() &&
+               grain_.parts.any(&GrainPart::discards_state)) {
+        return; // the waiting requests belong to the next incarnation
+    }
+    for (auto const& part : grain_.parts) {
+        part->before_commit(moment);
+    }
+}
+
+// Returns `proceed` unless the route or a part takes precedence over all messages.
+TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
+{
+    committer_.end_message(moment);
+    committer_.collect();
+    bool const is_committing = committer_.queue() != nullptr;
+    if (GrainRoute* const route = grain_.route()) {
+        if (may_leave() && route->try_begin_migration()) {
+            idle_.set_reason(DeactivationReason::migrating);
+            return is_committing ? Step::wait : Step::sleep;
+        }
+        if (!is_committing) {
+            route->receivers().note_released();
+        }
+    }
+    if (!committer_.is_atomic()) {
+        for (auto const& part : grain_.parts) {
+            if (Step const step = part->next_step(is_committing); step != Step::proceed) {
+                turn_owner_ = part.object.get();
+                return step;
+            }
+        }
+    }
+    return Step::proceed;
+}
+
+TurnScheduler::Step TurnScheduler::between_messages()
+{
+    Moment const moment =
+        is_between_handlers() && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
+    if (!grain_.parts.empty()) [[unlikely]] {
+        poll_parts(moment);
+    }
+    if (Step const step = commit_and_consult(moment); step != Step::proceed) {
+        return step;
+    }
+    bool const is_committing = committer_.queue() != nullptr;
+    if (!grain_.parts.empty()) [[unlikely]] {
+        if (Step const step = step_for_parts(moment, is_committing); step != Step::proceed) {
+            return step;
+        }
+    }
+    refuse_late_writes(grain_, is_committing);
+    if (is_committing) {
+        if (Step const step = step_during_commit(moment); step != Step::proceed) {
+            return step;
+        }
+    }
+    return step_to_next_message(moment == Moment::at_rest && !is_committing &&
+                                grain_.listeners.is_empty());
+}
+
+TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
+{
+    GrainParts const& parts = grain_.parts;
+    auto const needs_code = [&] {
+        return is_wanted || has_message(grain_.cell()) || parts.any(&GrainPart::needs_code);
+    };
+    Moment const moment = has_tasks() ? Moment::mid_turn : Moment::at_rest;
+    state_.is_untouched = moment == Moment::at_rest;
+    if (!needs_code()) {
+        poll_parts(moment);
+    }
+    if (Step const step = commit_and_consult(moment); step != Step::proceed) {
+        JANUS_ASSERT(step != Step::begin_turn);
+        return step;
+    }
+    if (committer_.queue()) {
+        return Step::wait;
+    }
+    if (grain_.phase() != Phase::running) {
+        return Step::proceed;
+    }
+    if (needs_code()) {
+        if (!grain_.host().is_stopping()) {
+            grain_.request_reactivation();
+        }
+    } else if (parts.any(&GrainPart::has_requests) ||
+               (parts.any(&GrainPart::keeps_active) && !idle_.is_deactivation_requested())) {
+        return Step::proceed;
+    }
+    if (!idle_.is_deactivation_requested()) {
+        idle_.set_reason(DeactivationReason::idle);
+    }
+    return Step::sleep;
+}
+
+// Like an ask, an atomic turn may begin while earlier turns are being stored, because it is
+// repeated if their commit fails.
+TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committing)
+{
+    Cell& cell = grain_.cell();
+    GrainPart* const offering = grain_.parts.first(&GrainPart::has_turn);
+    if (offering != nullptr || grain_.parts.any(&GrainPart::keeps_active)) {
+        idle_.begin_message(); // the grain is not idle
+    }
+    if (!is_between_handlers() || grain_.phase() != Phase::running ||
+        !cell.cold_state->postponed.empty()) {
+        return Step::proceed;
+    }
+    if (offering != nullptr) {
+        if (is_committing && (moment != Moment::at_rest || committer_.queue()->is_full())) {
+            return Step::wait;
+        }
+        if (++messages_ % turn_budget == 0) {
+            return Step::yield;
+        }
+        cell.messages_left.store(1, std::memory_order_relaxed);
+        committer_.begin_message(false);
+        if (sampled_turn != nullptr) [[unlikely]] {
+            ++sampled_turn->messages_taken;
+        }
+        turn_owner_ = offering;
+        return Step::begin_turn;
+    }
+    if (!idle_.is_deactivation_requested() && grain_.parts.any(&GrainPart::hold_messages)) {
+        state_.is_untouched = true; // no code of the grain runs before the next check
+        return Step::wait;
+    }
+    return Step::proceed;
+}
+
+// Only an ask may begin while earlier turns are being stored. If their commit fails permanently,
+// the caller learns of it, whereas a one-way message would be lost.
+TurnScheduler::Step TurnScheduler::step_during_commit(Moment moment)
+{
+    Persist const persist = grain_.type().persist; // with `never`, the commit goes to a replica
+    if (moment != Moment::at_rest || (persist != Persist::turn && persist != Persist::never)) {
+        return Step::wait;
+    }
+    Cell& cell = grain_.cell();
+    Step step = Step::wait;
+    if (grain_.phase() == Phase::running) {
+        if (!has_message(cell)) {
+            step = Step::wait_for_message;
+        } else if (is_ask(*cell.queue) && !committer_.queue()->is_full()) {
+            return Step::proceed;
+        }
+    }
+    state_.is_untouched = true; // no code of the grain runs before the next check
+    return step;
+}
+
+// The first message is a request that its part has left in the mailbox. The part takes it at the
+// next step, unless the grain must pause as it would before any other message.
+TurnScheduler::Step TurnScheduler::step_to_request()
+{
+    ColdState& cold_state = *grain_.cell().cold_state;
+    if (!cold_state.postponed.empty()) {
+        return Step::proceed;
+    }
+    state_.is_untouched = true; // no code of the grain runs before the next check
+    if (cold_state.full_target.cell != nullptr &&
+        !capacity_or_wait(grain_.cell(), cold_state.full_target)) {
+        return Step::wait;
+    }
+    cold_state.full_target = {};
+    return Step::yield;
+}
+
+TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
+{
+    // The budget is one message, so that every message passes through here. After `turn_budget`
+    // messages the grain yields to other actors.
+    Cell& cell = grain_.cell();
+    bool const must_yield = ++messages_ % turn_budget == 0;
+    cell.messages_left.store(must_yield ? 0 : 1, std::memory_order_relaxed);
+    idle_.end_message();
+    if (has_message(cell)) {
+        idle_.begin_message();
+        if (cell.queue->operations->is_for_runtime) [[unlikely]] {
+            return step_to_request();
+        }
+        committer_.begin_message(!is_ask(*cell.queue));
+        if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
+            ++sampled_turn->messages_taken;
+        }
+        return Step::proceed;
+    }
+    if (grain_.phase() != Phase::running) {
+        return Step::proceed;
+    }
+    if (grain_.parts.any(&GrainPart::has_requests) && is_between_handlers()) {
+        return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
+    }
+    if (Step const step = idle_.step_for_deactivation(); step != Step::proceed) {
+        return step;
+    }
+    Step const step =
+        idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
+                   !grain_.parts.any(&GrainPart::needs_cell) && fits_hibernation(grain_, state_));
+    if (step == Step::proceed && awaits_only_messages()) {
+        state_.is_untouched = true; // no code of the grain runs before the next check
+        return Step::wait_for_message;
+    }
+    return step;
+}
+
+// Returns true if the grain has committed all its changes, and only a message can make it run
+// again. Its state then need not be compared with the row each time that its cell is woken.
+bool TurnScheduler::awaits_only_messages() const
+{
+    Cell const& cell = grain_.cell();
+    return grain_.type().persist == Persist::turn && !grain_.parts.any(&GrainPart::has_replica) &&
+           may_leave() && !has_tasks() && cell.waiter->ready == nullptr &&
+           cell.cold_state->full_target.cell == nullptr;
+}
+
+} // namespace janus::detail

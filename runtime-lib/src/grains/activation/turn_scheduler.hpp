@@ -1,0 +1,51 @@
+#pragma once
+// TurnScheduler decides what an active grain does when it waits for a message. It consults the
+// commits, the route, the parts, the mailbox and the idle timeout, in that order. Only the grain's
+// turns use it.
+
+#include "activation/grain_activation.hpp"
+#include "activation/idle_tracker.hpp"
+#include "commit/committer.hpp"
+
+namespace janus::detail {
+
+class TurnScheduler {
+public:
+    using Step = Activation::Step;
+
+    /// All arguments must outlive the scheduler.
+    TurnScheduler(GrainActivation& grain, GrainState& state, Committer& committer,
+                  IdleTracker& idle)
+        : grain_(grain), state_(state), committer_(committer), idle_(idle)
+    {}
+
+    /// Commits the last turn, and returns what the grain does next.
+    Step between_messages();
+    /// Does the same for an incarnation that runs none of the grain's code. It ends when the parts
+    /// have nothing left to do, or as soon as that code is needed, which `is_wanted` may demand.
+    Step step_for_maintenance(bool is_wanted);
+    /// Implements `Activation::begin_turn`.
+    Behaviour begin_turn() { return turn_owner_->begin_turn(); }
+
+    bool has_tasks() const;
+    bool is_between_handlers() const;
+    bool may_leave() const;
+
+private:
+    void poll_parts(Moment moment);
+    Step commit_and_consult(Moment moment);
+    Step step_for_parts(Moment moment, bool is_committing);
+    Step step_during_commit(Moment moment);
+    Step step_to_request();
+    Step step_to_next_message(bool may_hibernate);
+    bool awaits_only_messages() const;
+
+    GrainActivation& grain_;
+    GrainState& state_;
+    Committer& committer_;
+    IdleTracker& idle_;
+    GrainPart* turn_owner_ = nullptr; // the part for which the step `begin_turn` was last returned
+    std::uint32_t messages_ = 0;
+};
+
+} // namespace janus::detail

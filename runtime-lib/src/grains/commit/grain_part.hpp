@@ -1,0 +1,116 @@
+#pragma once
+// A GrainPart is one optional feature of one grain. The activation and the committer know the
+// features only through this interface, and consult the parts in the order of their ranks. A part
+// is made on first use, and lives as long as the grain's cell. Only the turns of that cell use it.
+// docs/internals/grains.md states the rules between parts.
+
+#include <optional>
+
+#include <janus/detail/grain/grain_base.hpp>
+
+#include "actor/activation.hpp"
+#include "commit/commit.hpp"
+#include "commit/ranked_list.hpp"
+#include "commit/stored_state.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+/// Describes how an incarnation has ended.
+struct IncarnationEnd {
+    enum class State : std::uint8_t {
+        known,             ///< The next activation will find what was last written.
+        commit_unknown,    ///< The last commits may have failed, so only the store knows.
+        activation_failed, ///< The state could not be loaded, or `on_activate` has failed.
+    };
+
+    State state;
+    ExitReason const& reason;
+    AskError error; ///< For the callers that are left without a reply.
+};
+
+class GrainPart {
+public:
+    using Step = Activation::Step;
+
+    GrainPart() = default;
+    GrainPart(GrainPart const&) = delete;
+    GrainPart& operator=(GrainPart const&) = delete;
+    virtual ~GrainPart() = default;
+
+    // -- The life of an incarnation
+    /// Returns a task that loads what the part keeps outside the row, and yields whether it could.
+    virtual std::optional<PolledTask<bool>> load(StoreRow const&) { return std::nullopt; }
+    /// Called when the row has been decoded, before any hook runs.
+    virtual void on_restore(StoreRow const&) {}
+    /// Called after those hooks, with whether a migration has brought unsaved changes.
+    virtual void on_activated(bool /*is_transferred*/) {}
+    /// Called instead for a grain that has hibernated, on any thread. It must not use a timer.
+    virtual void on_resume() {}
+    /// Called after the hooks of a deactivation.
+    virtual void before_last_commit() {}
+    /// Returns after how long the part needs the grain again, if it does. The earliest time wins.
+    virtual std::optional<Duration> on_end(IncarnationEnd const&) { return std::nullopt; }
+    /// Called when the inactive grain is no longer known to belong to this process.
+    virtual void on_leave() {}
+    /// Writes the hidden fields that the next host of the inactive grain would not find in a row.
+    virtual void write_for_transfer(StateWriter&) const {}
+
+    // -- Whenever the grain waits for a message outside an atomic turn, in this order
+    /// Continues the part's protocol. The commit that follows releases what it sends.
+    virtual void before_commit(Moment) {}
+    /// Returns a step other than `proceed` to take precedence over all messages.
+    virtual Step next_step(bool /*is_committing*/) { return Step::proceed; }
+    /// Returns true to offer an atomic turn, which is committed as a whole or not at all.
+    virtual bool has_turn() const { return false; }
+    /// Returns true if the first message must stay in the mailbox. The part wakes the cell later.
+    virtual bool hold_messages() { return false; }
+
+    // -- Turns and requests
+    /// Follows `has_turn` or the step `begin_turn`; see `Activation::begin_turn`.
+    virtual Behaviour begin_turn() { return {}; }
+    /// Called when the handler of the part's atomic turn has returned, before its commit.
+    virtual void end_turn() {}
+    /// Returns true if the part repeats its present turn after a crash.
+    virtual bool repeats_turn() const { return false; }
+    /// Called after the handler of each message, before its commit.
+    virtual void on_message_end() {}
+    /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
+    /// may return false instead, and take the request from the mailbox in `before_commit`.
+    virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }
+    /// Returns true if an ask with this message must fail with `MailboxFull`.
+    virtual bool refuses(Envelope& /*message*/, ReplySlot const& /*request*/) const
+    {
+        return false;
+    }
+
+    // -- Commits
+    /// Called whenever the grain looks for changes. The commit has no row if that is unchanged.
+    virtual void add_to_commit(Commit&) {}
+    /// Called when `erase` has reset the grain's object.
+    virtual void on_erase() {}
+    /// Called when an atomic turn is undone, for what the part keeps outside the row.
+    virtual void roll_back() {}
+    /// Returns true if the part commits state to a replica, whatever `@persist` says.
+    virtual bool has_replica() const { return false; }
+    /// Returns true if that state differs from its last write.
+    virtual bool has_unwritten_changes() { return false; }
+
+    // -- What the part needs from the activation
+    /// Returns true if a request has been accepted, and has no reply yet.
+    virtual bool has_requests() const { return false; }
+    /// Returns true while the grain does not count as idle.
+    virtual bool keeps_active() const { return false; }
+    /// Returns true if the part has work that runs the grain's code, and so needs its hooks first.
+    virtual bool needs_code() const { return false; }
+    /// Returns true if the part would lose something if the grain hibernated or released its cell.
+    virtual bool needs_cell() const { return false; }
+    /// Returns true while the part lets the row stay overdue on purpose.
+    virtual bool is_backing_off() const { return false; }
+    /// Returns true if the part is about to erase the state, which must then not be written.
+    virtual bool discards_state() const { return false; }
+};
+
+using GrainParts = RankedList<GrainPart>;
+
+} // namespace janus::detail

@@ -1,0 +1,29 @@
+#pragma once
+// GrainStorage is what the grains of a node share to reach the store. Any thread may use it.
+
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+class CompletionQueue;
+class Runtime;
+class StateObserver;
+class StoreGate;
+class StoreOutage;
+
+class GrainStorage {
+public:
+    virtual Runtime& runtime() = 0;
+    /// Opens the store on first use. Throws StoreError.
+    virtual Store& store() = 0;
+    virtual StoreOutage& outage() noexcept = 0;
+    virtual StoreGate& store_gate() noexcept = 0;
+    virtual CompletionQueue& completions() noexcept = 0;
+
+    StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.
+
+protected:
+    ~GrainStorage() = default;
+};
+
+} // namespace janus::detail

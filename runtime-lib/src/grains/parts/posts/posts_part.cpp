@@ -1,0 +1,339 @@
+#include "parts/posts/posts_part.hpp"
+
+#include <variant>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include <janus/grain.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
+#include "actor/cold_state.hpp"
+#include "commit/grain_bugs.hpp"
+#include "delivery/injected_ask.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/request_trace.hpp"
+#include "parts/posts/crashed_posts.hpp"
+#include "parts/posts/dead_letter_command.hpp"
+#include "parts/posts/early_effects.hpp"
+#include "parts/posts/mark_pruning.hpp"
+#include "parts/posts/outbox_backpressure.hpp"
+#include "parts/posts/post_receiver.hpp"
+#include "parts/posts/post_sender.hpp"
+#include "parts/posts/returned_posts.hpp"
+#include "wire/message_codec.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This keeps a grain that crashes right after its activation from using a whole core.
+constexpr Duration recovery_delay_after_crash = milliseconds(50);
+
+// The state of the protocol, which ends with the incarnation.
+struct PostProtocol {
+    struct ReturnHook {};
+
+    PostProtocol(GrainContext const& grain, PostState& field, CrashedPosts& crashed)
+        : state(field), sender(grain, field), returned(grain, field),
+          receiver(grain, field, crashed), backpressure(grain, field, sender.progress()),
+          pruning(prune_marks(grain, field))
+    {}
+
+    PostState& state;
+    PostSender sender;
+    ReturnedPosts returned;
+    PostReceiver receiver;
+    OutboxBackpressure backpressure;
+    std::vector<OutboxQuery> queries;
+    std::vector<DeadLetterCommand> repairs;
+    PolledTask<> pruning;
+    std::variant<std::monostate, InjectedAsk, ReturnHook> turn;
+};
+
+class PostsPart final : public GrainPart {
+public:
+    static constexpr int rank = 50;
+
+    explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
+
+    void add(GrainId const& receiver, Envelope& message);
+    Option<String> id_of_turn() const
+    {
+        return is_in_post() ? Option<String>(active_->receiver.id_of_turn()) : none;
+    }
+
+    void on_restore(StoreRow const&) override
+    {
+        if (grain_.incarnation().state().hidden.find<PostState>() != nullptr) {
+            protocol();
+        }
+    }
+    void before_last_commit() override
+    {
+        if (active_ && !committer().is_atomic()) {
+            active_->sender.clean_up();
+        }
+    }
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+
+    void before_commit(Moment) override;
+    bool has_turn() const override
+    {
+        return active_ && !repeats_turn() &&
+               (active_->returned.has_turn() || active_->receiver.has_turn());
+    }
+    bool hold_messages() override { return active_ && active_->backpressure.hold_messages(); }
+    Behaviour begin_turn() override;
+    void end_turn() override;
+    bool repeats_turn() const override
+    {
+        return active_ && !std::holds_alternative<std::monostate>(active_->turn);
+    }
+    void on_message_end() override
+    {
+        if (active_) {
+            active_->backpressure.on_message_end();
+        }
+    }
+    bool accept(Envelope& request, bool) override;
+    bool refuses(Envelope& message, ReplySlot const& request) const override
+    {
+        return active_ && active_->backpressure.refuses(message, request);
+    }
+
+    bool has_requests() const override
+    {
+        return active_ && (!active_->queries.empty() || !active_->repairs.empty() ||
+                           !active_->receiver.is_idle());
+    }
+    bool keeps_active() const override
+    {
+        return active_ && active_->state.has_pending_work() &&
+               grain_.type().persist == Persist::turn;
+    }
+    bool needs_code() const override { return active_ && active_->returned.needs_hook(); }
+    bool needs_cell() const override;
+
+private:
+    PostProtocol& protocol();
+    Committer& committer() const { return grain_.incarnation().committer(); }
+    bool is_in_post() const
+    {
+        return active_ && std::holds_alternative<InjectedAsk>(active_->turn);
+    }
+    void repair_dead_letter(DeadLetterCommand& command);
+
+    GrainActivation& grain_;
+    CrashedPosts crashed_;
+    std::unique_ptr<PostProtocol> active_; // null until the incarnation first needs it
+};
+
+PostProtocol& PostsPart::protocol()
+{
+    if (!active_) {
+        active_ = std::make_unique<PostProtocol>(
+            grain_, grain_.incarnation().state().ensure_field<PostState>(), crashed_);
+    }
+    return *active_;
+}
+
+void PostsPart::add(GrainId const& receiver, Envelope& message)
+{
+    GrainType const& type = grain_.type();
+    if (!type.posts || type.persist != Persist::turn) {
+        panic("P004", fmt::format("{} cannot post; its type needs `Persist::turn` and `posts = "
+                                  "true` in its `actor_traits`",
+                                  grain_.text()));
+    }
+    if (receiver.type.is_empty()) {
+        panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
+    }
+    StoredMessage stored = store_message(message, max_stored_message_bytes);
+    if (std::optional<SpanContext> const span = trace_post(message, receiver.type)) {
+        std::string bytes(stored.bytes.view());
+        append_sender_span(bytes, *span);
+        stored.bytes = Bytes(std::string_view(bytes));
+    }
+    protocol().state.add({receiver, std::move(stored)}, type.name, wall_time(grain_));
+    active_->backpressure.on_post();
+    // The post may have its cause in the fields, so the row must have them from now on.
+    grain_.incarnation().state().unstored_fields.reset();
+}
+
+bool PostsPart::accept(Envelope& request, bool)
+{
+    if (request.operations == &payload_operations<PostDelivery>) {
+        protocol().receiver.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
+    } else if (request.operations == &payload_operations<DeadLetterCommand>) {
+        protocol().repairs.push_back(
+            std::move(*static_cast<DeadLetterCommand*>(request.payload())));
+    } else {
+        protocol().queries.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
+    }
+    return true;
+}
+
+void PostsPart::before_commit(Moment)
+{
+    if (!active_ || grain_.phase() != Phase::running) {
+        return;
+    }
+    PostProtocol& posts = *active_;
+    // The deliveries of a node that is ending wait in the store for the next start.
+    if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
+        EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
+        posts.sender.poll();
+        // A post that has been chosen was checked against the marks as they are now.
+        if (!posts.receiver.has_turn()) {
+            posts.pruning.poll();
+        }
+    }
+    if (!grain_.incarnation().scheduler().is_between_handlers()) {
+        return;
+    }
+    has_message(grain_.cell()); // passes the requests at the front of the mailbox to `accept`
+    for (OutboxQuery& query : std::exchange(posts.queries, {})) {
+        if (grain_.type().persist == Persist::turn) {
+            EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
+            query.reply.send(posts.sender.report_for(query));
+        }
+    }
+    for (DeadLetterCommand& command : std::exchange(posts.repairs, {})) {
+        repair_dead_letter(command);
+    }
+    for (PostNumber const number : posts.sender.take_returned()) {
+        posts.returned.add(number);
+    }
+    if (grain_.is_in_use() || !posts.returned.needs_hook()) {
+        posts.returned.prepare_turn();
+    }
+    posts.receiver.prepare_turn();
+}
+
+// The post gets a new number, because the receiver takes the old one for a duplicate. The reply and
+// the delivery leave after the commit.
+void PostsPart::repair_dead_letter(DeadLetterCommand& command)
+{
+    Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
+    if (post.is_some() && command.retries) {
+        active_->state.add({post->receiver, post->message}, grain_.type().name, wall_time(grain_));
+        if (!grain_.host().is_stopping()) {
+            active_->sender.poll();
+        }
+    }
+    command.reply.send(post.is_some());
+}
+
+Behaviour PostsPart::begin_turn()
+{
+    JANUS_ASSERT(has_turn());
+    committer().set_atomic(true);
+    if (active_->returned.has_turn()) {
+        active_->turn.emplace<PostProtocol::ReturnHook>();
+        return active_->returned.begin_turn(*grain_.incarnation().state().object);
+    }
+    active_->turn.emplace<InjectedAsk>(grain_.cell(), active_->receiver.begin_turn());
+    return {};
+}
+
+// A returned post must change nothing else. A deposit could otherwise be credited and refunded.
+void PostsPart::end_turn()
+{
+    if (is_in_post()) {
+        Option<AskError> refusal = std::get<InjectedAsk>(active_->turn).refusal();
+        if (refusal.is_some() && !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
+            committer().undo_turn(*refusal);
+        }
+        if (active_->receiver.is_sender_stalled()) {
+            grain_.cell().cold_state->full_target = {}; // see OutboxBackpressure
+        }
+        active_->receiver.finish_turn(std::move(refusal));
+    } else {
+        active_->returned.finish_turn();
+    }
+    active_->turn.emplace<std::monostate>();
+}
+
+// `recover_at` is 0 only once the outbox is empty and has been cleaned.
+bool PostsPart::needs_cell() const
+{
+    return !crashed_.is_empty() || repeats_turn() || has_requests() ||
+           (active_ && (active_->state.stored().recover_at != 0 || active_->state.is_changed() ||
+                        needs_pruning(active_->state)));
+}
+
+std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
+{
+    auto const* const failure = get_if<ExitReason::error>(&end.reason.value);
+    if (is_in_post() && failure != nullptr && failure->item0.view() == repeated_turn_failed) {
+        active_->receiver.report_crash();
+    }
+    bool const has_pending_posts = keeps_active();
+    active_.reset();
+    if (!has_pending_posts) {
+        return std::nullopt;
+    }
+    return end.reason.is_abnormal() ? recovery_delay_after_crash : Duration();
+}
+
+class PostsKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<PostsPart>(grain);
+    }
+    void read_fields(StateReader& reader, GrainState& state) const override
+    {
+        Option<StoredPosts> stored;
+        reader.read_field(StoredPosts::tag, stored);
+        if (stored.is_some()) { // the object stays, because a delivery may already refer to it
+            state.ensure_field<PostState>() = PostState(*std::move(stored));
+        }
+    }
+    bool is_needed_for(GrainState const& state, StoreRow const&) const override
+    {
+        auto const* const field = state.hidden.find<PostState>();
+        return field != nullptr && (field->stored().recover_at != 0 || field->has_pending_work() ||
+                                    needs_pruning(*field));
+    }
+    ScanNeed scan_need(GrainType const& type) const override
+    {
+        return type.posts ? ScanNeed::recovery : ScanNeed::none;
+    }
+    RequestRole role_of(Envelope const& request) const override
+    {
+        if (request.operations == &payload_operations<PostDelivery>) {
+            return RequestRole::delivery;
+        }
+        if (request.operations == &payload_operations<OutboxQuery>) {
+            return RequestRole::query;
+        }
+        return request.operations == &payload_operations<DeadLetterCommand> ? RequestRole::command
+                                                                            : RequestRole::none;
+    }
+};
+
+} // namespace
+
+PartKind const& posts_kind()
+{
+    static constexpr PostsKind kind{};
+    return kind;
+}
+
+void add_to_outbox(GrainId const& receiver, Envelope* message)
+{
+    OwnedEnvelope const owned(message);
+    GrainActivation& grain = own_activation();
+    grain.parts.ensure<PostsPart>(grain).add(receiver, *message);
+}
+
+} // namespace janus::detail
+
+janus::Option<janus::String> janus::post_id()
+{
+    auto const* const posts = detail::own_activation().parts.find<detail::PostsPart>();
+    return posts != nullptr ? posts->id_of_turn() : none;
+}
