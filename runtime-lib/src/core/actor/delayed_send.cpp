@@ -1,5 +1,3 @@
-#include <janus/registry.hpp>
-
 #include <atomic>
 #include <memory>
 
@@ -7,6 +5,7 @@
 #include <janus/detail/message/timer.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
+#include <janus/registry.hpp>
 #include <janus/spawn.hpp>
 
 #include "actor/cold_state.hpp"
@@ -54,6 +53,17 @@ public:
             finish();
         }));
     }
+    // A grain's message to itself waits for no commit, because its handler may be waiting for it.
+    void withdraw_if_dropped(EffectBuffer& effects)
+    {
+        share();
+        effects.hold_reply(*new AfterCommit([this] { release(); },
+                                            [this] {
+                                                abandon(*this);
+                                                release();
+                                            }));
+    }
+
     void share() noexcept { owners.fetch_add(1, std::memory_order_relaxed); }
     void release() noexcept { drop_owner(*this); }
     void cancel() noexcept
@@ -171,10 +181,17 @@ void bind_message_to_incarnation(Cell& cell, Envelope& envelope)
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 {
     auto* const sending = new DelayedSend(to, envelope);
+    EffectBuffer* const effects = current().effects;
+    AtomicEffects* const atomic = effects != nullptr ? effects->atomic : nullptr;
     if (to == own_address()) {
         bind_to_incarnation(*sending, to);
-    } else if (EffectBuffer* const effects = current().effects) {
-        sending->hold_back(*effects);
+        if (atomic != nullptr) {
+            sending->withdraw_if_dropped(atomic->at_end);
+        } else if (effects != nullptr && effects->task != nullptr) {
+            sending->withdraw_if_dropped(*effects);
+        }
+    } else if (effects != nullptr) {
+        sending->hold_back(atomic != nullptr ? atomic->at_commit : *effects);
     }
     sending->start(current_cell(), time);
     return sending;
@@ -182,7 +199,17 @@ DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 
 void cancel_delayed(DelayedSend* sending) noexcept
 {
-    sending->cancel();
+    EffectBuffer* const effects = current().effects;
+    if (effects == nullptr || effects->atomic == nullptr) {
+        return sending->cancel();
+    }
+    sending->share();
+    auto const cancel = [sending] {
+        sending->cancel();
+        sending->release();
+    };
+    effects->atomic->at_wait.hold_reply(
+        *new AfterCommit(cancel, [sending] { sending->release(); }));
 }
 
 void share_delayed(DelayedSend* sending) noexcept

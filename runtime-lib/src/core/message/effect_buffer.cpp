@@ -25,6 +25,12 @@ void EffectBuffer::add(Effect effect)
     }
 }
 
+bool EffectBuffer::is_overfull() const
+{
+    return effects_.size() > max_effects || bytes_ > max_bytes ||
+           (atomic != nullptr && atomic->at_commit.size() + atomic->at_end.size() > max_effects);
+}
+
 void EffectBuffer::note_receiver(Address to, Envelope const& envelope) const
 {
     ReplySlot const* const slot = request_slot(envelope.slot);

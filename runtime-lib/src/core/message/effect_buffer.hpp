@@ -19,6 +19,7 @@ namespace janus::detail {
 
 class RecentReceivers;
 class TaskEffects;
+struct AtomicEffects;
 
 class EffectBuffer {
 public:
@@ -31,7 +32,7 @@ public:
     bool empty() const { return effects_.empty(); }
     bool holds_message() const;
     /// Returns whether the buffer holds more than one turn may send.
-    bool is_overfull() const { return effects_.size() > max_effects || bytes_ > max_bytes; }
+    bool is_overfull() const;
     /// Holds a message back. One that `is_admitted` has been promised a place in the mailbox, and
     /// gets it even if the mailbox fills up before the commit.
     void hold_message(Address to, Envelope* envelope, bool is_admitted);
@@ -66,6 +67,8 @@ public:
     std::atomic<std::uint64_t>* clock = nullptr;
     /// Set in the buffer of a grain's task, which holds nothing itself.
     TaskEffects* task = nullptr;
+    /// Set in the buffer of a grain during a turn that may still be undone.
+    AtomicEffects* atomic = nullptr;
     /// The span of a sampled turn, from the end of its handler until the grain starts its commit.
     std::unique_ptr<SpanContext> ended_turn;
 
@@ -95,6 +98,13 @@ private:
     std::vector<Effect> effects_;
     std::size_t bytes_ = 0; // the estimated size of the held messages
     std::unique_ptr<Totals> totals_;
+};
+
+/// The effects of an atomic turn that do not leave with its messages. Undoing the turn drops them.
+struct AtomicEffects {
+    EffectBuffer at_commit; ///< These wait for the turn's commit, even if the handler waits before.
+    EffectBuffer at_wait;   ///< These take place when the handler waits or has succeeded.
+    EffectBuffer at_end;    ///< These are released or dropped in the grain's turn, when it ends.
 };
 
 /// Returns whether `effects` belongs to a grain itself, which would commit if it paused at a send.

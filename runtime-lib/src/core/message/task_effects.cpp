@@ -46,7 +46,7 @@ bool TaskEffectQueue::move_to(EffectBuffer& own)
 void TaskEffectQueue::begin_atomic_turn()
 {
     LockGuard const guard(lock_);
-    ++atomic_turn_;
+    atomic_turn_ = std::make_shared<AtomicTurn>();
     has_message_of_turn_ = may_show_state_ = false;
     independent_.append(dependent_);
 }
@@ -83,6 +83,15 @@ void TaskEffectQueue::drop_dependent(AskError const& reason)
         wake_paused();
     }
     dropped.drop(reason);
+}
+
+void TaskEffectQueue::undo_atomic_turn(AskError const& reason)
+{
+    {
+        LockGuard const guard(lock_);
+        std::exchange(atomic_turn_, std::make_shared<AtomicTurn>())->is_undone = true;
+    }
+    drop_dependent(reason);
 }
 
 void TaskEffectQueue::close(AskError const& reason)
@@ -133,9 +142,11 @@ void TaskEffects::pass_on()
 {
     TaskEffectQueue& queue = *queue_;
     bool must_wake = false;
+    std::optional<AskError> refusal;
     {
         LockGuard const guard(queue.lock_);
-        if (!queue.closed_with_) {
+        refusal = atomic_turn_->is_undone ? AskError{AskError::Cancelled{}} : queue.closed_with_;
+        if (!refusal) {
             bool const is_of_turn = atomic_turn_ == queue.atomic_turn_;
             bool const is_first_of_turn = is_of_turn && buffer_.holds_message() &&
                                           !std::exchange(queue.has_message_of_turn_, true);
@@ -147,8 +158,8 @@ void TaskEffects::pass_on()
     }
     if (must_wake) {
         wake(queue.grain_);
-    } else if (!buffer_.empty()) {
-        buffer_.drop(*queue.closed_with_);
+    } else if (refusal) {
+        buffer_.drop(*refusal);
     }
 }
 

@@ -35,11 +35,17 @@ public:
     bool may_show_state();
     /// Drops the effects that may depend on the turn, because it has been undone.
     void drop_dependent(AskError const& reason);
+    /// Does the same for the atomic turn, and also drops what its tasks send from now on.
+    void undo_atomic_turn(AskError const& reason);
     /// Drops all present and future effects. The first reason counts.
     void close(AskError const& reason);
 
 private:
     friend class TaskEffects;
+
+    struct AtomicTurn {
+        bool is_undone = false;
+    };
 
     std::size_t size() const { return dependent_.size() + independent_.size(); }
     void wake_paused();
@@ -48,7 +54,7 @@ private:
     std::atomic<std::uint64_t> clock_{1};
 
     Lock lock_;
-    std::uint64_t atomic_turn_ = 0;
+    std::shared_ptr<AtomicTurn> atomic_turn_ = std::make_shared<AtomicTurn>();
     EffectBuffer dependent_; // from tasks of the atomic turn, and tasks that share variables
     EffectBuffer independent_;
     std::vector<Cell*> paused_;
@@ -82,7 +88,7 @@ public:
 
 private:
     std::shared_ptr<TaskEffectQueue> const queue_;
-    std::uint64_t const atomic_turn_;
+    std::shared_ptr<TaskEffectQueue::AtomicTurn> const atomic_turn_;
     bool const sees_state_;
     EffectBuffer buffer_;
 };

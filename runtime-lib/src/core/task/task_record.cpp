@@ -1,8 +1,7 @@
-#include <janus/detail/task/task_record.hpp>
-
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/detail/task/task_record.hpp>
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
@@ -13,6 +12,7 @@
 #include "actor/lifecycle.hpp"
 #include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
+#include "message/after_commit.hpp"
 #include "message/call_chain.hpp"
 #include "message/countdown.hpp"
 #include "message/request_trace.hpp"
@@ -148,6 +148,22 @@ void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
     }
 }
 
+// A task that shares variables with the grain is in its strand, so it is not running at that
+// moment.
+void end_if_undone(AtomicEffects& turn, std::shared_ptr<TaskRecord> const& record, Address task,
+                   bool shares)
+{
+    auto const end_task = [record, task, shares] {
+        if (!record->is_done()) {
+            if (shares) {
+                destroy_now(*task.cell);
+            }
+            request_kill(task);
+        }
+    };
+    turn.at_end.hold_reply(*new AfterCommit([] {}, end_task));
+}
+
 // Schedules the task at the back of the queue, so that tasks start in the order of their spawning.
 void run_soon(Cell& cell) noexcept
 {
@@ -268,6 +284,10 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     record->cell_ = address;
     cold_state_of(cell).task = record;
     cell.body = new TaskBody(std::move(behaviour), record);
+    if (EffectBuffer* const effects = current().effects;
+        effects != nullptr && effects->atomic != nullptr && !record->group_->is_nursery()) {
+        end_if_undone(*effects->atomic, record, address, shares);
+    }
     // Other threads may start the task as soon as it is in the group.
     if (record->group_->enter(*record)) {
         run_soon(cell);

@@ -43,7 +43,7 @@ void TurnScheduler::poll_parts(Moment moment)
             return;
         }
         turn_owner_->end_turn();
-        committer_.set_atomic(false);
+        committer_.end_atomic_turn();
     } else if (!committer_.is_handling_message() && may_leave() &&
                grain_.parts.any(&GrainPart::discards_state)) {
         return; // the waiting requests belong to the next incarnation

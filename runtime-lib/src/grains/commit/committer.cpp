@@ -34,6 +34,9 @@ constexpr Duration max_task_deferral = seconds(60);
 
 Committer::~Committer()
 {
+    if (atomic_effects_) {
+        atomic_effects_->at_end.release(); // the tasks and timers have ended with the incarnation
+    }
     if (tasks_) {
         tasks_->close(AskError{AskError::ActorCrashed{}});
     }
@@ -84,7 +87,10 @@ void Committer::limit_deferral()
 
 void Committer::undo_turn(AskError const& reason)
 {
-    JANUS_ASSERT(is_atomic_);
+    JANUS_ASSERT(is_atomic());
+    atomic_effects_->at_end.drop(reason); // ends the turn's tasks, which may refer to the state
+    atomic_effects_->at_wait.drop(reason);
+    atomic_effects_->at_commit.drop(reason);
     if (!state_.is_untouched) {
         state_.reload();
         for (auto const& part : parts_) {
@@ -93,7 +99,7 @@ void Committer::undo_turn(AskError const& reason)
     }
     effects_.drop(reason);
     if (tasks_) {
-        tasks_->drop_dependent(reason);
+        tasks_->undo_atomic_turn(reason);
     }
 }
 
@@ -124,18 +130,32 @@ void Committer::close(AskError const& reason)
     }
 }
 
-void Committer::set_atomic(bool is_atomic)
+void Committer::begin_atomic_turn()
 {
-    is_atomic_ = is_atomic;
-    deferral_limit_.reset();
-    if (is_atomic && tasks_) {
+    JANUS_ASSERT(!is_atomic());
+    if (!atomic_effects_) {
+        atomic_effects_ = std::make_unique<AtomicEffects>();
+    }
+    effects_.atomic = atomic_effects_.get();
+    if (tasks_) {
         tasks_->begin_atomic_turn();
     }
 }
 
+void Committer::end_atomic_turn()
+{
+    AtomicEffects& atomic = *std::exchange(effects_.atomic, nullptr);
+    atomic.at_wait.release();
+    atomic.at_end.release();
+    // They go first, because `merge` expects the effects without a number at the front.
+    atomic.at_commit.append(effects_);
+    effects_.append(atomic.at_commit);
+    deferral_limit_.reset();
+}
+
 bool Committer::is_commit_forbidden(Moment moment)
 {
-    return is_atomic_ && (state_.is_erased() || state_.has_changed(moment));
+    return is_atomic() && (state_.is_erased() || state_.has_changed(moment));
 }
 
 void Committer::request_save()
@@ -176,7 +196,8 @@ void Committer::end_message(Moment moment)
     if (handling_ != Handling::nothing || !effects_.empty()) {
         note_values_seen();
     }
-    if (is_atomic_) [[unlikely]] {
+    if (is_atomic()) [[unlikely]] {
+        atomic_effects_->at_wait.release();
         if (parts_.any(&GrainPart::has_unwritten_changes)) {
             panic_at_partial_turn(); // another message would see changes that may be undone
         }
@@ -205,6 +226,9 @@ void Committer::end_message(Moment moment)
 
 void Committer::settle_wait()
 {
+    if (is_atomic()) {
+        atomic_effects_->at_wait.release();
+    }
     if (handling_ != Handling::nothing || !effects_.empty()) {
         note_values_seen();
     }

@@ -43,9 +43,10 @@ public:
     void request_save();
     /// Starts to store the state in the middle of a turn.
     void save_now();
-    /// While the turn is atomic, any attempt to store its changes panics.
-    void set_atomic(bool is_atomic);
-    bool is_atomic() const { return is_atomic_; }
+    /// Between these two, any attempt to store the turn's changes panics.
+    void begin_atomic_turn();
+    void end_atomic_turn();
+    bool is_atomic() const { return effects_.atomic != nullptr; }
     /// Returns true if every requested save is complete.
     bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
 
@@ -89,6 +90,7 @@ private:
     GrainParts const& parts_;
     std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
+    std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     std::unique_ptr<PooledTimer> interval_;
@@ -96,7 +98,6 @@ private:
     enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
-    bool is_atomic_ = false;
     bool const has_replica_;
     bool has_committed_mid_turn_ = false;
 };

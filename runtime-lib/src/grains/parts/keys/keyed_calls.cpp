@@ -172,7 +172,7 @@ Option<AskError> KeyedCalls::find_overload(Envelope& message) const
 
 Behaviour KeyedCalls::begin_turn()
 {
-    committer().set_atomic(true);
+    committer().begin_atomic_turn();
     turn_.emplace(grain_.cell(), std::move(message_), &request());
     return {};
 }

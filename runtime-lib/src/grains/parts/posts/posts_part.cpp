@@ -229,7 +229,7 @@ void PostsPart::repair_dead_letter(DeadLetterCommand& command)
 Behaviour PostsPart::begin_turn()
 {
     JANUS_ASSERT(has_turn());
-    committer().set_atomic(true);
+    committer().begin_atomic_turn();
     if (active_->returned.has_turn()) {
         active_->turn.emplace<PostProtocol::ReturnHook>();
         return active_->returned.begin_turn(*grain_.incarnation().state().object);
