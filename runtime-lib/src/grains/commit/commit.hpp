@@ -1,6 +1,7 @@
 #pragma once
 // A Commit is everything that must be in a safe place before the effects of a turn may leave. It
-// goes first to the grain's row in the store, and then to each replica.
+// goes to the grain's row in the store, and then to each replica. If it has both, the replicas are
+// prepared first, and the write of the row decides the outcome, as in a two-phase commit.
 
 #include <cstdint>
 #include <functional>
@@ -29,6 +30,12 @@ public:
     /// after transient failures, because an error ends the grain's incarnation. A grain has one
     /// write in flight at a time, and any thread may start it.
     virtual void write(ReplicaWrite write, Done done) = 0;
+    /// Makes sure that a later reader sees `write` if the grain's row then has `write_id`. It works
+    /// like `write`. A replica that cannot outlive this process needs no preparation.
+    virtual void prepare(ReplicaWrite const& /*write*/, std::uint64_t /*write_id*/, Done done)
+    {
+        done(std::nullopt);
+    }
 };
 
 struct ReplicaWrite {

@@ -122,10 +122,28 @@ void CommitQueue::begin(Commit commit)
 {
     in_flight_ = std::move(commit);
     if (in_flight_.row) {
-        write_row();
+        prepare_replicas(0);
     } else {
         write_replicas(0);
     }
+}
+
+// Prepares the replicas from the index `first` on, one after the other.
+void CommitQueue::prepare_replicas(std::size_t first)
+{
+    if (first == in_flight_.replicas.size()) {
+        return write_row();
+    }
+    ReplicaWrite const& write = in_flight_.replicas[first];
+    std::shared_ptr<Replica> const replica = write.replica;
+    replica->prepare(write, in_flight_.row->write_id,
+                     [self = shared_from_this(), first](std::optional<AskError> error) {
+                         if (error) {
+                             self->fail({*std::move(error), {}});
+                         } else {
+                             self->prepare_replicas(first + 1);
+                         }
+                     });
 }
 
 // The store gets a copy of the write, because the original may have to be repeated.

@@ -64,6 +64,7 @@ private:
     };
 
     void begin(Commit commit);
+    void prepare_replicas(std::size_t first);
     void write_row();
     void end_request() const;
     void complete();

@@ -9,6 +9,7 @@
 #include "activation/incarnation.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/simulation_observer.hpp"
+#include "parts/session/two_phase_replica.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -61,7 +62,7 @@ void GrainSession::use_local_replica()
     written_ = local_->bytes;
 }
 
-PolledTask<bool> GrainSession::open()
+PolledTask<bool> GrainSession::open(std::uint64_t write_id)
 {
     auto* const keeper = grain_.runtime().find<SessionKeeper>();
     if (keeper == nullptr) {
@@ -72,6 +73,12 @@ PolledTask<bool> GrainSession::open()
     replica_ = keeper->open(grain_, opening.callback());
     std::optional<std::string> const bytes = co_await opening;
     written_ = bytes.value_or("");
+    if (grain_.type().persist != Persist::never) {
+        auto const replica = std::make_shared<TwoPhaseReplica>(replica_, written_, write_id);
+        is_in_doubt_ = written_ != replica->committed();
+        written_ = replica->committed();
+        replica_ = replica;
+    }
     co_return bytes.has_value();
 }
 
@@ -136,11 +143,13 @@ std::string GrainSession::encoded()
 // The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
 void GrainSession::add_to_commit(Commit& commit)
 {
-    if (grain_.incarnation().state().is_untouched || grain_.incarnation().committer().is_atomic()) {
+    Incarnation& incarnation = grain_.incarnation();
+    if (incarnation.committer().is_atomic() ||
+        (incarnation.state().is_untouched && !is_in_doubt_)) {
         return;
     }
     std::string bytes = encoded();
-    if (bytes == written_) {
+    if (!std::exchange(is_in_doubt_, false) && bytes == written_) {
         return;
     }
     if (bytes.size() > max_session_bytes) {

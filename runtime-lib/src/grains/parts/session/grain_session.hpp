@@ -43,7 +43,10 @@ public:
 
     explicit GrainSession(GrainActivation& grain) : grain_(grain) {}
 
-    std::optional<PolledTask<bool>> load(StoreRow const&) override { return open(); }
+    std::optional<PolledTask<bool>> load(StoreRow const& row) override
+    {
+        return open(row.write_id);
+    }
     /// A session that this version of the program cannot read is logged, and starts from its
     /// defaults.
     void on_restore(StoreRow const& row) override;
@@ -65,7 +68,7 @@ public:
 private:
     class LocalReplica;
 
-    PolledTask<bool> open();
+    PolledTask<bool> open(std::uint64_t write_id);
     void use_local_replica();
     bool has_local_copy() const;
     // Returns why the bytes cannot be read, or an empty string.
@@ -77,6 +80,7 @@ private:
     Timer local_expiry_;  // wakes the inactive grain, which can then release its cell
     std::string written_; // the bytes of the last write
     UnknownFields unknown_;
+    bool is_in_doubt_ = false; // the copies are still prepared, and depend on the row's last write
 };
 
 } // namespace janus::detail

@@ -1,0 +1,67 @@
+#include "parts/session/two_phase_replica.hpp"
+
+#include <janus/bytes.hpp>
+#include <janus/codec.hpp>
+
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+struct PreparedSession {
+    static constexpr std::uint32_t tag = field_tag("@prepared");
+
+    std::uint64_t write_id = 0;
+    Bytes fields;
+    // An earlier version of Janus keeps this field as an unknown one while it changes the others.
+    std::uint64_t former_checksum = 0;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("write_id", write_id, "#1");
+        archive& stored_field("fields", fields, "#2");
+        archive& stored_field("former_checksum", former_checksum, "#3");
+    }
+};
+
+} // namespace
+
+TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_view found,
+                                 std::uint64_t write_id)
+    : copies_(std::move(copies))
+{
+    Option<PreparedSession> prepared;
+    for (ByteCursor from(found); !from.at_end() && !from.failed();) {
+        std::string_view field = from.rest();
+        u128 const key = from.varint();
+        from.skip(static_cast<WireKind>(key & 7));
+        field.remove_suffix(from.rest().size());
+        if (key >> 3 == PreparedSession::tag) {
+            StateReader(field, Unknown::skip).read_field(PreparedSession::tag, prepared);
+        } else {
+            committed_ += field;
+        }
+    }
+    if (prepared.is_some() && prepared->write_id == write_id &&
+        prepared->former_checksum == checksum_of(committed_)) {
+        committed_ = prepared->fields.view();
+    }
+}
+
+void TwoPhaseReplica::prepare(ReplicaWrite const& write, std::uint64_t write_id, Done done)
+{
+    StateWriter writer;
+    writer.write_field(
+        PreparedSession::tag,
+        PreparedSession{write_id, Bytes(std::string_view(write.bytes)), checksum_of(committed_)});
+    copies_->write({copies_, committed_ + writer.take()}, std::move(done));
+}
+
+void TwoPhaseReplica::write(ReplicaWrite write, Done done)
+{
+    committed_ = write.bytes;
+    copies_->write({copies_, std::move(write.bytes)}, std::move(done));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,30 @@
+#pragma once
+// TwoPhaseReplica commits a session together with its grain's row. A prepared session consists of
+// the former fields and one hidden field, which holds the new ones and names the write of the row.
+// The commit queue orders all calls.
+
+#include <memory>
+#include <string>
+
+#include "commit/commit.hpp"
+
+namespace janus::detail {
+
+class TwoPhaseReplica final : public Replica {
+public:
+    /// `found` is what `copies` holds, and `write_id` is that of the grain's row.
+    TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_view found,
+                    std::uint64_t write_id);
+
+    /// Returns the bytes of the last change that was committed. Call it only between commits.
+    std::string const& committed() const { return committed_; }
+
+    void prepare(ReplicaWrite const& write, std::uint64_t write_id, Done done) override;
+    void write(ReplicaWrite write, Done done) override;
+
+private:
+    std::shared_ptr<Replica> const copies_;
+    std::string committed_;
+};
+
+} // namespace janus::detail
