@@ -75,8 +75,9 @@ void read_sender_span(ValueReader& reader, Envelope& envelope)
     }
 }
 
-// Returns an envelope with a default message, or null if computing a default value panics.
-Envelope* make_default(WireMessage const& type)
+} // namespace
+
+Envelope* make_default_message(WireMessage const& type)
 {
     PayloadOperations const& payload = type.payload;
     void* const block = allocate_stable_block(std::size_t{payload.offset} + payload.size);
@@ -89,8 +90,6 @@ Envelope* make_default(WireMessage const& type)
         return nullptr;
     }
 }
-
-} // namespace
 
 EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table)
 {
@@ -133,7 +132,7 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
     if (!type.can_travel()) {
         reader.fail("has no wire form");
     } else if (reader.expect(wire_field::content)) {
-        envelope = make_default(type);
+        envelope = make_default_message(type);
     }
     if (envelope != nullptr) {
         reader.read_guarded(wire_field::content, envelope->payload(), type.type);

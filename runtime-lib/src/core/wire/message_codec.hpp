@@ -51,4 +51,7 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
 // Fails all calls in a message that cannot be decoded or delivered.
 void refuse_message(std::string_view bytes, AskError const& error, ReferenceTable& table);
 
+/// Returns an envelope with a default message, or null if computing a default value panics.
+Envelope* make_default_message(WireMessage const& type);
+
 } // namespace janus::detail

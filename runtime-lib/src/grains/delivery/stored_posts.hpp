@@ -92,15 +92,17 @@ struct KeyedReply {
 };
 
 struct StoredReply {
-    std::uint64_t message_hash = 0; ///< Tells a repetition from another use of the same key.
+    std::uint64_t message_hash = 0; ///< Of the encoded message; earlier versions have only this.
     Timestamp expires_at;
     KeyedReply reply;
+    Bytes fingerprint = {}; ///< Tells a repetition from another use of the same key.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("message_hash", message_hash, "#1");
         archive& stored_field("expires_at", expires_at, "#2");
         archive& stored_field("reply", reply, "#3");
+        archive& stored_field("fingerprint", fingerprint, "#4");
     }
 };
 

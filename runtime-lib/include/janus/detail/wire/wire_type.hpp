@@ -84,6 +84,7 @@ struct WireType {
     EnumNames const* enumeration = nullptr;
     FieldDefaults const* defaults = nullptr; // null if every field may be missing
     bool is_map = false;                     // a sequence of keys with their values
+    bool is_set = false;
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -437,7 +438,7 @@ template <class T> constexpr WireType describe_wire_type()
 {
     using Form = WireForm;
     constexpr Form form = wire_form<T>();
-    WireType type{.form = form, .size = sizeof(T), .is_map = MapShape<T>};
+    WireType type{.form = form, .size = sizeof(T), .is_map = MapShape<T>, .is_set = SetShape<T>};
     if constexpr (form == Form::actor) {
         type.protocols = &ProtocolsOf<typename T::message>::list;
     } else if constexpr (form == Form::reply) {

@@ -13,6 +13,7 @@
 #include "delivery/injected_ask.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
+#include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_call.hpp"
 #include "store/checksum.hpp"
 
@@ -71,6 +72,7 @@ private:
     GrainActivation& grain_;
     std::list<KeyedCall> calls_;
     OwnedEnvelope message_; // of the first call, until its handler begins
+    Bytes fingerprint_;     // of that message
     std::optional<InjectedAsk> turn_;
     Duration next_expiry_; // a time of `GrainContext::now`
     bool wants_call_ = false;
@@ -137,13 +139,15 @@ void KeyedCalls::examine(KeyedCall& call)
     if (call.key.view().size() > max_call_key_bytes) {
         return call.reply.send(rejection("KeyTooLong"));
     }
-    if (Option<StoredReply> const known = state().stored().replies.get(call.key);
-        known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
-        bool const is_repetition = known->message_hash == hash_of_message(call.message);
-        return call.reply.send(is_repetition ? known->reply : rejection("KeyReused"));
-    }
     LoadedMessage loaded =
         load_message(grain_.runtime(), call.message, protocols_of(*grain_.type().kind));
+    if (Option<StoredReply> const known = state().stored().replies.get(call.key);
+        known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
+        bool const is_repetition = loaded.envelope != nullptr && !known->fingerprint.is_empty()
+                                       ? matches_fingerprint(*loaded.envelope, known->fingerprint)
+                                       : known->message_hash == hash_of_message(call.message);
+        return call.reply.send(is_repetition ? known->reply : rejection("KeyReused"));
+    }
     if (loaded.envelope == nullptr) {
         grain_.runtime().warn(fmt::format("dead letter: a call with a key to {} fails, because {}",
                                           grain_.text(), loaded.reason));
@@ -152,6 +156,7 @@ void KeyedCalls::examine(KeyedCall& call)
     if (Option<AskError> const error = find_overload(*loaded.envelope)) {
         return call.reply.fail(*error);
     }
+    fingerprint_ = fingerprint_of(*loaded.envelope);
     message_ = std::move(loaded.envelope);
 }
 
@@ -183,8 +188,9 @@ void KeyedCalls::end_turn()
     KeyedReply reply = turn_->stored_reply();
     KeyedCall& call = calls_.front();
     Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
-    state().add_reply(call.key, {hash_of_message(call.message),
-                                 Timestamp::from_milliseconds(expiry.millis()), reply});
+    state().add_reply(call.key,
+                      {hash_of_message(call.message), Timestamp::from_milliseconds(expiry.millis()),
+                       reply, std::move(fingerprint_)});
     call.reply.send(std::move(reply));
     calls_.pop_front();
     turn_.reset();
