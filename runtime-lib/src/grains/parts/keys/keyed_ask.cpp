@@ -39,8 +39,11 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
         auto asking = grain.ask(call, time_left());
         Result<KeyedReply> const reply = co_await asking;
         if (reply.is_ok()) {
-            co_return reply->error.is_some() ? Result<Bytes>(*reply->error)
-                                             : Result<Bytes>(reply->value);
+            if (reply->error.is_none()) {
+                co_return reply->value;
+            }
+            co_return reply->error->maybe_executed() ? *reply->error
+                                                     : uncertain.unwrap_or(*reply->error);
         }
         if (reply.error().maybe_executed()) {
             uncertain = reply.error();

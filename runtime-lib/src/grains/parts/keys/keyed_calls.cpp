@@ -182,15 +182,20 @@ Behaviour KeyedCalls::begin_turn()
     return {};
 }
 
-// An error is stored too. A late duplicate could otherwise succeed after the caller was refused.
+// An error of the handler is stored too, because a late duplicate could otherwise succeed after the
+// caller was refused. An error that promises "no effect" invites a retry, so the turn is undone.
 void KeyedCalls::end_turn()
 {
     KeyedReply reply = turn_->stored_reply();
     KeyedCall& call = calls_.front();
-    Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
-    state().add_reply(call.key,
-                      {hash_of_message(call.message), Timestamp::from_milliseconds(expiry.millis()),
-                       reply, std::move(fingerprint_)});
+    if (reply.error.is_some() && !reply.error->maybe_executed()) {
+        committer().undo_turn(*reply.error);
+    } else {
+        Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
+        state().add_reply(call.key, {hash_of_message(call.message),
+                                     Timestamp::from_milliseconds(expiry.millis()), reply,
+                                     std::move(fingerprint_)});
+    }
     call.reply.send(std::move(reply));
     calls_.pop_front();
     turn_.reset();
