@@ -24,7 +24,7 @@ struct PostReceipt {
 
     std::uint8_t kind = handled;
     PostNumber number = 0;
-    Option<AskError> error = {};
+    Option<AskError> error = {}; ///< With `crashed`, it is set if that was the last attempt.
     String reason = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)

@@ -67,7 +67,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
 {
     chosen_ = &post;
     if (crashed_.is_uncounted(deliveries_.front().origin, post)) {
-        return PostReceipt{PostReceipt::crashed, post.number};
+        return crash_receipt();
     }
     // The receiver decides to give up, because the sender cannot know whether a late copy of the
     // post will still be handled.
@@ -119,11 +119,20 @@ void PostReceiver::finish_turn(Option<AskError> refusal)
     crashed_.remove(deliveries_.front().origin);
 }
 
+PostReceipt PostReceiver::crash_receipt() const
+{
+    PostReceipt receipt{PostReceipt::crashed, chosen_->number};
+    if (chosen_->crashes >= grain_.type().max_post_attempts - 1) {
+        receipt.error = AskError{AskError::ActorCrashed{}};
+    }
+    return receipt;
+}
+
 void PostReceiver::report_crash()
 {
     grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
     crashed_.add(deliveries_.front().origin, *chosen_);
-    send_receipt({PostReceipt::crashed, chosen_->number});
+    send_receipt(crash_receipt());
 }
 
 } // namespace janus::detail

@@ -42,6 +42,7 @@ public:
 private:
     std::optional<PostReceipt> examine(PostDelivery const& delivery);
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
+    PostReceipt crash_receipt() const;
     void send_receipt(PostReceipt receipt);
 
     GrainContext const& grain_;

@@ -105,7 +105,7 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
         return none;
     }
     if (receipt.kind == PostReceipt::crashed) {
-        count_crash(receipt.number);
+        count_crash(receipt.number, receipt.error.is_some());
         return none;
     }
     PostNumber const first = pending_.front();
@@ -155,14 +155,14 @@ void PostSequence::report_delay()
     }
 }
 
-void PostSequence::count_crash(PostNumber number)
+void PostSequence::count_crash(PostNumber number, bool was_last_attempt)
 {
     if (!std::ranges::binary_search(pending_, number)) {
         return;
     }
     StoredPost post = state_.stored().outbox.at(number);
     post.crashes = std::max(post.crashes, post.crashes + 1); // saturates
-    post.retry_at = retry_time_after(grain_, post.crashes);
+    post.retry_at = was_last_attempt ? Timestamp() : retry_time_after(grain_, post.crashes);
     state_.update(number, std::move(post));
 }
 

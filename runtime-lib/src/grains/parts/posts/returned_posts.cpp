@@ -66,7 +66,8 @@ void ReturnedPosts::try_to_choose(PostNumber number)
         state_.move_to_dead_letters(number);
         return;
     }
-    post.retry_at = retry_time_after(grain_, ++post.crashes);
+    bool const is_last_attempt = ++post.crashes == type.max_post_attempts;
+    post.retry_at = is_last_attempt ? Timestamp() : retry_time_after(grain_, post.crashes);
     state_.update(number, std::move(post));
     chosen_ = number;
     message_ = std::move(loaded.envelope);
