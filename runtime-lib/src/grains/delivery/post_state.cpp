@@ -16,6 +16,8 @@ namespace {
 
 // A row must stay well below 16 MiB, because larger writes are not repeated after a failover.
 constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
+constexpr std::size_t max_dead_letter_bytes = std::size_t{4} << 20;
+constexpr std::int64_t max_dead_letters = 10'000;
 constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
 
 std::size_t size_of(String const& key, StoredReply const& stored)
@@ -36,6 +38,9 @@ PostState::PostState(StoredPosts stored)
 {
     for (auto const& [number, post] : stored_.outbox) {
         outbox_bytes_ += size_of(post);
+    }
+    for (auto const& [number, post] : stored_.dead_letters) {
+        dead_letter_bytes_ += size_of(post);
     }
     for (auto const& [key, reply] : stored_.replies) {
         reply_bytes_ += size_of(key, reply);
@@ -94,6 +99,7 @@ void PostState::remove(PostNumber number)
 
 void PostState::move_to_dead_letters(PostNumber number)
 {
+    dead_letter_bytes_ += size_of(stored_.outbox.at(number));
     stored_.dead_letters.set(number, stored_.outbox.at(number));
     remove(number);
 }
@@ -101,8 +107,17 @@ void PostState::move_to_dead_letters(PostNumber number)
 Option<StoredPost> PostState::take_dead_letter(PostNumber number)
 {
     Option<StoredPost> taken = stored_.dead_letters.remove(number);
-    is_changed_ |= taken.is_some();
+    if (taken.is_some()) {
+        dead_letter_bytes_ -= size_of(*taken);
+        is_changed_ = true;
+    }
     return taken;
+}
+
+bool PostState::has_too_many_dead_letters() const
+{
+    std::int64_t const count = stored_.dead_letters.len();
+    return count > max_dead_letters || (count > 1 && dead_letter_bytes_ > max_dead_letter_bytes);
 }
 
 // The field is read only so that it does not count as unknown. The program can have changed it only

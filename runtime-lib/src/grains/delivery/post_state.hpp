@@ -45,6 +45,7 @@ public:
     void move_to_dead_letters(PostNumber number);
     /// Removes a dead letter and returns it, or null if there is none with this number.
     Option<StoredPost> take_dead_letter(PostNumber number);
+    bool has_too_many_dead_letters() const;
     void raise_clock(PostNumber minimum);
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();
@@ -68,6 +69,7 @@ private:
     StoredPosts stored_;
     PostNumber written_clock_ = 0;
     std::size_t outbox_bytes_ = 0;
+    std::size_t dead_letter_bytes_ = 0;
     std::size_t reply_bytes_ = 0;
     bool is_changed_ = false;
     bool is_in_row_ = false;

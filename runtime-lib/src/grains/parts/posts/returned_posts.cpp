@@ -64,6 +64,7 @@ void ReturnedPosts::try_to_choose(PostNumber number)
             events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
         }
         state_.move_to_dead_letters(number);
+        discard_oldest_dead_letters();
         return;
     }
     bool const is_last_attempt = ++post.crashes == type.max_post_attempts;
@@ -72,6 +73,21 @@ void ReturnedPosts::try_to_choose(PostNumber number)
     chosen_ = number;
     message_ = std::move(loaded.envelope);
     remove_trace_mark(*message_); // a hook has no request that could hold the trace
+}
+
+void ReturnedPosts::discard_oldest_dead_letters()
+{
+    while (state_.has_too_many_dead_letters()) {
+        PostNumber const number = std::get<0>(*state_.stored().dead_letters.begin());
+        StoredPost const post = *state_.take_dead_letter(number);
+        grain_.runtime().get<GrainMetrics>().posts.increment("discarded");
+        grain_.runtime().log().write(
+            LogLevel::error,
+            fmt::format("{} has too many dead letters, and discards the oldest, which is the post "
+                        "{} to {}. Handle returned posts in `on_returned`",
+                        grain_.text(), text_of_message(post.message),
+                        text_of_id(grain_.host(), post.receiver)));
+    }
 }
 
 Behaviour ReturnedPosts::begin_turn(Grain& object)

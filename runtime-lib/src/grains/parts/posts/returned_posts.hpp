@@ -41,6 +41,7 @@ public:
 
 private:
     void try_to_choose(PostNumber number);
+    void discard_oldest_dead_letters();
 
     GrainContext const& grain_;
     PostState& state_;
