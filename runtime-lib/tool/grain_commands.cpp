@@ -117,6 +117,7 @@ int get(Command const& command)
     }
     json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
+    state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));
     if (command.as_json) {
         std::cout << text_of({{"revision", row.revision},
                               {"etag", row.etag},

@@ -33,7 +33,7 @@ try {
     }
     schema::Schema const known = schema_in_program(type);
     json::value state = schema::json_of_record(known.state(), bytes);
-    for (char const* const hidden : {"@posts", "@reminders", "@schedules"}) {
+    for (char const* const hidden : {"@posts", "@reminders", "@schedules", "@delays"}) {
         state.as_object().erase(fmt::format("#{}", field_tag(hidden)));
     }
     described["state"] = std::move(state);

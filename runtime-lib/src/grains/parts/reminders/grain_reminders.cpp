@@ -74,6 +74,14 @@ public:
         reminders().set(reminder, now());
         state().must_write = true;
     }
+    void set_after(String const& name, std::int64_t delay, std::int64_t period)
+    {
+        if (!reminders().has_interval(name, delay, period)) {
+            std::int64_t const time = now();
+            reminders().set_after({name, time + delay, period}, time);
+            state().must_write = true;
+        }
+    }
     void forget(String const& name) { state().must_write |= reminders().forget(name); }
     // Removes or advances the reminder whose hook has just returned.
     void complete();
@@ -266,15 +274,17 @@ namespace janus {
 
 void grain_remind(String const& name, Duration after, Duration every)
 {
-    auto& part = detail::own_reminders();
     std::int64_t const delay = std::max(after, detail::min_reminder_time).millis();
-    part.set({name, part.now() + delay, detail::period_of(every)});
+    detail::own_reminders().set_after(name, delay, detail::period_of(every));
 }
 
 void grain_remind(String const& name, Timestamp at, Duration every)
 {
     std::int64_t const due = std::clamp(at.millis(), detail::min_due_time, detail::max_due_time);
-    detail::own_reminders().set({name, due, detail::period_of(every)});
+    detail::Reminder const first{name, due, detail::period_of(every)};
+    if (auto& part = detail::own_reminders(); !part.reminders().has_series(first, part.now())) {
+        part.set(first);
+    }
 }
 
 void grain_remind_cron(String const& name, String const& cron, String const& zone,

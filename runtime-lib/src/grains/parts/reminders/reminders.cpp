@@ -16,6 +16,7 @@ namespace {
 // No field of a grain can have these names.
 constexpr std::uint32_t timed_tag = field_tag("@reminders");
 constexpr std::uint32_t scheduled_tag = field_tag("@schedules");
+constexpr std::uint32_t delays_tag = field_tag("@delays");
 
 // A reminder whose zone is missing keeps its due time, and reports the error when it fires.
 std::int64_t current_due_time(Reminder const& reminder)
@@ -66,6 +67,31 @@ bool Reminders::has_rule(String const& name, CronRule const& rule) const
     return is_found;
 }
 
+bool Reminders::has_interval(String const& name, std::int64_t delay, std::int64_t period) const
+{
+    return period > 0 && delays_.get(name).unwrap_or(period) == delay &&
+           std::ranges::any_of(timed_, [&](auto const& entry) {
+               return std::get<2>(entry) == period && std::get<0>(entry) == name;
+           });
+}
+
+bool Reminders::has_series(Reminder const& first, std::int64_t now) const
+{
+    // The last entry of a name is the present one, because `set` may leave an overdue one before
+    // it.
+    bool is_same = false;
+    for_each([&](Reminder const& each) {
+        if (each.name == first.name) {
+            bool const has_advanced = each.period > 0 && each.due > first.due &&
+                                      each.due - each.period <= now &&
+                                      (each.due - first.due) % each.period == 0;
+            is_same = !each.rule && each.period == first.period &&
+                      (each.due == first.due || has_advanced);
+        }
+    });
+    return is_same;
+}
+
 void Reminders::add(Reminder const& reminder)
 {
     if (reminder.rule) {
@@ -93,8 +119,17 @@ void Reminders::set(Reminder const& reminder, std::int64_t now)
     add(reminder);
 }
 
+void Reminders::set_after(Reminder const& reminder, std::int64_t now)
+{
+    set(reminder, now);
+    if (reminder.period > 0 && reminder.due - now != reminder.period) {
+        delays_.set(reminder.name, reminder.due - now);
+    }
+}
+
 bool Reminders::forget(String const& name)
 {
+    delays_.remove(name);
     std::int64_t const count = timed_.len() + scheduled_.len();
     auto const is_other = [&name](auto const& entry) { return std::get<0>(entry) != name; };
     timed_ = timed_.filter(is_other);
@@ -119,6 +154,7 @@ bool Reminders::complete(Reminder const& fired, std::int64_t now)
             remaining.add({each.name, each.due + (missed + 1) * each.period, each.period});
         }
     });
+    remaining.delays_ = std::move(delays_);
     *this = std::move(remaining);
     return true;
 }
@@ -129,7 +165,9 @@ bool Reminders::apply_current_zone_rules()
         return false;
     }
     bool has_changed = false;
-    std::exchange(*this, {}).for_each([&](Reminder each) {
+    Reminders const former = std::exchange(*this, {});
+    delays_ = former.delays_;
+    former.for_each([&](Reminder each) {
         std::int64_t const due = current_due_time(each);
         has_changed |= std::exchange(each.due, due) != due;
         add(each);
@@ -145,6 +183,9 @@ void Reminders::write(StateWriter& writer) const
     if (!scheduled_.is_empty()) {
         writer.write_field(scheduled_tag, scheduled_);
     }
+    if (!delays_.is_empty()) {
+        writer.write_field(delays_tag, delays_);
+    }
 }
 
 // The fields get no journal, because it would count the runtime's accesses between messages as
@@ -153,12 +194,14 @@ void Reminders::show(StateParts& parts) const
 {
     parts.show_whole(timed_tag, timed_);
     parts.show_whole(scheduled_tag, scheduled_);
+    parts.show_whole(delays_tag, delays_);
 }
 
 void Reminders::read(StateReader& reader)
 {
     reader.read_field(timed_tag, timed_);
     reader.read_field(scheduled_tag, scheduled_);
+    reader.read_field(delays_tag, delays_);
 }
 
 } // namespace janus::detail

@@ -6,6 +6,7 @@
 #include <optional>
 #include <tuple>
 
+#include <janus/hash_map.hpp>
 #include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
@@ -47,6 +48,10 @@ public:
     /// Returns whether a reminder has the same name and due time.
     bool contains(Reminder const& reminder) const;
     bool has_rule(String const& name, CronRule const& rule) const;
+    /// Returns whether `set_after` has made a recurring reminder with these values.
+    bool has_interval(String const& name, std::int64_t delay, std::int64_t period) const;
+    /// Returns whether the reminder is set, or has become one that is set by firing until `now`.
+    bool has_series(Reminder const& first, std::int64_t now) const;
     template <class Visit> void for_each(Visit visit) const
     {
         for (auto const& [name, due, period] : timed_) {
@@ -60,6 +65,8 @@ public:
     /// Replaces the reminder of the same name. If that one is already due at `now`, it stays for
     /// one last firing, because it may be the very reason why the grain is running.
     void set(Reminder const& reminder, std::int64_t now);
+    /// Does the same for a reminder whose due time is a delay from `now`.
+    void set_after(Reminder const& reminder, std::int64_t now);
     /// Returns whether there was a reminder of that name.
     bool forget(String const& name);
     /// Removes a reminder whose hook has completed, or moves a recurring one to its first time
@@ -83,6 +90,9 @@ private:
     List<std::tuple<String, std::int64_t, std::int64_t>> timed_;
     // The field `@schedules` has the name, due time, expression, zone and local time of the others.
     List<std::tuple<String, std::int64_t, String, String, std::int64_t>> scheduled_;
+    // The field `@delays` has the first delay of each recurring reminder, unless that is its
+    // period.
+    HashMap<String, std::int64_t> delays_;
 };
 
 } // namespace detail
