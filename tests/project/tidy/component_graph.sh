@@ -5,7 +5,7 @@
 set -euo pipefail
 shopt -s nullglob
 
-declare -A component_of uses
+declare -A component_of=([grain]=grains) uses
 for folder in runtime-lib/src/*/*/ runtime-lib/src/*/; do
     IFS=/ read -r _ _ component layer <<<"${folder%/}"
     component_of[${layer:-$component}]=$component

@@ -178,7 +178,7 @@ json: values encoding wire
 calendar: values
 wire: values seams codec observe memory scheduler message actor task
 peer: values codec seams observe scheduler message actor task wire
-store: values platform seams codec memory message task
+store: values platform seams codec memory message actor task
 sqlite: values platform seams memory store
 postgresql: values platform seams store
 schema: values codec json store
@@ -186,7 +186,7 @@ grain: values codec json calendar seams observe memory scheduler message actor t
 grain: spans node
 transport: platform seams
 membership: values codec seams message task store grain peer
-placement: values seams observe message actor task grain peer membership
+placement: values seams observe message actor task store grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
 session: values seams message actor task store grain peer membership placement
@@ -341,6 +341,7 @@ check_architecture() {
 check_layers() {
     check_layers_of transpiler "$transpiler_layers"
     check_runtime_layers
+    own_files runtime-lib/src/grains -- .cpp .hpp | xargs -r awk -f "$scripts/grain_folders.awk"
     bash "$scripts/component_graph.sh" "$runtime_layers" || echo "component_graph.sh:1: it failed"
     own_files transpiler -- .cpp .hpp |
         find_in_code '^ *#include *[<"]janus/' 'the transpiler needs nothing of the runtime'

@@ -50,6 +50,8 @@ put runtime-lib/src/core/actor/downwards.cpp '#include "scheduler/worker.hpp"'
 put runtime-lib/src/core/actor/public_upwards.cpp '#include <janus/grain.hpp>'
 put runtime-lib/src/core/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
 put runtime-lib/src/core/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
+put runtime-lib/src/grains/activation/up.cpp '#include "commit/a.hpp"\n#include "parts/keys/a.hpp"'
+put runtime-lib/src/grains/parts/keys/sideways.cpp '#include "parts/posts/a.hpp"'
 put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
 # The layer table lets `peer` use the core, which this tree's `cluster` does not declare.
 put runtime-lib/src/program/CMakeLists.txt 'janus_add_component(program USES core PACKAGES sim)'
@@ -117,6 +119,8 @@ runtime-lib/src/core/seams/fence.cpp:1
 runtime-lib/src/core/seams/linux_call.cpp:1
 runtime-lib/src/core/seams/linux_header.cpp:1
 runtime-lib/src/core/seams/linux_name.cpp:1
+runtime-lib/src/grains/activation/up.cpp:2
+runtime-lib/src/grains/parts/keys/sideways.cpp:1
 runtime-lib/src/program/component.cpp:2
 templates/cpp/unused.cpp.in:1
 tests/project/tidy/tidy.sh:1

@@ -1,0 +1,17 @@
+# Checks the order of the folders that together are the layer `grain`, and that no part includes
+# another.
+function folder_of(path) {
+    sub(/\/[^\/]*$/, "", path)
+    return path
+}
+function rank(folder) {
+    sub(/\/.*/, "", folder)
+    return index(" commit activation delivery parts ", " " folder " ")
+}
+FNR == 1 { own = folder_of(substr(FILENAME, length("runtime-lib/src/grains/") + 1)) }
+rank(own) && /^#include "/ {
+    split($0, quoted, "\"")
+    used = folder_of(quoted[2])
+    if (used != own && rank(used) >= rank(own))
+        print FILENAME ":" FNR ": " own " may not include " used
+}
