@@ -55,7 +55,8 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
     auto const [engine, location] = detail::parse_store_address(where);
     if (where.empty() || engine.kind == detail::StoreKind::memory) {
         throw Problem(
-            "no store was given; name a file or postgresql://… with --store or JANUS_STORE");
+            "no store was given; name a file or postgresql://… with --store or JANUS_STORE, "
+            "or in janus.toml");
     }
     if (!may_create && engine.kind == detail::StoreKind::file &&
         !std::filesystem::exists(location)) {

@@ -304,8 +304,7 @@ void add_fmt(CLI::App& app, CommandLine& line)
 {
     CLI::App* const command = app.add_subcommand("fmt", "Format the files");
     command->callback([&line] { line.command = Command::fmt; });
-    command->add_option("FILE", line.options.load.files, "Janus files, rewritten in place")
-        ->required()
+    command->add_option("FILE", line.options.load.files, "Files or folders (default: the project)")
         ->type_name("");
     command->add_flag("--check", line.check_only,
                       "Change nothing; print the files that would change and exit with 1");

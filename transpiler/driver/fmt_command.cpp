@@ -3,6 +3,8 @@
 #include "diagnostics/render.hpp"
 #include "driver/building/output_file.hpp"
 #include "driver/disk.hpp"
+#include "driver/project.hpp"
+#include "driver/project_tests.hpp"
 #include "syntax/formatter/formatter.hpp"
 #include "syntax/parser.hpp"
 
@@ -69,9 +71,20 @@ Outcome format_file(std::string const& path, bool check_only)
 
 int fmt_command(CommandLine const& line)
 {
+    std::vector<std::string> operands = line.options.load.files;
+    if (operands.empty()) {
+        if (!read_project()) {
+            return fail("name a FILE, or run this in a folder whose janus.toml has a [project] "
+                        "table");
+        }
+        operands.emplace_back(".");
+    }
     Outcome worst = Outcome::fine;
-    for (std::string const& path : line.options.load.files) {
-        worst = std::max(worst, format_file(path, line.check_only));
+    for (std::string const& operand : operands) {
+        for (std::string const& path :
+             Disk{}.is_directory(operand) ? find_project_files(operand) : std::vector{operand}) {
+            worst = std::max(worst, format_file(path, line.check_only));
+        }
     }
     std::cout << std::flush;
     return worst == Outcome::unusable ? 2 : worst == Outcome::fine ? 0 : 1;

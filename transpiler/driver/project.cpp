@@ -2,6 +2,7 @@
 
 #include "driver/disk.hpp"
 
+#include <cstdlib>
 #include <fmt/format.h>
 #include <toml_library.hpp>
 
@@ -102,6 +103,23 @@ Project project_in(toml::node const& table, std::filesystem::path const& folder)
     return project;
 }
 
+toml::table parse_file(std::string const& path, std::string_view shown_name)
+{
+    std::optional<std::string> const text = Disk{}.read(path);
+    if (!text) {
+        throw ProjectError(fmt::format("cannot read '{}'; it is not a regular file, or its "
+                                       "permissions forbid it",
+                                       shown_name));
+    }
+    try {
+        return toml::parse(*text);
+    } catch (toml::parse_error const& error) {
+        throw ProjectError(fmt::format("{}:{}:{}: this is not valid TOML ({})", shown_name,
+                                       error.source().begin.line, error.source().begin.column,
+                                       toml_description(error)));
+    }
+}
+
 } // namespace
 
 std::optional<Project> read_project(std::filesystem::path const& folder)
@@ -110,21 +128,27 @@ std::optional<Project> read_project(std::filesystem::path const& folder)
     if (!Disk{}.exists(path)) {
         return std::nullopt;
     }
-    std::optional<std::string> const text = Disk{}.read(path);
-    if (!text) {
-        throw ProjectError(fmt::format("cannot read '{}'; it is not a regular file, or its "
-                                       "permissions forbid it",
-                                       project_file));
+    toml::table const file = parse_file(path, project_file);
+    toml::node const* const table = file.get("project");
+    return table ? std::optional{project_in(*table, folder)} : std::nullopt;
+}
+
+std::string read_configured_store()
+{
+    char const* const named = std::getenv("JANUS_CONFIG");
+    bool const is_named = named != nullptr && *named != '\0';
+    if (!is_named && !Disk{}.exists(project_file)) {
+        return {};
     }
-    try {
-        toml::table const file = toml::parse(*text);
-        toml::node const* const table = file.get("project");
-        return table ? std::optional{project_in(*table, folder)} : std::nullopt;
-    } catch (toml::parse_error const& error) {
-        throw ProjectError(fmt::format("{}:{}:{}: this is not valid TOML ({})", project_file,
-                                       error.source().begin.line, error.source().begin.column,
-                                       toml_description(error)));
+    // The value of the variable is not shown, because it may be a URL with a password by mistake.
+    std::string_view const shown_name = is_named ? "$JANUS_CONFIG" : project_file;
+    toml::table const file = parse_file(is_named ? named : project_file, shown_name);
+    toml::node const* const store = file.get("store");
+    if (store && !store->is_string()) {
+        throw ProjectError(fmt::format("{}:{}: 'store' must be a string in quotes", shown_name,
+                                       store->source().begin.line));
     }
+    return store ? path_in(*store) : std::string();
 }
 
 } // namespace janus::driver

@@ -1,5 +1,5 @@
 //! The `[project]` table of janus.toml, which lets commands work without file names. The other keys
-//! of that file are options of the running program, and are not looked at here. Driver only.
+//! of that file are options of the running program, of which janusc needs `store`. Driver only.
 #pragma once
 
 #include "driver/building/runtime_components.hpp"
@@ -29,5 +29,9 @@ struct ProjectError : std::runtime_error {
 /// Reads janus.toml in a folder, by default the working folder. Returns nothing if there is no such
 /// file or it has no `[project]` table. Throws ProjectError.
 [[nodiscard]] std::optional<Project> read_project(std::filesystem::path const& folder = {});
+
+/// Returns the store that a program would find in its configuration file, which is janus.toml
+/// unless JANUS_CONFIG names another. Returns an empty string for none. Throws ProjectError.
+[[nodiscard]] std::string read_configured_store();
 
 } // namespace janus::driver

@@ -35,7 +35,7 @@ bool is_part_of_project(fs::path const& folder)
     return folder.filename() != "node_modules" && !has("CMakeCache.txt") && !has("janus.toml");
 }
 
-void collect_test_files(fs::path const& folder, std::vector<std::string>& files)
+void collect_project_files(fs::path const& folder, std::vector<std::string>& files)
 {
     std::error_code error;
     for (fs::directory_iterator at{folder, error}, end; at != end; at.increment(error)) {
@@ -44,22 +44,29 @@ void collect_test_files(fs::path const& folder, std::vector<std::string>& files)
             continue;
         }
         if (!at->is_directory(error)) {
-            if (path.extension() == ".jan" && may_have_tests(path)) {
+            if (path.extension() == ".jan") {
                 files.push_back(path);
             }
         } else if (!at->is_symlink(error) && is_part_of_project(path)) {
-            collect_test_files(path, files);
+            collect_project_files(path, files);
         }
     }
 }
 
 } // namespace
 
-std::vector<std::string> find_test_files(fs::path const& folder)
+std::vector<std::string> find_project_files(fs::path const& folder)
 {
     std::vector<std::string> files;
-    collect_test_files(folder, files);
+    collect_project_files(folder, files);
     std::ranges::sort(files);
+    return files;
+}
+
+std::vector<std::string> find_test_files(fs::path const& folder)
+{
+    std::vector<std::string> files = find_project_files(folder);
+    std::erase_if(files, [](std::string const& file) { return !may_have_tests(file); });
     return files;
 }
 

@@ -2,6 +2,7 @@
 #include "driver/building/process.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
+#include "driver/project.hpp"
 #include "platform/platform.hpp"
 #include "semantics/program/schema.hpp"
 
@@ -25,13 +26,44 @@ int exec_tool(CommandLine const& line, Words const& operands)
     return fail(fmt::format("{}; it comes with the Janus runtime", problem));
 }
 
+/// Returns the folder of the project that contains `file`, or else the working folder, as an empty
+/// path. Each version in a comparison must import its own libraries.
+std::filesystem::path project_folder_of(std::filesystem::path const& file)
+{
+    std::filesystem::path folder = file.parent_path();
+    while (folder.has_relative_path() && !read_project(folder)) {
+        folder = folder.parent_path();
+    }
+    return folder.has_relative_path() ? folder : std::filesystem::path();
+}
+
+/// Selects the program that `files` name. A folder stands for its project, and no file at all for
+/// the project of the working folder. Throws ProjectError.
+void select_program(LoadOptions& load, Words const& files)
+{
+    bool const names_project =
+        files.empty() || (files.size() == 1 && Disk{}.is_directory(files[0]));
+    std::filesystem::path const first = files.empty() ? "" : files[0];
+    std::filesystem::path const folder = names_project ? first : project_folder_of(first);
+    std::optional<Project> const project = read_project(folder);
+    if (names_project && !project) {
+        throw ProjectError("name a FILE, or a folder whose janus.toml has a [project] table");
+    }
+    load.files = names_project ? Words{(folder / project->entry).string()} : files;
+    if (project) {
+        for (std::string const& imports : project->imports) {
+            load.include_folders.push_back((folder / imports).string());
+        }
+    }
+}
+
 /// Writes the schemas of a program as JSON. If the files have errors or `out` fails, prints the
 /// reason and returns false.
 bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
 {
     Options options = line.options;
     options.goal = Goal::check;
-    options.load.files = files;
+    select_program(options.load, files);
     auto const result = compile(Disk{}, options);
     if (!result->ok()) {
         report(*result, line.json);
@@ -66,8 +98,8 @@ std::string schema_file(CommandLine const& line, Words const& files)
 int print_sql(CommandLine const& line)
 {
     Words const& words = line.operands;
-    if (words.size() < 2 || (words[0] != "sqlite" && words[0] != "postgresql")) {
-        return fail("usage: janusc schema sql sqlite|postgresql FILE...");
+    if (words.empty() || (words[0] != "sqlite" && words[0] != "postgresql")) {
+        return fail("usage: janusc schema sql sqlite|postgresql [FILE...]");
     }
     std::string const path = schema_file(line, Words(words.begin() + 1, words.end()));
     return path.empty() ? 2 : exec_tool(line, {words[0], path});
@@ -83,24 +115,28 @@ int state_command(CommandLine const& line)
     }
     if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
+    } else if (char const* const store = std::getenv("JANUS_STORE");
+               (store == nullptr || *store == '\0') && !line.action.ends_with("cert")) {
+        ::setenv("JANUS_STORE", read_configured_store().c_str(), 1);
     }
     return exec_tool(line, line.operands);
 }
 
 int schema_command(CommandLine const& line)
 {
-    if (line.action == "show" && !line.operands.empty()) {
+    if (line.action == "show") {
         return write_schemas(line, line.operands, std::cout) ? 0 : 2;
     }
     if (line.action == "sql") {
         return print_sql(line);
     }
-    if (line.operands.size() != 2) {
-        return fail("usage: janusc schema show FILE..., or janusc schema diff OLD NEW");
+    if (line.operands.empty() || line.operands.size() > 2) {
+        return fail("usage: janusc schema diff OLD [NEW]");
     }
     Words files = line.operands;
+    files.resize(2, ".");
     for (std::string& file : files) {
-        if (!file.ends_with(".jan")) {
+        if (!file.ends_with(".jan") && !Disk{}.is_directory(file)) {
             continue;
         }
         file = schema_file(line, {file});

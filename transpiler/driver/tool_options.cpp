@@ -43,7 +43,7 @@ CLI::App& add_tool(CLI::App& app, std::string const& name, std::string const& he
 void add_store(CLI::App& command, CommandLine& line)
 {
     command.callback([&line] { line.command = Command::state; });
-    command.add_option("--store", line.store, "A file or postgresql://... (default: JANUS_STORE)")
+    command.add_option("--store", line.store, "A file or postgresql://... (default: as for run)")
         ->check(&store_problem)
         ->type_name("WHERE");
 }
@@ -244,9 +244,10 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
         ->allow_extra_args(false)
         ->type_name("DIR");
     command.footer("  show FILE...        prints the schemas of a program as JSON\n"
-                   "  diff OLD NEW        compares two Janus files, or two such JSON files\n"
+                   "  diff OLD NEW        compares two Janus files, projects or such JSON files\n"
                    "  sql ENGINE FILE...  prints the statements that create the indexes and\n"
                    "                      views of a program; ENGINE is sqlite or postgresql\n\n"
+                   "FILE and NEW default to the project of janus.toml.\n"
                    "Exit codes: 0 success, 1 data would be lost, 2 the command failed.");
 }
 

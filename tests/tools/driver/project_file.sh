@@ -26,6 +26,13 @@ expect_code 1 'module `words` not found'
 run compile --out-dir out
 expect_code 2 FILE
 
+echo 'func  loose() do end' >lib/loose.jan
+run fmt --check
+expect_output lib/loose.jan
+run fmt
+run fmt --check lib
+expect_code 0
+
 refused() { # TEXT LINE MESSAGE
     printf '%b\n' "$1" >janus.toml
     run check

@@ -127,4 +127,25 @@ expect_output ''
 run schema diff dump zoo.jan
 expect_code 2 "'dump' is neither"
 
+# The commands find the store, the entry file and the libraries in janus.toml.
+unset JANUS_STORE
+mkdir -p deployed/src deployed/lib
+printf '%s\n' 'store = "../zoo.db"' '[project]' 'entry = "src/main.jan"' 'imports = ["lib"]' \
+    >deployed/janus.toml
+echo 'struct Money { cents: i64 }' >deployed/lib/money.jan
+printf 'import money\ngrain Till do var cash: Money end\n' >deployed/src/main.jan
+cp -r deployed edited && cd edited || exit 2
+run state ls --json
+expect_output '{"type":"zoo.Pen","grains":300}'
+JANUS_STORE=other.db refused "there is no store 'other.db'" ls
+run schema sql sqlite
+expect_code 0
+run schema show src/main.jan
+cp output saved.json
+sed -i 's/i64/String/' lib/money.jan
+for older in saved.json ../deployed ../deployed/src/main.jan; do
+    run schema diff $older
+    expect_code 1
+done
+
 finish
