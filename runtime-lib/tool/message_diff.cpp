@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "type_comparison.hpp"
+
 namespace janus::tool {
 
 namespace {

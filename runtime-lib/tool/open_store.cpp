@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "activation/schemas.hpp"
+#include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
@@ -201,6 +202,7 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
     detail::RealRandom random;
     auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
         StoreRow const& row = rows[i];
+        std::string const bytes = row.bytes + detail::layout_trailer(row.layout);
         store_->commit({.key = keys[i],
                         .expect_etag = row.etag,
                         .epoch = row.epoch,
@@ -209,8 +211,8 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
                         .revision = row.revision,
                         .next_reminder = row.has_state ? row.next_reminder : 0,
                         .erase = !row.has_state,
-                        .checksum = row.has_state ? detail::checksum_of(row.bytes) : 0,
-                        .bytes = row.bytes},
+                        .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
+                        .bytes = bytes},
                        done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);

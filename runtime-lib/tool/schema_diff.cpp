@@ -7,119 +7,12 @@
 
 #include "message_diff.hpp"
 #include "schema_view.hpp"
+#include "state_diff.hpp"
+#include "type_comparison.hpp"
 
 namespace janus::tool {
 
 namespace {
-
-constexpr char const* no_rollback = "; the old version cannot read a state that uses it";
-constexpr std::string_view needs_migration = "; raise @revision and write a `migrate`";
-
-// Compares two types by the compatibility rules of StateReader.
-class Comparison {
-public:
-    std::vector<Difference> found;
-    bool changes_bytes = false; // a value that both types can hold is encoded differently
-    bool renumbers_cases = false;
-    std::vector<std::string> new_numbers; // the places of new cases that are encoded as numbers
-
-    void compare(std::string const& place, Type const& before, Type const& now)
-    {
-        std::string const form = now.form();
-        std::string const change = fmt::format("was {}, is {}", before.name(), now.name());
-        if ((before.has_named_cases() && now.has_named_cases()) ||
-            (before.form() == form && (form != "array" || before.length() == now.length()))) {
-            compare_parts(place, before, now);
-        } else if (form == "option") {
-            found.push_back({false, place, fmt::format("may be null now{}", no_rollback)});
-            compare(place, before, now.element());
-        } else if (form == "list" && before.is_sequence()) {
-            found.push_back({false, place, change});
-            compare_parts(place, before, now);
-        } else if (is_wider(before, now)) {
-            changes_bytes = changes_bytes || before.kind() != now.kind();
-            found.push_back(
-                {false, place, fmt::format("{}, which holds more{}", change, no_rollback)});
-        } else {
-            found.push_back({true, place, fmt::format("{}{}", change, needs_migration)});
-        }
-    }
-
-private:
-    void compare_parts(std::string const& place, Type const& before, Type const& now)
-    {
-        if (now.form() == "option" || now.is_sequence()) {
-            return compare(place + (now.is_sequence() ? "[]" : ""), before.element(),
-                           now.element());
-        }
-        // A named type is compared only where it first appears, because it may be recursive.
-        bool const is_declared = now.form() != "tuple" && now.name() != now.form();
-        if (!is_declared || seen_.insert({before.name(), now.name()}).second) {
-            if (before.is_numbered()) {
-                compare_numbers(place, before, now);
-            } else {
-                compare_members(place, before, now);
-            }
-        }
-    }
-
-    void compare_numbers(std::string const& outer, Type const& before, Type const& now)
-    {
-        for (Member const& old : before.members()) {
-            Member const* const same = member_numbered(now, old.number);
-            bool const is_another =
-                same && same->name != old.name &&
-                (member_named(now, old.name) || member_named(before, same->name));
-            if (!same || is_another) {
-                renumbers_cases = true;
-                std::string const effect =
-                    same ? fmt::format("would be read as `{}`", same->name) : "would be unreadable";
-                found.push_back({true, outer + '.' + old.name,
-                                 fmt::format("{}; it is stored by number: write `{} = {}`", effect,
-                                             old.name, old.number)});
-            }
-        }
-        for (Member const& one : now.members()) {
-            if (!member_numbered(before, one.number) && !member_named(before, one.name)) {
-                new_numbers.push_back(outer + '.' + one.name);
-            }
-        }
-    }
-
-    void compare_members(std::string const& outer, Type const& before, Type const& now)
-    {
-        bool const are_fields = now.form() == "struct" || now.form() == "tuple";
-        changes_bytes =
-            changes_bytes || (are_fields && !std::ranges::equal(before.members(), now.members(), {},
-                                                                &Member::tag, &Member::tag));
-        for (Member const& old : before.members()) {
-            std::string const place = outer + '.' + old.name;
-            Member const* const same = member_with(now, old.tag);
-            if (!same) {
-                found.push_back(
-                    {true, place,
-                     fmt::format("{}; if it was renamed, write @was(\"{}\")",
-                                 are_fields ? "is no longer read" : "would be unreadable",
-                                 old.name)});
-            } else {
-                if (same->name != old.name) {
-                    found.push_back({false, place, fmt::format("was renamed to `{}`", same->name)});
-                }
-                compare(outer + '.' + same->name, old.type, same->type);
-            }
-        }
-        for (Member const& one : now.members()) {
-            if (!member_with(before, one.tag) && !member_named(before, one.name)) {
-                found.push_back(
-                    {false, outer + '.' + one.name,
-                     "is new" + std::string(are_fields ? ", and starts with its default value"
-                                                       : no_rollback)});
-            }
-        }
-    }
-
-    std::set<std::pair<std::string, std::string>> seen_;
-};
 
 // Returns the names in the order in which an activation looks for a row.
 std::vector<std::string> names_of(Schema const& schema)
@@ -155,7 +48,7 @@ void compare_names(Schema const& before, Schema const& now, std::vector<Differen
 
 void compare_keys(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    Comparison keys;
+    TypeComparison keys;
     keys.compare(now.name() + ".key", before.key(), now.key());
     std::erase_if(keys.found, [](Difference const& one) { return !one.loses_data; });
     if (keys.renumbers_cases) {
@@ -188,27 +81,7 @@ void compare_states(Schema const& before, Schema const& now, std::vector<Differe
                  name)});
     }
     compare_names(before, now, all);
-    bool const migrates =
-        std::ranges::any_of(now.facts.at("migrates").as_array(), [&](json::value const& from) {
-            return from.as_int64() >= before.revision();
-        });
-    Comparison state;
-    state.compare(name, before.state(), now.state());
-    for (Difference& one : state.found) {
-        if (migrates && std::exchange(one.loses_data, false)) {
-            one.text = fmt::format("{}; only what `migrate` takes over is kept, and the old "
-                                   "version refuses a migrated state",
-                                   one.text.substr(0, one.text.find(';')));
-        }
-        all.push_back(one);
-    }
-    bool const needs_new_nodes = std::ranges::any_of(
-        state.found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
-    if (needs_new_nodes && now.revision() == before.revision()) {
-        all.push_back({false, name,
-                       "in a cluster, raise its @revision so that old nodes do not host a state "
-                       "that they cannot read"});
-    }
+    compare_fields(before, now, all);
     if (now.revision() < before.revision()) {
         all.push_back({true, name,
                        "its revision is lower than before, so a later version would migrate its "
@@ -230,7 +103,7 @@ void compare_sessions(Schema const& before, Schema const& now, std::vector<Diffe
                  : "is gone, so the sessions in progress would be lost"});
         return;
     }
-    Comparison session;
+    TypeComparison session;
     session.compare(place, before.session(), now.session());
     for (Difference& one : session.found) {
         if (one.text.ends_with(needs_migration)) {
@@ -272,13 +145,6 @@ Difference missing_grain(Schema const& before, json::array const& older, json::a
 }
 
 } // namespace
-
-bool is_wider(Type const& before, Type const& now)
-{
-    bool const keeps_sign = before.form()[0] == 'u' || now.form()[0] == 'i';
-    return (before.bits() != 0 && now.bits() > before.bits() && keeps_sign) ||
-           (before.form() == "f32" && now.form() == "f64");
-}
 
 std::vector<Difference> differences(json::array const& older, json::array const& newer)
 {

@@ -15,9 +15,6 @@ struct Difference {
     std::string text;
 };
 
-// Returns whether `now` is a number type that holds every value of `before`, and more.
-bool is_wider(Type const& before, Type const& now);
-
 // Both arguments are arrays of schemas.
 std::vector<Difference> differences(json::array const& older, json::array const& newer);
 

@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "activation/schemas.hpp"
+#include "codec/change_log.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
@@ -66,7 +67,9 @@ struct DumpPage {
         row.revision = line.at("revision").to_number<std::uint32_t>();
         row.stored_at = line.at("stored_at").as_int64();
         row.next_reminder = line.at("next_reminder").as_int64();
-        return line.at("checksum") == checksum(key, row);
+        return line.at("checksum") == checksum(key, row) &&
+               (detail::is_runtime_row_type(key.type) ||
+                detail::fold_changes(row.bytes, &row.layout) != detail::Folded::damaged);
     }
     static std::uint64_t checksum(StoreKey const& key, StoreRow const& row)
     {
@@ -150,11 +153,12 @@ int dump(Command const& command)
     command.store.read_from_snapshot();
     std::size_t count = 0;
     std::size_t const damaged =
-        for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow const& row) {
+        for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow row) {
             if (command.store.is_erased_later(key, row)) { // a restore would undo the erase
                 return;
             }
             ++count;
+            row.bytes += detail::layout_trailer(row.layout);
             std::cout << json::value{{"type", key.type},
                                      {"key", hexadecimal(key.key)},
                                      {"revision", row.revision},

@@ -72,7 +72,8 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
     std::string all;
     for (semantics::Actor const& actor : result->program->actors) {
         if (actor.grain) {
-            all += (all.empty() ? "" : ", ") + semantics::schema_with_messages_of(actor);
+            all += (all.empty() ? "" : ", ") +
+                   semantics::schema_with_messages_of(*result->program, actor);
         }
     }
     out << '[' << all << ']' << std::endl;

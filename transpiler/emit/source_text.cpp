@@ -103,7 +103,7 @@ std::string tables_text(cpp::Unit const& unit)
         if (std::string const table = grain_type_text(actor); !table.empty()) {
             text += text.empty() ? table : "\n" + table;
         }
-        if (!actor.schema.empty() && actor.template_head.empty()) {
+        if (!actor.schema.empty()) {
             text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
                                                           {"grain", actor.name},
                                                           {"name", actor.stored_name},

@@ -102,7 +102,8 @@ auto grain_key_tuples(String type, String prefix = {}, Option<Key> after = {},
 }
 
 /// Registers the names and types in a grain's state, as `janusc schema show` prints them. The
-/// program writes them to its store for `janusc state`. Used by generated code.
+/// program checks stored states against them, and writes them to its store for `janusc state`.
+/// Used by generated code.
 class GrainSchema {
 public:
     /// Registers the schema of `type`. Call it before `main`, with string literals.

@@ -60,6 +60,8 @@ struct StoreRow {
     std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
     std::uint64_t owner = 0;        ///< The `Store::owner` of the owning process, or 0 for none.
     StoreColumns columns = {};      ///< The exposed fields. They are unspecified without a state.
+    /// The types of the fields. A store leaves it empty, and the runtime takes it out of `bytes`.
+    std::string layout = {};
 
     /// Returns true if the row has state, and that state is more than a record of posts and keys.
     bool has_fields() const { return has_state && revision != no_fields_revision; }

@@ -2,6 +2,7 @@
 
 #include "activation/due_scan.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/layout_inference.hpp"
 #include "activation/shutdown.hpp"
 #include "activation/type_names.hpp"
 #include "commit/grain_metrics.hpp"
@@ -57,6 +58,7 @@ private:
     {
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
+        runtime.slots.emplace<LayoutInference>(runtime.clock());
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         host_->state_observer = node_.seams().state_observer;

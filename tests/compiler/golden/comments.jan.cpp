@@ -87,7 +87,7 @@ namespace comments::janus_schemas {
 
 janus::GrainSchema const Gauge{"comments.Gauge", R"json(
 {
-  "name": "comments.Gauge", "was": [], "revision": 1, "migrates": [],
+  "name": "comments.Gauge", "was": [], "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "String"],
   "state": ["struct",
     ["total", "i64", "sum"]],

@@ -103,7 +103,7 @@ namespace queries::janus_schemas {
 
 janus::GrainSchema const Account{"queries.Account", R"json(
 {
-  "name": "queries.Account", "was": [], "revision": 1, "migrates": [],
+  "name": "queries.Account", "was": [], "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "i32", "String"],
   "state": ["struct",
     ["city", ["option", "String"]],

@@ -161,7 +161,7 @@ namespace shop::janus_schemas {
 
 janus::GrainSchema const Shop{"shop.Shop", R"json(
 {
-  "name": "shop.Shop", "was": [], "revision": 1, "migrates": [],
+  "name": "shop.Shop", "was": [], "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "String", "i64"],
   "state": ["struct",
     ["stock", ["map", ["tuple", "String", "i64"]]]],

@@ -183,7 +183,7 @@ sqlite: values platform seams memory store
 postgresql: values platform seams store
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
-grain: spans node
+grain: spans node schema
 transport: platform seams
 membership: values codec seams message task store grain peer
 placement: values seams observe message actor task store grain peer membership

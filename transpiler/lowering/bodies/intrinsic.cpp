@@ -7,6 +7,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
+#include "semantics/program/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::lowering {
@@ -68,12 +69,7 @@ cpp::Expr Intrinsics::milliseconds(Expr& expression)
 
 cpp::Expr Intrinsics::stored_key(std::string_view name) const
 {
-    for (Field const& field : shape_.actor->state) {
-        if (field.name == name && !field.stored_as.empty()) {
-            name = field.stored_as;
-        }
-    }
-    return text_literal(name, false, false);
+    return text_literal(stored_name_of_old_field(*shape_.actor, name), false, false);
 }
 
 cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)

@@ -18,7 +18,7 @@ using diagnostics::Diagnostic;
 
 std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::string_view action)
 {
-    if (grain.options.persist == Persist::turn && !schema_of(grain).empty()) {
+    if (grain.options.persist == Persist::turn && stores_something(grain)) {
         return std::nullopt;
     }
     return Diagnostic{Code::P0010, span,

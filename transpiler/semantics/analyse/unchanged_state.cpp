@@ -17,19 +17,21 @@ bool is_stored(Field const& field)
     return field.mutable_ && !field.transient;
 }
 
+bool writes_field(Accesses const& code, Local const* field)
+{
+    return std::ranges::any_of(code.places, [&](Access const& access) {
+        bool const is_through_view = !access.path.local && !access.path.global;
+        return access.kind == Access::Kind::write &&
+               (access.path.local == field || (is_through_view && field->has_alias));
+    });
+}
+
 bool writes_state(Accesses const& code, Actor const& grain, Sessions sessions)
 {
-    for (auto const& [path, kind] : code.places) {
-        if (kind != Access::Kind::write) {
-            continue;
-        }
-        bool const is_through_view = !path.local && !path.global;
-        for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
-            Local const* const field = grain.state_locals[at];
-            if ((path.local == field || (is_through_view && field->has_alias)) &&
-                (sessions == Sessions::counted || !is_session_field(grain.state[at]))) {
-                return true;
-            }
+    for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
+        if (writes_field(code, grain.state_locals[at]) &&
+            (sessions == Sessions::counted || !is_session_field(grain.state[at]))) {
+            return true;
         }
     }
     return false;
@@ -66,11 +68,25 @@ Accesses summary_of_turn(Program const& program, Actor const& grain, Arm const& 
     return with_indirect_calls(program, std::move(turn));
 }
 
+void find_migrated_fields(Program const& program, Actor const& grain, Migration& step)
+{
+    Accesses const code = with_indirect_calls(program, accesses_of(*step.body));
+    for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
+        if (is_stored(grain.state[at]) &&
+            (code.resets_actor || writes_field(code, grain.state_locals[at]))) {
+            step.writes.push_back(&grain.state[at]);
+        }
+    }
+}
+
 } // namespace
 
 void find_unchanged_state(Program& program)
 {
     for (Actor& actor : program.actors) {
+        for (Migration& step : actor.migrations) {
+            find_migrated_fields(program, actor, step);
+        }
         bool const stores = std::ranges::any_of(actor.state, is_stored);
         bool const has_session = std::ranges::any_of(actor.state, is_session_field);
         if (!actor.grain || actor.options.persist != Persist::turn || !(stores || has_session)) {

@@ -266,6 +266,7 @@ struct Migration {
     std::int64_t to = 0;
     Span span;
     Expr* body = nullptr;
+    std::vector<Field const*> writes = {}; // the stored fields that it may change
 };
 
 /// The annotations of an actor or grain.

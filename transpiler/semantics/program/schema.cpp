@@ -2,8 +2,10 @@
 
 #include "diagnostics/render.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/stored_spelling.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/view.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -256,11 +258,85 @@ private:
     std::map<std::string, Entity const*> owners_;
 };
 
-bool stores_something(Actor const& actor)
+/// Collects the uses of `old` in a schema migration.
+class OldStateUses final : public Visitor {
+public:
+    OldStateUses(Actor const& grain, SchemaWriter& writer) : grain_(grain), writer_(writer) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(*slot);
+            if (call.intrinsic == Intrinsic::old_field) {
+                reads.push_back(stored_member(call.text, writer_.type(call.type, {}),
+                                              stored_name_of_old_field(grain_, call.text)));
+            } else if (call.intrinsic == Intrinsic::old_has &&
+                       call.arguments[0]->kind == ExprKind::string) {
+                tests.push_back(json_string(
+                    stored_name_of_old_field(grain_, as<Text>(*call.arguments[0]).value)));
+            }
+        }
+        Visitor::visit(slot);
+    }
+
+    Texts reads;
+    Texts tests;
+
+private:
+    Actor const& grain_;
+    SchemaWriter& writer_;
+};
+
+std::string step_schema(Actor const& grain, Migration const& step, SchemaWriter& writer)
 {
-    return actor.grain && actor.options.persist != Persist::never &&
-           (actor.has_hook(ast::HookKind::on_reminder) || actor.needs_row_for_posts() ||
-            !SchemaWriter().fields(actor.state, {}).empty());
+    OldStateUses uses(grain, writer);
+    Expr* body = step.body;
+    uses.visit(body);
+    Texts writes;
+    for (Field const* const field : step.writes) {
+        writes.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
+    }
+    return fmt::format(R"(
+    {{"from": {}, "to": {}, "tests": {}, "writes": {},
+     "reads": {}}})",
+                       step.from, step.to, json_array(uses.tests), json_array(writes),
+                       formed("struct", uses.reads));
+}
+
+/// Returns the member `arguments`, followed by a comma, or nothing if the grain is not generic.
+std::string arguments_member(Program const& program, Actor const& grain, SchemaWriter& writer)
+{
+    Texts parameters;
+    for (TypeParameter const& parameter : grain.generics) {
+        std::map<std::string, TypeRef> sorted;
+        for (auto [at, end] = program.type_arguments.equal_range(parameter.type); at != end; ++at) {
+            sorted[stored_spelling(program, at->second)] = at->second;
+        }
+        Texts arguments;
+        for (auto const& [name, type] : sorted) {
+            arguments.push_back(fmt::format("{}: {}", json_string(name), writer.type(type, {})));
+        }
+        parameters.push_back(
+            fmt::format("{}: {{{}}}", writer.type(parameter.type, {}), fmt::join(arguments, ", ")));
+    }
+    return parameters.empty()
+               ? ""
+               : fmt::format("\n  \"arguments\": {{{}}},", fmt::join(parameters, ", "));
+}
+
+/// Returns the member `session`, followed by a comma, or nothing if the grain has no session.
+std::string session_member(Actor const& grain, SchemaWriter& writer)
+{
+    Texts session;
+    for (Field const& field : grain.state) {
+        if (is_session_field(field)) {
+            Field without_default = field;
+            without_default.initial = nullptr;
+            session.push_back(writer.member(without_default, {}));
+        }
+    }
+    return session.empty() ? "" : fmt::format("\n  \"session\": {},", formed("struct", session));
 }
 
 /// Returns the member `view`, followed by a comma, or nothing if the grain exposes no field.
@@ -291,15 +367,20 @@ std::string secret_key_member(Actor const& grain)
 }
 
 /// `more` holds further members of the JSON object, each followed by a comma.
-std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_view more)
+std::string grain_schema(Program const& program, Actor const& actor, SchemaWriter& writer,
+                         std::string more)
 {
-    Texts const state = stores_something(actor) ? writer.fields(actor.state, {}) : Texts();
-    Texts older, migrates, key, types;
+    Texts const state = writer.fields(actor.state, {});
+    more += session_member(actor, writer);
+    more += arguments_member(program, actor, writer);
+    more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
+    Texts older, migrates, steps, key, types;
     for (std::string_view const name : actor.options.former_names) {
         older.push_back(json_string(name));
     }
     for (Migration const& step : actor.migrations) {
         migrates.push_back(std::to_string(step.from));
+        steps.push_back(step_schema(actor, step, writer));
     }
     for (Local const* const parameter : actor.parameters) {
         key.push_back(writer.type(parameter->type, {}));
@@ -308,44 +389,52 @@ std::string grain_schema(Actor const& actor, SchemaWriter& writer, std::string_v
         types.push_back(fmt::format("\n    {}: {}", json_string(name), definition));
     }
     return fmt::format(R"({{
-  "name": {}, "was": {}, "revision": {}, "migrates": {},
+  "name": {}, "was": {}, "revision": {}, "migrates": {}, "steps": [{}],
   "key": {},
   "state": ["struct"{}{}],{}{}
   "types": {{{}}}
 }})",
                        json_string(actor.options.stored_name), json_array(older),
-                       actor.options.revision, json_array(migrates), formed("tuple", key),
-                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
-                       secret_key_member(actor) + view_member(actor), more, fmt::join(types, ","));
+                       actor.options.revision, json_array(migrates), fmt::join(steps, ","),
+                       formed("tuple", key), state.empty() ? "" : ",\n    ",
+                       fmt::join(state, ",\n    "), secret_key_member(actor) + view_member(actor),
+                       more, fmt::join(types, ","));
 }
 
 } // namespace
 
-std::string schema_of(Actor const& actor)
+bool stores_something(Actor const& actor)
 {
-    SchemaWriter writer;
-    return stores_something(actor) ? grain_schema(actor, writer, {}) : std::string();
+    return actor.grain && actor.options.persist != Persist::never &&
+           (actor.has_hook(ast::HookKind::on_reminder) || actor.needs_row_for_posts() ||
+            !SchemaWriter().fields(actor.state, {}).empty());
 }
 
-std::string schema_with_messages_of(Actor const& grain)
+std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name)
+{
+    auto const field = std::ranges::find(grain.state, name, &Field::name);
+    return field == grain.state.end() || field->stored_as.empty() ? name : field->stored_as;
+}
+
+std::string schema_of(Program const& program, Actor const& grain)
+{
+    if (!stores_something(grain) && SchemaWriter().fields(grain.state, {}).empty() &&
+        std::ranges::none_of(grain.state, is_session_field)) {
+        return {};
+    }
+    SchemaWriter writer;
+    bool const is_published = stores_something(grain) && grain.generics.empty();
+    return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
+}
+
+std::string schema_with_messages_of(Program const& program, Actor const& grain)
 {
     SchemaWriter writer;
     writer.marks_defaults = true;
     std::string const messages = writer.reference(grain.message, {});
-    std::string more =
-        fmt::format("\n  \"stores\": {}, \"messages\": {},", stores_something(grain), messages);
-    Texts session;
-    for (Field const& field : grain.state) {
-        if (is_session_field(field)) {
-            Field without_default = field;
-            without_default.initial = nullptr;
-            session.push_back(writer.member(without_default, {}));
-        }
-    }
-    if (!session.empty()) {
-        more += fmt::format("\n  \"session\": {},", formed("struct", session));
-    }
-    return grain_schema(grain, writer, more);
+    return grain_schema(
+        program, grain, writer,
+        fmt::format("\n  \"stores\": {}, \"messages\": {},", stores_something(grain), messages));
 }
 
 std::vector<std::string> wire_names_of(Variants const& message)

@@ -4,7 +4,11 @@
 //!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
-//!               view: {name, columns: [[name, column type, role]…]}}
+//!               view: {name, columns: [[name, column type, role, since]…]},
+//!               steps: [step…], refuses_unknown: true, unpublished: true,
+//!               arguments: {type parameter: {spelling of an argument: type…}…}}
+//!   step     = {from, to, reads: ["struct", member…], tests: [stored name…],
+//!               writes: [stored name…]}
 //!   type     = "i64" | "String" | … | a key of `types`
 //!            | ["option" | "list" | "set" | "map" | "reply", element] | ["array", element, length]
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
@@ -27,13 +31,20 @@ inline bool is_session_field(Field const& field)
     return field.mutable_ && field.tag == MemoryTag::session_replicated;
 }
 
-/// Returns the schema that a program keeps in its store, which has neither `stores` nor `messages`.
-/// Returns an empty string unless the actor is a grain that stores something.
-std::string schema_of(Actor const& actor);
+/// Returns whether the actor is a grain that has rows in the store.
+bool stores_something(Actor const& actor);
+
+/// Returns the name under which `old.name` is looked up in a schema migration of the grain.
+std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name);
+
+/// Returns the schema that is compiled into a program, which has neither `stores` nor `messages`.
+/// The program keeps it in its store unless it is `unpublished`. Returns an empty string for a
+/// grain that has nothing to store, transfer or replicate.
+std::string schema_of(Program const& program, Actor const& grain);
 
 /// Returns the whole schema of a grain, which includes every type that its messages can reach.
 /// It has the member `session` only if the grain has session fields.
-std::string schema_with_messages_of(Actor const& grain);
+std::string schema_with_messages_of(Program const& program, Actor const& grain);
 
 /// Returns the present and the former names by which nodes identify a message type.
 std::vector<std::string> wire_names_of(Variants const& message);

@@ -222,6 +222,7 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("is_requested", control.is_requested);
         archive& boost::serialization::make_nvp("revision", control.revision);
         archive& boost::serialization::make_nvp("bytes", control.bytes);
+        archive& boost::serialization::make_nvp("layout", control.layout);
     }
 };
 

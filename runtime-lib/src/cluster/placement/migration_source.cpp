@@ -117,7 +117,8 @@ void MigrationSource::transfer_state()
         std::string_view const piece = rest.substr(0, piece_size);
         context_.send(offer_, {.kind = GrainControl::state,
                                .revision = context_.state->revision,
-                               .bytes = Bytes(piece)});
+                               .bytes = Bytes(piece),
+                               .layout = Bytes(std::string_view(context_.state->layout))});
         rest.remove_prefix(piece.size());
     } while (!rest.empty());
 }

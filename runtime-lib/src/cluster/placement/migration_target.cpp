@@ -85,6 +85,7 @@ void MigrationTarget::on_control(GrainControl const& control)
         }
         state_->bytes += control.bytes.view();
         state_->revision = control.revision;
+        state_->layout = control.layout.view();
     }
 }
 

@@ -16,6 +16,9 @@ namespace {
 constexpr std::uint64_t change_key =
     std::uint64_t{field_tag("@change")} << 3 | static_cast<unsigned>(WireKind::bytes);
 
+// Takes the place of `supersedes` in the change that holds a layout.
+constexpr unsigned holds_layout = 2;
+
 enum Operation : unsigned { replace_field, put_element, remove_element };
 
 void append_operation(std::string& out, FieldPath path, Operation operation)
@@ -174,8 +177,33 @@ std::string change_of(std::string_view operations, bool supersedes)
     return change += operations;
 }
 
-Folded fold_changes(std::string& stored)
+std::string layout_trailer(std::string_view layout)
 {
+    if (layout.empty()) {
+        return {};
+    }
+    std::string trailer;
+    append_varint(trailer, change_key);
+    append_varint(trailer, layout.size() + 1);
+    append_varint(trailer, holds_layout);
+    return trailer.append(layout).append(change_of({}, true));
+}
+
+bool has_layout_trailer(std::string_view stored)
+{
+    for (ByteCursor from(stored); !from.at_end() && !from.failed();) {
+        u128 const key = from.varint();
+        if (key == change_key) {
+            return ByteCursor(from.counted()).varint() == holds_layout;
+        }
+        from.skip(static_cast<WireKind>(key & 7));
+    }
+    return false;
+}
+
+Folded fold_changes(std::string& stored, std::string* layout)
+{
+    bool has_trailer = false;
     ByteCursor from(stored);
     std::string_view snapshot;
     std::vector<std::string_view> changes;
@@ -183,7 +211,13 @@ Folded fold_changes(std::string& stored)
         u128 const key = from.varint();
         if (key == change_key) {
             ByteCursor change(from.counted());
-            if (change.varint() == 1 && !changes.empty()) {
+            u128 const supersedes = change.varint();
+            if (supersedes == holds_layout) {
+                has_trailer = true;
+                if (layout != nullptr) {
+                    *layout = change.rest();
+                }
+            } else if (supersedes == 1 && !changes.empty()) {
                 changes.pop_back();
             }
             changes.push_back(change.rest());
@@ -196,6 +230,10 @@ Folded fold_changes(std::string& stored)
     }
     if (changes.empty()) {
         return Folded::nothing; // StateReader reports any damage in more detail
+    }
+    if (has_trailer && !from.failed() && changes.size() == 1 && changes.front().empty()) {
+        stored.resize(snapshot.size());
+        return Folded::nothing;
     }
     FieldChanges sum;
     std::string folded;

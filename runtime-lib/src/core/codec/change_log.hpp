@@ -31,9 +31,15 @@ void append_remove(std::string& operations, FieldPath path, std::int64_t number)
 // Returns the bytes to append to the stored state.
 std::string change_of(std::string_view operations, bool supersedes);
 
+/// Returns the bytes that follow a snapshot to record its encoded layout. To an earlier Janus they
+/// are a change that an empty one supersedes, so it drops the layout, which can never be outdated.
+std::string layout_trailer(std::string_view layout);
+bool has_layout_trailer(std::string_view stored);
+
 enum class Folded : std::uint8_t { nothing, changes, damaged };
 
-// Replaces `stored` with a single snapshot that includes all its changes.
-Folded fold_changes(std::string& stored);
+// Replaces `stored` with a single snapshot that includes all its changes. A trailer is not a
+// change, and is moved to `layout`.
+Folded fold_changes(std::string& stored, std::string* layout = nullptr);
 
 } // namespace janus::detail

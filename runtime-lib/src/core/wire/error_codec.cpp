@@ -16,6 +16,7 @@
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
 #include "wire/no_references.hpp"
+#include "wire/value_layout.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
 
@@ -80,7 +81,9 @@ std::string encode_error_fields(HeldError& held, WireType const& type)
         }
     }
     if (!encoding.writer.failed() && !references.was_used && !references.names_node) {
-        return encoding.writer.take_bytes();
+        std::string bytes = encoding.writer.take_bytes();
+        append_value_layout(bytes, held.value, type);
+        return bytes;
     }
     // A grain encodes its state after every turn.
     if (!held.is_loss_logged.exchange(true)) {
@@ -100,6 +103,11 @@ bool decode_error_fields(std::string_view bytes, void* value, WireType const& ty
         reader.fail("held a handle such as an `ActorRef`");
     } else if (reader.expect(wire_field::content)) {
         reader.read_guarded(wire_field::content, value, type);
+    }
+    if (!reader.failed()) {
+        if (std::string const part = find_misread_part(bytes, value, type); !part.empty()) {
+            reader.fail(part);
+        }
     }
     if (reader.failed()) {
         log::warn(fmt::format("this {} from a store or another node matches no pattern, "

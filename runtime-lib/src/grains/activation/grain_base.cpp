@@ -7,6 +7,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/schemas.hpp"
 #include "actor/cold_state.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/runtime.hpp"
@@ -74,6 +75,7 @@ bool Saving::is_ready(Waiter const& waiter) noexcept
 Grain::Grain(GrainActivation& activation) : activation_(&activation)
 {
     activation.incarnation().state().object = this;
+    activation.incarnation().state().types = state_types_of(activation.type());
 }
 
 // The object's destructor may still fail replies that it holds. They must not go into the effect
@@ -90,6 +92,7 @@ void Grain::set_activation(GrainActivation* activation)
     activation_ = activation;
     if (activation != nullptr) {
         activation->incarnation().state().object = this;
+        activation->incarnation().state().types = state_types_of(activation->type());
         open_mailbox(activation->cell());
     }
 }

@@ -4,8 +4,8 @@
 
 #include <janus/mailbox.hpp>
 
-#include "activation/dropped_fields.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/layout_inference.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/store_retry.hpp"
@@ -50,20 +50,12 @@ PolledTask<LoadResult> load_under_name(GrainContext const& grain, Store& store,
     });
 }
 
-struct DroppedField {
-    StoreStatus status = StoreStatus::done;
-    StoreFailure failure;
-    std::string name;
-};
-
-PolledTask<DroppedField> search_dropped_field(GrainContext const& grain, Store& store,
-                                              std::uint32_t revision)
+PolledTask<InferredLayout> infer_layout(GrainContext const& grain, Store& store,
+                                        std::string_view name, StoreRow const& row)
 {
-    return read_with_retries<DroppedField>(grain, [&grain, &store, revision](auto done) {
-        find_dropped_field(store, grain.type().name, revision,
-                           [done](std::string name, LoadResult search) {
-                               done({search.status, std::move(search.failure), std::move(name)});
-                           });
+    return read_with_retries<InferredLayout>(grain, [&grain, &store, name, &row](auto done) {
+        grain.runtime().get<LayoutInference>().infer(store, grain.type(), name, row,
+                                                     std::move(done));
     });
 }
 
@@ -100,6 +92,7 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
     }
     PolledTask<LoadResult> loading = load_under_name(grain, *store, grain.type().name);
     result = co_await loading;
+    std::string_view stored_name = grain.type().name;
     bool is_found = was_ever_written(result.row);
     for (std::string_view const name : grain.type().former_names) {
         if (result.status != StoreStatus::done) {
@@ -113,15 +106,16 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
             former.row.etag = 0;
             former.row.epoch = result.row.epoch;
             result = std::move(former);
+            stored_name = name;
             is_found = true;
         }
     }
-    if (result.status == StoreStatus::done && result.row.revision > grain.type().revision) {
-        PolledTask<DroppedField> search = search_dropped_field(grain, *store, result.row.revision);
-        DroppedField dropped = co_await search;
-        result.status = dropped.status;
-        result.failure = std::move(dropped.failure);
-        loaded.dropped_field = std::move(dropped.name);
+    if (result.status == StoreStatus::done && lacks_layout(grain.type(), result.row)) {
+        PolledTask<InferredLayout> inferring = infer_layout(grain, *store, stored_name, result.row);
+        InferredLayout inferred = co_await inferring;
+        result.status = inferred.status;
+        result.failure = std::move(inferred.failure);
+        result.row.layout = std::move(inferred.layout);
     }
     co_return loaded;
 }

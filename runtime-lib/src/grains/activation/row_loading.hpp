@@ -12,9 +12,8 @@ namespace janus::detail {
 
 struct LoadedRow {
     LoadResult result;
-    std::string dropped_field = {}; ///< A field that the row's newer revision no longer has.
-    bool is_restored = false;       ///< The grain's object has the state, and the hooks may run.
-    bool is_transferred = false;    ///< Unsaved changes have come with a migration.
+    bool is_restored = false;    ///< The grain's object has the state, and the hooks may run.
+    bool is_transferred = false; ///< Unsaved changes have come with a migration.
 };
 
 /// Loads the grain's row, and repeats each request after transient failures. Any status but `done`

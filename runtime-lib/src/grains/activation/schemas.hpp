@@ -9,6 +9,9 @@
 
 namespace janus::detail {
 
+struct GrainType;
+struct StateTypes;
+
 // The type name under which schema rows are stored.
 inline constexpr std::string_view schema_type = "@schema";
 // The type name of the rows that say where the copies of a session are.
@@ -22,6 +25,8 @@ inline bool is_runtime_row_type(std::string_view type)
 
 // Returns the schema as JSON, or an empty view if the program has none for this type.
 std::string_view schema_of(std::string_view type);
+/// Returns null if the program has no schema for the type, as for a grain that is written in C++.
+StateTypes const* state_types_of(GrainType const& type);
 // Stores the schemas that the store lacks, without waiting. If that fails, tools show tags instead
 // of field names.
 void publish_schemas(Store& store, std::int64_t now_milliseconds);

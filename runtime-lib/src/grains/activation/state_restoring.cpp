@@ -8,28 +8,14 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
+#include "activation/row_decoder.hpp"
+#include "activation/schemas.hpp"
 #include "actor/failure.hpp"
 #include "memory/prefault.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// Returns why the decoded state cannot be used, or an empty string. A field that a newer revision
-// lacks must not get its default, because a schema migration has moved its value elsewhere.
-std::string decoding_problem(StateReader const& reader, std::uint32_t revision,
-                             std::string const& dropped_field, GrainType const& type)
-{
-    std::string const& lacking = dropped_field.empty() ? reader.absent_field() : dropped_field;
-    if (reader.failed() || revision <= type.revision ||
-        (lacking.empty() && type.unknown != Unknown::refuse)) {
-        return reader.reason();
-    }
-    return fmt::format("it is of revision {}{}. Run the version that wrote it, or restore a backup "
-                       "from before that version",
-                       revision,
-                       lacking.empty() ? "" : fmt::format(", which has no `{}`", lacking));
-}
 
 // A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
 void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
@@ -48,40 +34,11 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
     grain.host().report_once(LogLevel::warning, std::move(line));
 }
 
-// Runs the schema migration. Each step sees the result of the previous step, which `encode`
-// returns, and fields that no step carries over are dropped. Returns false if no step applies, in
-// which case the state must be compatible as it is.
-template <class Object, class Encode>
-bool run_migration_steps(GrainType const& type, StoreRow const& row, Object& object, Encode encode)
-{
-    OldState old(row.bytes);
-    bool has_stepped = false;
-    object.adopt(old);
-    for (std::uint32_t revision = row.revision; revision < type.revision;) {
-        std::uint32_t const next = object.migrate(revision, old);
-        revision = next == 0 ? revision + 1 : next;
-        if (next != 0) {
-            has_stepped = true;
-            old.overlay(encode());
-        }
-    }
-    return has_stepped;
-}
-
-bool migrate_schema(GrainType const& type, StoreRow const& row, GrainState& state)
+bool migrate_schema(RowDecoder& decoder, StoreRow const& row, GrainState& state)
 {
     StateReader reader(std::string_view(row.bytes), Unknown::skip);
     read_hidden_fields(reader, state);
-    return run_migration_steps(type, row, *state.object, [&] { return state.encoded(); });
-}
-
-void throw_if_unreadable(GrainType const& type, std::string const& problem)
-{
-    if (!problem.empty()) {
-        std::string const message =
-            fmt::format("the stored state of {} cannot be read: {}", type.name, problem);
-        throw EscapedError(Error("StorageFailed", String(message)));
-    }
+    return decoder.migrate(*state.object);
 }
 
 } // namespace
@@ -124,15 +81,19 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
         return type.initial_state_varies;
     }
     state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
-    if (row.revision < type.revision && migrate_schema(type, row, state)) {
+    RowDecoder decoder(type, state.types, row);
+    if (decoder.changes_layout()) {
+        state.row.contents.require_snapshot();
+    }
+    if (row.revision < type.revision && migrate_schema(decoder, row, state)) {
         return type.upgraded_state_varies;
     }
     PrefaultedHeap const heap(row.bytes.size());
     StateReader reader(std::string_view(row.bytes), type.unknown);
     read_hidden_fields(reader, state);
-    state.object->decode(reader);
+    decoder.decode(*state.object, reader);
+    state.row.kept_layout = decoder.layout_to_keep();
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
-    throw_if_unreadable(type, decoding_problem(reader, row.revision, loaded.dropped_field, type));
     if (reader.saw_unknown()) {
         report_unknown_fields(grain, reader);
     }
@@ -163,14 +124,9 @@ void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& objec
     // The hidden fields are read only so that they do not count as unknown.
     GrainState ignored;
     read_hidden_fields(reader, ignored);
-    auto const encode = [&] {
-        StateWriter writer;
-        object.encode(writer);
-        return writer.take();
-    };
-    if (row.revision >= type.revision || !run_migration_steps(type, row, object, encode)) {
-        object.decode(reader);
-        throw_if_unreadable(type, decoding_problem(reader, row.revision, {}, type));
+    RowDecoder decoder(type, state_types_of(type), row);
+    if (!decoder.migrate(object)) {
+        decoder.decode(object, reader);
     }
 }
 

@@ -71,7 +71,8 @@ std::unique_ptr<TransferredState> state_to_transfer(GrainActivation const& grain
         return nullptr;
     }
     return std::make_unique<TransferredState>(
-        TransferredState{*std::move(bytes), std::max(grain.type().revision, state.newer_revision)});
+        TransferredState{*std::move(bytes), std::max(grain.type().revision, state.newer_revision),
+                         std::string(state.layout())});
 }
 
 void restore_transferred_state(GrainContext const& grain, TransferredState transferred,
@@ -91,6 +92,7 @@ void restore_transferred_state(GrainContext const& grain, TransferredState trans
     unsaved.result.row.has_state = true;
     unsaved.result.row.bytes = std::move(transferred.bytes);
     unsaved.result.row.revision = transferred.revision;
+    unsaved.result.row.layout = std::move(transferred.layout);
     // A schema migration must start from the initial values. Otherwise the object is reused,
     // because the initialisers of its fields may have effects, such as `spawn`.
     if (loaded.result.row.has_state && transferred.revision < grain.type().revision) {

@@ -4,6 +4,9 @@
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/error.hpp>
 
+#include "codec/change_log.hpp"
+#include "schema/state_types.hpp"
+
 namespace janus::detail {
 
 std::string GrainState::encoded()
@@ -79,6 +82,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
             row.contents.restart({}); // only a snapshot includes values that have not changed
         }
         row.contents.write(*this, moment, write.emplace());
+        add_layout(*write);
         must_write = false;
         write->next_reminder = due_time();
         if (stores_only_bookkeeping() &&
@@ -95,6 +99,31 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         write.emplace().erase = true;
     }
     return write;
+}
+
+bool GrainState::keeps_layout() const
+{
+    return !row.kept_layout.empty() && (newer_revision != 0 || !unknown.is_empty());
+}
+
+std::string_view GrainState::layout() const
+{
+    if (types == nullptr) {
+        return {};
+    }
+    return keeps_layout() ? row.kept_layout : types->encoded_fields;
+}
+
+void GrainState::add_layout(StoreWrite& write)
+{
+    if (types == nullptr || write.appends) {
+        return;
+    }
+    if (keeps_layout()) {
+        row.contents.add_trailer(write, layout_trailer(row.kept_layout));
+    } else {
+        row.contents.add_trailer(write, types->row_trailer);
+    }
 }
 
 void GrainState::reload()

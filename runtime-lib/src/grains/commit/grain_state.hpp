@@ -18,12 +18,15 @@
 
 namespace janus::detail {
 
+struct StateTypes;
+
 /// What a grain knows of its row.
 struct KnownRow {
     StoredState contents;
     std::uint64_t etag = 0;
     std::uint64_t epoch = 0;
     Option<Timestamp> stored_at;
+    std::string kept_layout; ///< See `RowDecoder::layout_to_keep`.
 };
 
 /// Says whether the state has values that are neither in the row nor the result of a change, and
@@ -83,8 +86,11 @@ public:
     void note_varying_field_used();
     /// Returns true if the last write, or else the loaded row, holds none of the user's state.
     bool stores_only_bookkeeping() const { return unstored_fields != nullptr; }
+    /// Returns the encoded layout of `encoded()`, which is empty for a grain without a schema.
+    std::string_view layout() const;
 
     Grain* object = nullptr;
+    StateTypes const* types = nullptr; ///< Null for a grain without a schema.
     RankedList<HiddenField> hidden;
     UnknownFields unknown;
     KnownRow row;
@@ -111,6 +117,8 @@ private:
 
     std::string encode(Bookkeeping bookkeeping);
     void set_unstored_fields(std::string fields);
+    bool keeps_layout() const;
+    void add_layout(StoreWrite& write);
 
     std::unique_ptr<Erasure> erased_;
 };

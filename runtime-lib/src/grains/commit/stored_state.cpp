@@ -12,7 +12,7 @@ bool StoredState::load(StoreRow& row)
     if (row.checksum != 0 && (!row.has_state || row.checksum != checksum_of(row.bytes))) {
         return false;
     }
-    Folded const folded = fold_changes(row.bytes);
+    Folded const folded = fold_changes(row.bytes, &row.layout);
     // A checksum of 0 forces a snapshot. That is needed after folding, which renumbers the
     // elements, and if the etag is 0, because the bytes then come from the row of a former name.
     checksum_ = folded == Folded::nothing && row.etag != 0 ? row.checksum : 0;
@@ -88,10 +88,18 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write)
     } else {
         snapshot_ = log_ != nullptr || next.empty() ? state.encoded() : std::move(next);
         log_ = nullptr;
+        constexpr std::size_t usual_trailer_bytes = 128; // so that `add_trailer` copies nothing
+        write.bytes.reserve(snapshot_.size() + usual_trailer_bytes);
         write.bytes = snapshot_;
     }
     write.checksum = checksum_ = checksum_of(write.bytes, write.appends ? checksum_ : 0);
     advance_baseline(state, moment);
+}
+
+void StoredState::add_trailer(StoreWrite& write, std::string_view trailer)
+{
+    write.bytes += trailer;
+    write.checksum = checksum_ = checksum_of(trailer, checksum_);
 }
 
 std::string const& StoredState::rewind()

@@ -38,6 +38,10 @@ public:
     // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
     // after `restart`.
     void write(LiveState& state, Moment moment, StoreWrite& write);
+    /// Appends a `layout_trailer` to the snapshot that `write` has just filled in.
+    void add_trailer(StoreWrite& write, std::string_view trailer);
+    /// Makes the next write a snapshot.
+    void require_snapshot() { checksum_ = 0; }
     // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();
 

@@ -11,6 +11,7 @@
 #include "wire/message_codec.hpp"
 #include "wire/message_types.hpp"
 #include "wire/no_references.hpp"
+#include "wire/value_layout.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
 
@@ -48,6 +49,15 @@ StoredMessage store_message(Envelope& message, std::size_t max_bytes)
             Bytes(std::string_view(encoded.bytes))};
 }
 
+StoredMessage store_post(Envelope& message)
+{
+    StoredMessage stored = store_message(message, max_stored_message_bytes);
+    std::string bytes(stored.bytes.view());
+    append_value_layout(bytes, message.payload(), message.operations->wire->type);
+    stored.bytes = Bytes(std::string_view(bytes));
+    return stored;
+}
+
 LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
                            Protocols const& protocols)
 {
@@ -58,11 +68,16 @@ LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
     }
     static NoReferences references; // decoding does not change the table
     DecodedMessage const decoded = decode_message(message.bytes.view(), *type, references);
-    if (decoded.envelope == nullptr) {
+    OwnedEnvelope envelope(decoded.envelope);
+    std::string const reason =
+        envelope == nullptr
+            ? decoded.reason
+            : find_misread_part(message.bytes.view(), envelope->payload(), type->type);
+    if (envelope == nullptr || !reason.empty()) {
         return {nullptr, fmt::format("its version of the program cannot read {}: {}",
-                                     text_of_message(message), decoded.reason)};
+                                     text_of_message(message), reason)};
     }
-    return {OwnedEnvelope(decoded.envelope), {}};
+    return {std::move(envelope), {}};
 }
 
 Bytes store_reply(void const* value, WireType const& type)
@@ -72,12 +87,13 @@ Bytes store_reply(void const* value, WireType const& type)
     writer.field(wire_field::content, const_cast<void*>(value), type);
     writer.finish();
     std::string const reason = writer.reason();
-    std::string const bytes = writer.take_bytes();
+    std::string bytes = writer.take_bytes();
     if (std::string const problem =
             why_not_stored(reason, references, bytes, max_stored_message_bytes);
         !problem.empty()) {
         panic("P004", fmt::format("the reply to a call with a key cannot be stored: {}", problem));
     }
+    append_value_layout(bytes, value, type);
     return Bytes(std::string_view(bytes));
 }
 
@@ -88,7 +104,7 @@ bool load_reply(std::string_view bytes, void* value, WireType const& type)
     if (reader.expect(wire_field::content)) {
         reader.read_guarded(wire_field::content, value, type);
     }
-    return !reader.failed();
+    return !reader.failed() && find_misread_part(bytes, value, type).empty();
 }
 
 std::string text_of_message(StoredMessage const& message)

@@ -19,6 +19,8 @@ constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
 
 /// Panics if the message cannot be stored, or has more than `max_bytes`.
 StoredMessage store_message(Envelope& message, std::size_t max_bytes);
+/// Encodes a message for an outbox, together with its layout. Panics as `store_message` does.
+StoredMessage store_post(Envelope& message);
 
 struct LoadedMessage {
     OwnedEnvelope envelope; ///< Null if this program cannot read the message.

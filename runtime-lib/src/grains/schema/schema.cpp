@@ -225,6 +225,42 @@ void Schema::add_secrets_of(Schema const& other)
     facts.as_object()["secret_key"] = std::move(positions);
 }
 
+std::vector<MigrationStep> Schema::steps() const
+{
+    auto const tags_of = [](json::value const& names) {
+        std::vector<std::uint32_t> tags;
+        for (json::value const& name : names.as_array()) {
+            tags.push_back(detail::field_tag(name.as_string()));
+        }
+        return tags;
+    };
+    std::vector<MigrationStep> all;
+    if (has_steps()) {
+        for (json::value const& step : facts.at("steps").as_array()) {
+            all.push_back({step.at("from").to_number<std::uint32_t>(),
+                           step.at("to").to_number<std::uint32_t>(),
+                           Type(step.at("reads"), facts.at("types").as_object()),
+                           tags_of(step.at("tests")), tags_of(step.at("writes"))});
+        }
+    }
+    return all;
+}
+
+json::object Schema::type_arguments() const
+{
+    json::value const* const all = facts.as_object().if_contains("arguments");
+    return all != nullptr ? all->as_object() : json::object();
+}
+
+void Schema::bind(std::string_view parameter, std::string_view argument)
+{
+    json::object& types = facts.at("types").as_object();
+    json::value const& written = facts.at("arguments").at(parameter).at(argument);
+    bool const is_named = written.is_string() && types.contains(written.as_string());
+    json::value definition = is_named ? types.at(written.as_string()) : written;
+    types[parameter] = std::move(definition);
+}
+
 Member const* member_numbered(Type const& type, std::int64_t number)
 {
     auto const found = std::ranges::find(type.members(), number, &Member::number);

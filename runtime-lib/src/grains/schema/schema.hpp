@@ -99,6 +99,15 @@ Member const* member_with(Type const& type, std::int64_t tag);
 Member const* member_numbered(Type const& type, std::int64_t number);
 Member const* member_named(Type const& type, std::string_view name);
 
+/// One `migrate` block.
+struct MigrationStep {
+    std::uint32_t from;
+    std::uint32_t to;
+    Type reads;                        ///< A struct with a field for each use of `old.field`.
+    std::vector<std::uint32_t> tests;  ///< The tags of the fields in `old.has`.
+    std::vector<std::uint32_t> writes; ///< The tags of the fields that the step may change.
+};
+
 struct Schema {
     json::value facts; // null if the store has no schema for the type
 
@@ -120,6 +129,14 @@ struct Schema {
     bool has_session() const { return facts.as_object().contains("session"); }
     Type session() const { return part("session"); }
     bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
+    bool refuses_unknown() const { return facts.as_object().contains("refuses_unknown"); }
+    /// Returns false for a schema of an earlier Janus, which does not describe its migrations.
+    bool has_steps() const { return facts.as_object().contains("steps"); }
+    std::vector<MigrationStep> steps() const;
+    /// Maps each type parameter of a generic grain, in order, to its arguments in the program.
+    json::object type_arguments() const;
+    /// Makes a type parameter stand for one of its arguments.
+    void bind(std::string_view parameter, std::string_view argument);
 
 private:
     Type part(std::string_view which) const

@@ -150,7 +150,7 @@ void PostsPart::add(GrainId const& receiver, Envelope& message)
     if (receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
-    StoredMessage stored = store_message(message, max_stored_message_bytes);
+    StoredMessage stored = store_post(message);
     if (std::optional<SpanContext> const span = trace_post(message, receiver.type)) {
         std::string bytes(stored.bytes.view());
         append_sender_span(bytes, *span);

@@ -144,7 +144,7 @@ private:
         for (ViewResult::Row const& row : rows) {
             keys.push_back(row.key);
         }
-        auto reading = read_rows(store, type_, keys);
+        auto reading = read_rows(host_, type_, view_.type, keys);
         std::vector<LoadResult> results = co_await reading;
         FillColumns fill;
         bool has_read_all = true;

@@ -91,7 +91,7 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, std::vector<Vie
             incomplete.push_back(&row.columns);
         }
     }
-    auto reading = read_rows(host.store(), type, keys);
+    auto reading = read_rows(host, type, type.name, keys);
     std::vector<LoadResult> results = co_await reading;
     for (std::size_t i = 0; i < keys.size(); ++i) {
         StoreColumns const computed =

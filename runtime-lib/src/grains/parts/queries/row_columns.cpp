@@ -4,8 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "activation/layout_inference.hpp"
 #include "activation/state_restoring.hpp"
 #include "actor/failure.hpp"
+#include "message/runtime.hpp"
 #include "store/store_call.hpp"
 #include "store/view/columns.hpp"
 
@@ -38,8 +40,8 @@ Task<ViewResult> call_view(Store& store, ViewRequest request)
     });
 }
 
-Task<std::vector<LoadResult>> read_rows(Store& store, GrainType const& type,
-                                        std::vector<std::string> keys)
+Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
+                                        std::string_view type_name, std::vector<std::string> keys)
 {
     struct Reads {
         std::vector<LoadResult> results;
@@ -53,15 +55,30 @@ Task<std::vector<LoadResult>> read_rows(Store& store, GrainType const& type,
         reads->results.resize(keys.size());
         reads->pending = keys.size();
         for (std::size_t i = 0; i < keys.size(); ++i) {
-            store.read({std::string(type.name), keys[i]}, [reads, i, done](LoadResult found) {
-                reads->results[i] = std::move(found);
-                if (--reads->pending == 0) {
-                    done(std::move(reads->results));
-                }
-            });
+            host.store().read({std::string(type_name), keys[i]},
+                              [reads, i, done](LoadResult found) {
+                                  reads->results[i] = std::move(found);
+                                  if (--reads->pending == 0) {
+                                      done(std::move(reads->results));
+                                  }
+                              });
         }
     });
     std::vector<LoadResult> results = co_await reading;
+    for (LoadResult& result : results) {
+        if (result.status == StoreStatus::done && lacks_layout(type, result.row)) {
+            auto inferring = call_store<InferredLayout>([&](auto done) {
+                host.runtime().get<LayoutInference>().infer(host.store(), type, type_name,
+                                                            result.row, std::move(done));
+            });
+            InferredLayout inferred = co_await inferring;
+            result.status = inferred.status;
+            result.row.layout = std::move(inferred.layout);
+            if (result.status != StoreStatus::done) {
+                result.row = {};
+            }
+        }
+    }
     co_return results;
 }
 

@@ -85,6 +85,9 @@ PolledTask<bool> GrainSession::open(std::uint64_t write_id)
 std::string GrainSession::decode(std::string_view bytes)
 {
     StateReader reader(bytes);
+    if (std::string conflict = layout_.read(grain_.type(), bytes, reader); !conflict.empty()) {
+        return conflict;
+    }
     grain_.incarnation().state().object->decode_session(reader);
     NoKnownFields rest;
     reader.read_record(rest);
@@ -130,6 +133,7 @@ void GrainSession::on_resume()
 std::string GrainSession::encoded()
 {
     StateWriter writer(&unknown_);
+    layout_.write(grain_.type(), !unknown_.is_empty(), writer);
     grain_.incarnation().state().object->encode_session(writer);
     writer.write_record(NoKnownFields());
     if (writer.failed()) {

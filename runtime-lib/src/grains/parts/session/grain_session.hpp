@@ -15,6 +15,7 @@
 #include "activation/part_kind.hpp"
 #include "commit/commit.hpp"
 #include "commit/grain_context.hpp"
+#include "parts/session/session_layout.hpp"
 
 namespace janus::detail {
 
@@ -80,6 +81,7 @@ private:
     Timer local_expiry_;  // wakes the inactive grain, which can then release its cell
     std::string written_; // the bytes of the last write
     UnknownFields unknown_;
+    SessionLayout layout_;
     bool is_in_doubt_ = false; // the copies are still prepared, and depend on the row's last write
 };
 

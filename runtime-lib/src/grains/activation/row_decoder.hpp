@@ -1,0 +1,101 @@
+#pragma once
+// RowDecoder reads the program's fields from a row into a `Grain` or a `DetachedGrain`. It compares
+// the row's layout with the program's, so that no bytes are read as another type. Its constructor
+// and its methods throw `StorageFailed` if the program cannot understand the row.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/detail/grain/grain_base.hpp>
+#include <janus/store.hpp>
+
+#include "schema/state_types.hpp"
+
+namespace janus::detail {
+
+/// Throws `StorageFailed` unless `problem` is empty.
+void throw_if_unreadable(GrainType const& type, std::string const& problem);
+
+class RowDecoder {
+public:
+    /// The row's changes must be folded, and all arguments must outlive the decoder. `types` is
+    /// null for a grain without a schema, whose rows are checked only as far as their bytes allow.
+    RowDecoder(GrainType const& type, StateTypes const* types, StoreRow const& row);
+    RowDecoder(RowDecoder const&) = delete;
+    RowDecoder& operator=(RowDecoder const&) = delete;
+
+    /// Runs the schema migration, which drops the fields that no step carries over. Returns false
+    /// if no step applies, in which case the caller must use `decode`.
+    template <class Object> bool migrate(Object& object)
+    {
+        if (row_.revision >= type_.revision ||
+            (types_ != nullptr && types_->steps_from(row_.revision).empty())) {
+            return false;
+        }
+        KeptFields const kept = find_kept_fields();
+        StateReader reader(std::string_view(kept.required), Unknown::skip);
+        object.decode(reader);
+        throw_if_unreadable(type_, reader.reason());
+        object.adopt(OldState(kept.optional));
+        OldState old(row_.bytes);
+        bool has_stepped = false;
+        for (std::uint32_t revision = row_.revision; revision < type_.revision;) {
+            check_reads_of_step(revision);
+            std::uint32_t const next = object.migrate(revision, old);
+            if (next != 0 && next < type_.revision) {
+                StateWriter writer;
+                object.encode(writer);
+                old.overlay(take_results_of_step(revision, writer.bytes()));
+            }
+            has_stepped = has_stepped || next != 0;
+            revision = next == 0 ? revision + 1 : next;
+        }
+        return has_stepped;
+    }
+
+    /// Reads the fields as they are. `reader` holds the row's bytes.
+    template <class Object> void decode(Object& object, StateReader& reader) const
+    {
+        std::optional<LayoutConflict> const conflict = find_conflict_with_program();
+        // The reader refuses a visible conflict by itself, and can name the element that has it.
+        if (!conflict || conflict->is_visible_in_bytes()) {
+            object.decode(reader);
+        }
+        throw_if_unreadable(type_, describe_problem(reader, conflict));
+    }
+
+    /// Returns whether the program's layout differs from the row's.
+    bool changes_layout() const
+    {
+        return types_ != nullptr && row_.layout != types_->encoded_fields;
+    }
+    /// Returns the layout for writes that keep the row's unknown fields or its newer revision, or
+    /// an empty string if that is the program's layout.
+    std::string layout_to_keep() const;
+
+private:
+    // The encoded fields that both the row and the program have.
+    struct KeptFields {
+        std::string required;
+        std::string optional; // a step reads these, so they need not fit their new types
+    };
+
+    KeptFields find_kept_fields() const;
+    StateTypes::Step const* step_from(std::uint32_t revision) const;
+    void check_reads_of_step(std::uint32_t revision) const;
+    std::string take_results_of_step(std::uint32_t revision, std::string_view fields);
+    std::optional<LayoutConflict> find_conflict_with_program() const;
+    std::string describe_problem(StateReader const& reader,
+                                 std::optional<LayoutConflict> const& conflict) const;
+
+    GrainType const& type_;
+    StateTypes const* types_;
+    StoreRow const& row_;
+    Layout stored_; // is unknown if the row has no layout, or if there is nothing to compare
+    std::map<std::uint32_t, LayoutType> old_types_; // the fields of `old` in the next step
+};
+
+} // namespace janus::detail

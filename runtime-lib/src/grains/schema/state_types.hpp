@@ -1,0 +1,42 @@
+#pragma once
+// StateTypes is the part of a grain's schema that decides whether stored bytes may be read. It
+// never changes after its construction, so any thread may use it.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "codec/layout.hpp"
+
+namespace janus::schema {
+struct Schema;
+}
+
+namespace janus::detail {
+
+struct StateTypes {
+    /// One `migrate` block.
+    struct Step {
+        std::uint32_t from;
+        std::uint32_t to;
+        Layout reads;                      ///< Has a field for each use of `old.field`.
+        std::vector<std::uint32_t> writes; ///< The tags of the fields that the step may change.
+    };
+
+    /// Throws if the schema is malformed.
+    explicit StateTypes(schema::Schema const& schema);
+
+    /// Returns the steps through which a state of that revision passes, in order.
+    std::vector<Step const*> steps_from(std::uint32_t stored_revision) const;
+
+    std::uint32_t revision;
+    Layout fields;
+    Layout session;
+    std::vector<Step> steps; ///< In the order of the schema.
+    Layout::EnumCases enum_cases;
+    std::string encoded_fields; ///< `fields`, as a row holds them.
+    std::string row_trailer;    ///< The `layout_trailer` of `encoded_fields`.
+    std::string encoded_session;
+};
+
+} // namespace janus::detail

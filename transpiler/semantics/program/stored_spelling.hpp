@@ -1,0 +1,14 @@
+//! Spells a type argument as the runtime does in the stored name of a generic grain. It must agree
+//! with `janus/values/type_spelling.hpp`.
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+#include <string>
+
+namespace janus::semantics {
+
+/// Returns, for example, `[shop.Line]`.
+std::string stored_spelling(Program const& program, TypeRef type);
+
+} // namespace janus::semantics
