@@ -94,12 +94,16 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
         return;
     }
     for (json::value const& column : view->at("columns").as_array()) {
-        columns_.push_back({column.at(0).as_string(),
-                            enum_named<ColumnType>(column_types, column.at(1)),
-                            enum_named<ColumnRole>(column_roles, column.at(2))});
+        columns_.push_back(
+            {column.at(0).as_string(), enum_named<ColumnType>(column_types, column.at(1)),
+             enum_named<ColumnRole>(column_roles, column.at(2)),
+             column.as_array().size() > 3 ? column.at(3).to_number<std::uint32_t>() : 0});
+    }
+    for (json::value const& name : schema_.facts.at("was").as_array()) {
+        former_names_.emplace_back(name.as_string());
     }
     view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
-             static_cast<std::uint32_t>(schema_.revision()), columns_};
+             static_cast<std::uint32_t>(schema_.revision()), columns_, former_names_};
 }
 
 std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,
@@ -153,19 +157,21 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
     };
     for (ViewColumn const& column : newer.view().columns) {
         ViewColumn const* const earlier = column_named(older.view(), column.name);
+        bool const is_migrated =
+            earlier != nullptr && before.revision() != now.revision() &&
+            detail::json_name(older.view(), *earlier) != detail::json_name(newer.view(), column);
+        if (is_migrated) {
+            note(column,
+                 "changes with the revision; during the upgrade, a query by it fails with NotReady "
+                 "on old nodes too, and a view shows NULL for the rows of the other revision");
+        }
         bool const is_kept = earlier != nullptr && earlier->role == column.role &&
-                             earlier->type == column.type && before.revision() == now.revision();
+                             earlier->type == column.type && !is_migrated;
         if (column.role == ColumnRole::indexed && !is_kept) {
             note(column, fmt::format("gets a new index; `by_{}` fails with NotReady until all "
                                      "stored grains are in it",
                                      column.name));
         }
-    }
-    if (before.revision() != now.revision() && !older.view().columns.empty()) {
-        all.push_back(
-            {false, now.name(),
-             "changes its revision; during the upgrade, queries fail with NotReady on old "
-             "nodes too, and a view shows NULL for the rows of the other revision"});
     }
     bool const keeps_view = older.view().name == newer.view().name;
     for (ViewColumn const& column : older.view().columns) {

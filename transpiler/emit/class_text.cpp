@@ -141,8 +141,8 @@ std::string view_traits(cpp::Actor const& actor)
                                  actor.view->columns.size()),
                      actor.view->columns, "}};", 4) +
            fmt::format(
-               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns}};\n",
-               actor.view->name);
+               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns{}}};\n",
+               actor.view->name, actor.former_names.empty() ? "" : ", former_names");
 }
 
 std::string block(std::string text)

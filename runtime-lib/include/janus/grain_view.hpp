@@ -31,6 +31,8 @@ struct ViewColumn {
     std::string_view name; ///< The name of the parameter or field, which must be an identifier.
     ColumnType type;       ///< The type of its values.
     ColumnRole role;       ///< Whether it is a part of the key, and whether it has an index.
+    /// The revision since which no schema migration changes the values, or 0 for the view's own.
+    std::uint32_t since = 0;
 };
 
 /// Describes the exposed fields of one grain type.
@@ -40,6 +42,12 @@ struct GrainView {
     std::uint32_t revision; ///< The `@revision` of the grain type.
     /// Lists all parts of the key in their order, and then the exposed fields.
     std::span<ViewColumn const> columns;
+    /// The former names of the grain type (`@was`), the latest first.
+    std::span<std::string_view const> former_types = {};
+    /// Set by the runtime, to the present name, in a view whose `type` is one of `former_types`.
+    std::string_view present_type = {};
+    /// Set by the runtime, to name the columns as an earlier Janus does.
+    bool ignores_since = false;
 };
 
 } // namespace janus

@@ -106,8 +106,10 @@ public:
         UNION ALL
         SELECT relname::text, true, description = '{1}'
         FROM pg_class c JOIN pg_description ON objoid = c.oid AND classoid = c.tableoid
-        WHERE relkind = 'v' AND pg_table_is_visible(c.oid) AND starts_with(description, '{0}'))",
-                           sql.name_prefix(), sql.view_mark());
+        WHERE relkind = 'v' AND pg_table_is_visible(c.oid)
+            AND (starts_with(description, '{0}') OR relname = {2} AND {3}))",
+                           sql.name_prefix(), sql.view_mark(), quote_sql(view.name, '\''),
+                           sql.has_any_mark("starts_with(description, '", "')"));
     }
 
     std::vector<std::string> record_mark(std::string_view quoted_name,
@@ -128,7 +130,7 @@ DECLARE
 BEGIN
 IF mark = '{1}' THEN
     RETURN;
-ELSIF starts_with(mark, '{2}') THEN
+ELSIF {2} THEN
     DROP VIEW {3};
 ELSIF existing IS NOT NULL THEN
     RAISE duplicate_table USING MESSAGE = {4};
@@ -136,7 +138,8 @@ END IF;
 CREATE VIEW {3} AS {5};
 COMMENT ON VIEW {3} IS '{1}';
 END $janus$)",
-                            quote_sql(name, '\''), sql.view_mark(), sql.name_prefix(), name,
+                            quote_sql(name, '\''), sql.view_mark(),
+                            sql.has_any_mark("starts_with(mark, '", "')"), name,
                             quote_sql(describe_name_clash(view), '\''), sql.view_definition())};
     }
 };

@@ -128,7 +128,7 @@ std::vector<Edit> keep_member_name(OutlineEntry const& entry, source::SourceFile
 }
 
 /// A grain or a message type lists all its former names, the most recent one first. A grain with
-/// columns can have only one stored name, so `@name` keeps that.
+/// columns keeps its stored name with `@name`, because each further name slows its queries down.
 std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile const& file,
                                  std::string_view new_name, bool has_columns)
 {

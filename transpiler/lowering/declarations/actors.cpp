@@ -392,9 +392,10 @@ private:
         cpp::View made;
         made.name = actor_.options.view;
         for (ViewColumn const& column : view_columns(actor_)) {
-            made.columns.push_back(
-                fmt::format("{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}}}", column.name,
-                            column.type, column.role));
+            made.columns.push_back(fmt::format(
+                "{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}{}}}", column.name,
+                column.type, column.role,
+                column.since == actor_.options.revision ? "" : fmt::format(", {}", column.since)));
         }
         for (ExposedField const& column : actor_.columns) {
             auto const field = std::ranges::find(actor_.state_locals, column.name, &Local::name);

@@ -146,14 +146,6 @@ private:
         } else if (!actor_.generics.empty()) {
             refuse(first.span, fmt::format("`@{}` is not available in a generic grain", word),
                    "declare a grain without type parameters for each type that you query");
-        } else if (!actor_.options.former_names.empty()) {
-            refuse(first.span,
-                   fmt::format("`@{}` is not available in a grain with `@was`, because its states "
-                               "are stored under two names",
-                               word),
-                   fmt::format("if no state has the new name yet, replace `@was` with "
-                               "`@name(\"{}\")`",
-                               actor_.options.former_names.front()));
         } else if (word == "column" && actor_.options.view_span.empty() &&
                    std::ranges::none_of(actor_.columns, &ExposedField::is_indexed)) {
             refuse(

@@ -344,8 +344,11 @@ std::string view_member(Actor const& grain)
 {
     Texts columns;
     for (ViewColumn const& column : view_columns(grain)) {
-        columns.push_back(
-            formed(column.name, {json_string(column.type), json_string(column.role)}));
+        Texts parts{json_string(column.type), json_string(column.role)};
+        if (column.since != grain.options.revision) {
+            parts.push_back(std::to_string(column.since));
+        }
+        columns.push_back(formed(column.name, parts));
     }
     if (columns.empty()) {
         return {};

@@ -2,6 +2,8 @@
 
 #include "semantics/program/value_parts.hpp"
 
+#include <algorithm>
+
 namespace janus::semantics {
 
 namespace {
@@ -52,6 +54,11 @@ std::vector<ViewColumn> view_columns(Actor const& grain)
     for (ExposedField const& field : grain.columns) {
         columns.push_back(
             {field.name, column_type_of(field.type), field.is_indexed ? "indexed" : "plain"});
+        for (Migration const& step : grain.migrations) {
+            if (std::ranges::count(step.writes, field.name, &Field::name) != 0) {
+                columns.back().since = std::max(columns.back().since, step.to);
+            }
+        }
     }
     return columns;
 }

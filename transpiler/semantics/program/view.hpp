@@ -10,8 +10,9 @@ namespace janus::semantics {
 
 struct ViewColumn {
     std::string_view name;
-    std::string_view type; // the name of a `janus::ColumnType`
-    std::string_view role; // the name of a `janus::ColumnRole`
+    std::string_view type;  // the name of a `janus::ColumnType`
+    std::string_view role;  // the name of a `janus::ColumnRole`
+    std::int64_t since = 1; // the last revision whose schema migration may change the value
 };
 
 /// Returns `T` for `?T`, and any other type unchanged.

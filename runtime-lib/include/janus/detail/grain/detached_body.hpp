@@ -70,7 +70,7 @@ template <class T> constexpr ExposedType const* exposed_type_of()
             static_assert(Traits::view.revision == Traits::revision);
         }
         if constexpr (requires { Traits::former_names; }) {
-            static_assert(std::empty(Traits::former_names), "an index covers only one stored name");
+            static_assert(Traits::view.former_types.size() == std::size(Traits::former_names));
         }
         return &exposed_type<T>;
     } else {

@@ -7,6 +7,8 @@
 #include "activation/due_scan.hpp"
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
+#include "store/view/columns.hpp"
+#include "store/view/former_views.hpp"
 #include "store/view/view_script.hpp"
 
 namespace janus::detail {
@@ -23,8 +25,9 @@ constexpr std::size_t backfill_page_size = 128;
 
 class Backfill final : public Body {
 public:
-    Backfill(GrainHost& host, GrainType const& type)
-        : host_(host), type_(type), view_(type.exposed->view)
+    Backfill(GrainHost& host, GrainType const& type, GrainView const& view)
+        : host_(host), type_(type), view_(view),
+          keeps_earlier_indexes_(view_of_earlier_janus(view).has_value())
     {}
 
     std::string_view name() const noexcept override { return "backfill"; }
@@ -32,7 +35,8 @@ public:
     {
         while (!host_.is_stopping()) {
             Store* const store = try_to_open_store();
-            if (store != nullptr && host_.routes == nullptr && !store->is_shared()) {
+            if (store != nullptr && host_.routes == nullptr && !store->is_shared() &&
+                view_.present_type.empty()) {
                 co_return; // Every row in such a store was written by this process.
             }
             if (store != nullptr && is_responsible()) {
@@ -40,7 +44,10 @@ public:
                 co_await updating;
                 FindIncomplete search{.after = {}, .limit = backfill_page_size};
                 Task<bool> filling = fill_all(*store, search);
-                co_await filling;
+                bool const has_finished = co_await filling;
+                if (has_finished && std::exchange(keeps_earlier_indexes_, false)) {
+                    schema_check_ = {};
+                }
                 Task<> retrying = retry_failed(*store);
                 co_await retrying;
             } else {
@@ -78,7 +85,8 @@ private:
         if (now() < schema_check_.due) {
             co_return;
         }
-        auto updating = call_view(store, {view_, schema_check_.request});
+        UpdateSchema const request{schema_check_.request.only_adds || keeps_earlier_indexes_};
+        auto updating = call_view(store, {view_, request});
         ViewResult const result = co_await updating;
         if (result.status == StoreStatus::done) {
             schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
@@ -167,7 +175,9 @@ private:
 
     GrainHost& host_;
     GrainType const& type_;
-    GrainView const& view_;
+    GrainView const view_;
+    // Queries use the columns of an earlier Janus until the first pass has ended.
+    bool keeps_earlier_indexes_;
     SchemaCheck schema_check_{};
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search_ =
@@ -180,7 +190,9 @@ void start_backfills(GrainHost& host)
 {
     for (GrainType const* const type : host.types()) {
         if (type->exposed != nullptr) {
-            start_background_scan(host, std::make_unique<Backfill>(host, *type));
+            for (GrainView const& view : views_of_all_names(type->exposed->view)) {
+                start_background_scan(host, std::make_unique<Backfill>(host, *type, view));
+            }
         }
     }
 }

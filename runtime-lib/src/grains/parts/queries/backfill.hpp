@@ -7,8 +7,9 @@ namespace janus::detail {
 
 class GrainHost;
 
-/// Starts one backfill for each grain type that exposes fields. It works while this node scans the
-/// type's reminders, and ends when the node stops its grains. Call it once, from any thread.
+/// Starts one backfill for each name of a grain type that exposes fields. It works while this node
+/// scans the type's reminders, and ends when the node stops its grains. Call it once, from any
+/// thread.
 void start_backfills(GrainHost& host);
 
 } // namespace janus::detail

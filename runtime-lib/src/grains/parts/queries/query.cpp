@@ -4,6 +4,8 @@
 #include <janus/query.hpp>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -13,6 +15,7 @@
 #include "parts/queries/row_columns.hpp"
 #include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
+#include "store/view/former_views.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -80,18 +83,21 @@ SelectPage page_of(std::size_t column, UntypedQuery const& query)
 // A row lacks a column that this version has added until the backfill reaches it. That column is
 // computed from the state here, so that adding a field does not disturb the existing queries.
 // Returns false if such a row cannot be read, or has been erased since the query.
-Task<bool> complete_rows(GrainHost& host, GrainType const& type, std::vector<ViewResult::Row>& rows)
+Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const& view,
+                         std::vector<ViewResult::Row>& rows)
 {
-    std::string const mark = completeness_mark(type.exposed->view);
+    std::string const mark = completeness_mark(view);
     std::vector<std::string> keys;
     std::vector<StoreColumns*> incomplete;
     for (ViewResult::Row& row : rows) {
-        if (lacks_column(row.columns, mark)) {
+        if (lacks_column(row.columns, mark) &&
+            !std::ranges::all_of(decode_columns(view, row.columns),
+                                 [](auto const& value) { return value.has_value(); })) {
             keys.push_back(row.key);
             incomplete.push_back(&row.columns);
         }
     }
-    auto reading = read_rows(host, type, type.name, keys);
+    auto reading = read_rows(host, type, view.type, keys);
     std::vector<LoadResult> results = co_await reading;
     for (std::size_t i = 0; i < keys.size(); ++i) {
         StoreColumns const computed =
@@ -105,10 +111,16 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, std::vector<Vie
 }
 
 // A node without a lease may have missed a failover, and may be connected to the former primary.
-Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
+Task<ViewResult> select_under_name(GrainHost& host, GrainType const& type, GrainView const& view,
+                                   SelectPage const& page)
 {
-    auto selecting = call_view(host.store(), {type.exposed->view, page});
+    auto selecting = call_view(host.store(), {view, page});
     ViewResult result = co_await selecting;
+    std::optional<GrainView> const earlier = view_of_earlier_janus(view);
+    if (earlier && result.refusal == ViewResult::Refusal::not_ready) {
+        auto repeating = call_view(host.store(), {*earlier, page});
+        result = co_await repeating;
+    }
     if (result.refusal == ViewResult::Refusal::not_ready &&
         host.runtime().should_inject(bugs::ignores_incomplete_index)) {
         result.status = StoreStatus::done;
@@ -116,9 +128,48 @@ Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage 
     if (host.routes != nullptr && !host.routes->holds_lease()) {
         co_return ViewResult{.failure = {"this node is not an active member of the cluster."}};
     }
-    auto completing = complete_rows(host, type, result.rows);
+    auto completing = complete_rows(host, type, view, result.rows);
     bool const is_complete = co_await completing;
     co_return is_complete ? std::move(result) : ViewResult();
+}
+
+// Makes one page out of the pages of all names. A grain is in two of them if it was first written
+// under the present name during the query.
+std::vector<ViewResult::Row> merge_pages(GrainView const& view, SelectPage const& page,
+                                         std::vector<ViewResult::Row> rows)
+{
+    std::map<std::pair<ColumnValue, std::string>, ViewResult::Row*> ordered;
+    for (ViewResult::Row& row : rows) {
+        auto const value = decode_columns(view, row.columns)[page.column];
+        ordered[{as_indexed(value.value_or(ColumnValue())), row.key}] = &row;
+    }
+    std::vector<ViewResult::Row> merged;
+    std::set<std::string> keys;
+    while (!ordered.empty() && merged.size() < page.limit) {
+        auto const next = page.descending ? std::prev(ordered.end()) : ordered.begin();
+        if (keys.insert(next->second->key).second) {
+            merged.push_back(std::move(*next->second));
+        }
+        ordered.erase(next);
+    }
+    return merged;
+}
+
+// The oldest name is read first, so that a grain whose state moves to a later one is not missed.
+Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
+{
+    std::vector<GrainView> const views = views_of_all_names(type.exposed->view);
+    ViewResult all{StoreStatus::done};
+    for (GrainView const& view : views) {
+        auto selecting = select_under_name(host, type, view, page);
+        ViewResult result = co_await selecting;
+        if (views.size() == 1 || result.status != StoreStatus::done) {
+            co_return result;
+        }
+        std::ranges::move(result.rows, std::back_inserter(all.rows));
+    }
+    all.rows = merge_pages(type.exposed->view, page, std::move(all.rows));
+    co_return all;
 }
 
 std::vector<ViewRow> decode_rows(GrainView const& view, std::vector<ViewResult::Row> rows)

@@ -15,17 +15,19 @@ namespace janus::detail {
 
 namespace {
 
-// Returns values that are null, except for the parts of the key if `object` has them.
-ColumnValues key_values_of(GrainView const& view, DetachedGrain const* object)
+// Returns the values that the row has, the parts of the key if `object` has them, and else nulls.
+ColumnValues known_values_of(GrainView const& view, DetachedGrain const* object,
+                             StoreColumns const& stored)
 {
     ColumnValues values;
     if (object != nullptr) {
         object->expose(values);
     }
+    auto const known = decode_columns(view, stored);
     values.resize(view.columns.size());
     for (std::size_t i = 0; i < values.size(); ++i) {
         if (view.columns[i].role != ColumnRole::key) {
-            values[i] = ColumnValue();
+            values[i] = known[i].value_or(ColumnValue());
         }
     }
     return values;
@@ -102,7 +104,8 @@ StoreColumns compute_columns(GrainHost& host, GrainType const& type, std::string
             {fmt::format("queries leave out a grain whose columns cannot be computed: {}.",
                          describe_failure(std::current_exception()).text)});
         merge_columns(row.columns,
-                      encode_columns(view, key_values_of(view, object.get()), failed_mark_value));
+                      encode_columns(view, known_values_of(view, object.get(), row.columns),
+                                     failed_mark_value));
         return std::move(row.columns);
     }
     ColumnValues values;

@@ -116,11 +116,28 @@ void merge_object(std::string& object, std::string const& other)
 
 } // namespace
 
+std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column)
+{
+    return view.ignores_since || column.since == 0 ? view.revision : column.since;
+}
+
+std::optional<GrainView> view_of_earlier_janus(GrainView const& view)
+{
+    if (std::ranges::all_of(view.columns, [&](ViewColumn const& column) {
+            return revision_of_column(view, column) == view.revision;
+        })) {
+        return std::nullopt;
+    }
+    GrainView earlier = view;
+    earlier.ignores_since = true;
+    return earlier;
+}
+
 std::string json_name(GrainView const& view, ViewColumn const& column)
 {
     std::string name(column.name);
     name.append(1, ':').append(json_type(column.type)).append(1, ':');
-    return name += std::to_string(view.revision);
+    return name += std::to_string(revision_of_column(view, column));
 }
 
 bool is_indexed_by_bits(ViewColumn const& column)
@@ -130,8 +147,9 @@ bool is_indexed_by_bits(ViewColumn const& column)
 
 std::string indexed_name(GrainView const& view, ViewColumn const& column)
 {
-    return is_indexed_by_bits(column) ? fmt::format("{}:bits:{}", column.name, view.revision)
-                                      : json_name(view, column);
+    return is_indexed_by_bits(column)
+               ? fmt::format("{}:bits:{}", column.name, revision_of_column(view, column))
+               : json_name(view, column);
 }
 
 std::string completeness_mark(GrainView const& view)
@@ -142,6 +160,9 @@ std::string completeness_mark(GrainView const& view)
         layout += static_cast<char>(column.type);
         layout += static_cast<char>(column.role);
         layout += is_indexed_by_bits(column) ? "bits" : "";
+        if (revision_of_column(view, column) != view.revision) {
+            layout += std::to_string(column.since);
+        }
     }
     return fmt::format("#{:08x}", checksum_of(layout) & 0xFFFF'FFFF);
 }
@@ -197,20 +218,30 @@ StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::str
     columns.indexed.reserve(usual_size);
     columns.plain.reserve(usual_size);
     add_json_member(columns.indexed, completeness_mark(view), mark_value);
+    std::optional<GrainView> const earlier = view_of_earlier_janus(view);
+    if (earlier) {
+        add_json_member(columns.indexed, completeness_mark(*earlier), mark_value);
+    }
     for (std::size_t i = 0; i < values.size(); ++i) {
         ViewColumn const& column = view.columns[i];
         if (column.type == ColumnType::opaque) {
             continue;
         }
+        using NameInView = std::string (*)(GrainView const&, ViewColumn const&);
+        auto const add = [&](std::string& object, NameInView name_in, std::string const& json) {
+            add_json_member(object, name_in(view, column), json);
+            if (revision_of_column(view, column) != view.revision) {
+                add_json_member(object, name_in(*earlier, column), json);
+            }
+        };
         ColumnValue value = as_storable(std::move(values[i]));
         auto const* const text = std::get_if<std::string>(&value);
         if (column.role != ColumnRole::indexed || is_indexed_by_bits(column) ||
             (text != nullptr && text->size() > max_indexed_text)) {
-            add_json_member(columns.plain, json_name(view, column), column_json(value));
+            add(columns.plain, json_name, column_json(value));
         }
         if (column.role == ColumnRole::indexed) {
-            add_json_member(columns.indexed, indexed_name(view, column),
-                            indexed_json(as_indexed(std::move(value))));
+            add(columns.indexed, indexed_name, indexed_json(as_indexed(std::move(value))));
         }
     }
     return columns;
@@ -240,6 +271,13 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
         } else {
             values.emplace_back();
         }
+    }
+    if (std::optional<GrainView> const earlier = view_of_earlier_janus(view);
+        earlier &&
+        !std::ranges::all_of(values, [](auto const& value) { return value.has_value(); })) {
+        std::ranges::transform(
+            values, decode_columns(*earlier, columns), values.begin(),
+            [](auto const& own, auto const& other) { return own ? own : other; });
     }
     return values;
 }

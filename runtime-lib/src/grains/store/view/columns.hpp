@@ -27,8 +27,14 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
     return write.erase || write.revision == no_fields_revision ? erased : write.columns;
 }
 
-/// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the type
-/// and the revision, so that a value is never read with another meaning than it was written with.
+/// Returns the revision since which the column's values have their present meaning.
+std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column);
+/// Returns the view as an earlier Janus has it, which names all columns by the type's revision.
+/// Returns nothing if these are the same names. Rows have both, so that Janus can be upgraded.
+std::optional<GrainView> view_of_earlier_janus(GrainView const& view);
+/// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
+/// column's type and revision, so that a value is never read with another meaning than it was
+/// written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
 /// Returns whether the column is an indexed float. Its index holds an integer that is made of the
 /// float's bits, because versions of SQLite round some decimal numbers differently.

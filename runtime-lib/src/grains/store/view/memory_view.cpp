@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "store/view/columns.hpp"
+#include "store/view/former_views.hpp"
 
 namespace janus::detail {
 
@@ -24,6 +25,14 @@ struct MemoryView {
         return found;
     }
 
+    bool is_replaced(std::string const& key) const
+    {
+        return std::ranges::any_of(later_names_of(view), [&](std::string_view name) {
+            auto const later = rows.find({std::string(name), key});
+            return later != rows.end() && later->second.etag != 0;
+        });
+    }
+
     static bool is_selected(SelectPage const& page, ColumnValue const& value)
     {
         if (page.equals) {
@@ -42,7 +51,7 @@ struct MemoryView {
         std::map<Position, StoreColumns const*, decltype(precedes)> selected(precedes);
         for (Entry const* const row : rows_with_state()) {
             StoreColumns const& columns = row->second.columns;
-            if (columns.indexed == hidden_row) {
+            if (columns.indexed == hidden_row || is_replaced(row->first.key)) {
                 continue;
             }
             auto const value = decode_columns(view, {columns.indexed})[page.column];

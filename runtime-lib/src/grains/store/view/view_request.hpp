@@ -65,7 +65,7 @@ struct UpdateSchema {
 };
 
 struct ViewRequest {
-    GrainView const& view; ///< Must outlive the store.
+    GrainView view; ///< Its names and columns must outlive the store.
     std::variant<SelectPage, FindIncomplete, FillColumns, UpdateSchema> operation;
 };
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "store/view/former_views.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -89,7 +90,8 @@ void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const&
 Statements schema_changes(GrainView const& view, SqlDialect const& dialect,
                           std::vector<SchemaObject> existing, bool only_adds)
 {
-    if (only_adds) {
+    // The objects of a former name stay, for a rollback.
+    if (only_adds || !view.present_type.empty()) {
         ignore_other_versions(existing, view, dialect);
     }
     Statements changes;
@@ -106,6 +108,11 @@ Statements view_script(GrainView const& view, SqlDialect const& dialect)
     // The view counts as present here, because its statements need a guard.
     SchemaObject const present{std::string(view.name), true, true};
     Statements script = schema_changes(view, dialect, {present}, false);
+    for (GrainView const& former : views_of_all_names(view)) {
+        if (former.type != view.type) {
+            add_index_changes(script, ViewSql(former, dialect), dialect, {});
+        }
+    }
     if (!dialect.phrases.script_preamble.empty()) {
         script.insert(script.begin(), dialect.phrases.script_preamble);
     }
