@@ -46,7 +46,7 @@ def check_schema_commands():
     note = "note: queries.Account.balance: gets a new index; `by_balance` fails with NotReady"
     expect("city" not in expect_output(note, *diff, OLD, NEW), "an unchanged index is reported")
     expect_output("balance: is no longer in the view", *diff, NEW, OLD)
-    expect_output("queries fail with NotReady on old nodes too", *diff, OLD, REVISED)
+    expect("NotReady" not in run(*diff, OLD, REVISED), "a revision alone rebuilds the indexes")
     expect_refusal("usage: janusc schema sql", "janusc", "schema", "sql", "oracle", OLD)
 
 

@@ -57,7 +57,10 @@ if(TARGET janus_runtime)
     janus_add_driver_test(bad_disks)
     janus_add_driver_test(modes)
     janus_add_driver_test(upgraded_values)
+    janus_add_driver_test(stored_types)
+    janus_add_driver_test(upgraded_queries)
     set_tests_properties("${JANUS_TEST_PREFIX}driver/upgraded_values"
+      "${JANUS_TEST_PREFIX}driver/stored_types" "${JANUS_TEST_PREFIX}driver/upgraded_queries"
       PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   endif()
 endif()

@@ -35,6 +35,7 @@ version inserted $'enum Action { Hold, Pay, @was("Refund") Return }\nenum Region
 
 run run numbers/shop.jan
 expect_output '1 1 {1: 20003}'
+python3 "$here/remove_layouts.py" shop.db --and-schemas
 run run names/shop.jan
 expect_output 'Refund Refund {Refund: 20007}'
 run run inserted/shop.jan

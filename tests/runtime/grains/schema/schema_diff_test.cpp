@@ -1,0 +1,241 @@
+// Compares the verdict of `janusc schema diff` with what loading does, for random pairs of schemas.
+
+#include <random>
+
+#include <catch2.hpp>
+
+#include "../../../../runtime-lib/tool/state_diff.hpp"
+#include "activation/row_decoder.hpp"
+#include "codec/change_log.hpp"
+#include "runtime_record.hpp"
+
+namespace runtime_record {
+
+namespace {
+
+// The statement `target = old.source` in the step from a revision to the next.
+struct Move {
+    std::uint32_t from;
+    std::size_t target;
+    std::string source;
+};
+
+struct Version {
+    RecordType fields;
+    std::uint32_t revision = 1;
+    std::vector<Move> moves = {}; // at most one for each step
+
+    FieldType read_by(Move const& move) const
+    {
+        return {move.source, fields[move.target].shape, fields[move.target].inner};
+    }
+
+    janus::schema::Schema schema() const
+    {
+        std::string steps;
+        for (Move const& move : moves) {
+            steps += fmt::format(R"({}{{"from": {}, "to": {}, "reads": {}, )"
+                                 R"("tests": [], "writes": ["{}"]}})",
+                                 steps.empty() ? "" : ",", move.from, move.from + 1,
+                                 schema_of({read_by(move)}), fields[move.target].name);
+        }
+        return {
+            janus::schema::parse(fmt::format(R"({{"name": "G", "revision": {}, "migrates": [], )"
+                                             R"("steps": [{}], "state": {}, "types": {{}}}})",
+                                             revision, steps, schema_of(fields)))};
+    }
+};
+
+// Does what the generated code of a grain does.
+struct Object {
+    explicit Object(Version const& of) : version(of) { state.reset(of.fields); }
+
+    void encode(janus::StateWriter& writer) const { writer.write_record(state); }
+    void decode(janus::StateReader& reader)
+    {
+        expected_type = &version.fields;
+        reader.read_record(state);
+    }
+    void adopt(janus::OldState const& old)
+    {
+        for (std::size_t i = 0; i < state.fields.size(); ++i) {
+            state.fields[i] = state.fields[i]->read(old, version.fields[i], false);
+        }
+    }
+    std::uint32_t migrate(std::uint32_t revision, janus::OldState const& old)
+    {
+        auto const move = std::ranges::find(version.moves, revision, &Move::from);
+        if (move == version.moves.end()) {
+            return 0;
+        }
+        auto& target = state.fields[move->target];
+        target = target->read(old, read_types[revision] = version.read_by(*move), true);
+        return revision + 1;
+    }
+
+    Version const& version;
+    Record state;
+    std::map<std::uint32_t, FieldType> read_types; // the records in `state` refer to these
+};
+
+// What has happened when one version has loaded all sample states of another.
+struct Outcome {
+    bool loads_some = false;
+    bool refuses_some = false;
+    bool loses_data = false;
+    std::string misread;
+
+    void compare(Record const& written, Object const& loaded, bool is_migrated)
+    {
+        Facts before;
+        Facts after;
+        describe_value(written, "", before);
+        describe_value(loaded.state, "", after);
+        for (Move const& move : is_migrated ? loaded.version.moves : std::vector<Move>()) {
+            loaded.state.fields[move.target]->describe('.' + move.source, after);
+        }
+        for (auto const& [path, meaning] : before) {
+            if (!after.contains(path)) {
+                loses_data = true;
+            } else if (after[path] != meaning) {
+                misread = fmt::format("{}: {} became {}", path, meaning, after[path]);
+            }
+        }
+        loads_some = true;
+    }
+};
+
+Outcome load_samples(Version const& writer, Version const& reader)
+{
+    using namespace janus::detail;
+    StateTypes const written(writer.schema());
+    StateTypes const wanted(reader.schema());
+    GrainType type{};
+    type.revision = reader.revision;
+    Outcome outcome;
+    for (auto const& sample : sample_records(writer.fields)) {
+        janus::StateWriter encoder;
+        encoder.write_record(sample);
+        janus::StoreRow row{.bytes = encoder.take() + written.row_trailer,
+                            .revision = writer.revision};
+        REQUIRE(fold_changes(row.bytes, &row.layout) == Folded::nothing);
+        try {
+            RowDecoder decoder(type, &wanted, row);
+            Object object(reader);
+            bool const is_migrated = decoder.migrate(object);
+            if (janus::StateReader fields{std::string_view(row.bytes)}; !is_migrated) {
+                decoder.decode(object, fields);
+            }
+            outcome.compare(sample, object, is_migrated);
+        } catch (janus::EscapedError const&) {
+            outcome.refuses_some = true;
+        }
+    }
+    return outcome;
+}
+
+class VersionGenerator {
+public:
+    explicit VersionGenerator(unsigned seed) : random_(seed) {}
+
+    RecordType record(int depth)
+    {
+        RecordType fields;
+        for (std::size_t count = depth < 0 ? 0 : 1 + below(3); count > 0; --count) {
+            fields.push_back({new_name(), below(shapes().size()), record(depth - 1)});
+        }
+        return fields;
+    }
+
+    Version successor(Version next)
+    {
+        for (std::size_t count = 1 + below(2); count > 0; --count) {
+            change(next.fields);
+        }
+        next.revision += static_cast<std::uint32_t>(below(3));
+        for (std::uint32_t from = 1; from < next.revision && from <= next.fields.size(); ++from) {
+            if (below(4) != 0) {
+                std::string& name = next.fields[from - 1].name;
+                next.moves.push_back({from, from - 1, name});
+                name = below(2) == 0 ? new_name() : name;
+            }
+        }
+        return next;
+    }
+
+private:
+    std::size_t below(std::size_t limit) { return random_() % limit; }
+    std::string new_name() { return fmt::format("f{}", ++names_); }
+
+    void change(RecordType& fields)
+    {
+        if (fields.empty() || below(4) == 0) {
+            fields.push_back({new_name(), below(shapes().size()), record(0)});
+            return;
+        }
+        std::swap(fields[below(fields.size())], fields.back());
+        FieldType& field = fields.back();
+        if (shapes()[field.shape].schema.find('$') != std::string::npos && below(3) != 0) {
+            change(field.inner);
+        } else if (below(8) == 0) {
+            fields.pop_back();
+        } else {
+            std::size_t const count = shapes().size();
+            field.shape =
+                below(4) == 0 ? below(count) : (field.shape + count + below(5) - 2) % count;
+        }
+    }
+
+    std::mt19937 random_;
+    int names_ = 0;
+};
+
+// Returns the kind of verdict.
+std::string check_verdict(Version const& older, Version const& newer)
+{
+    std::vector<janus::tool::Difference> found;
+    janus::tool::compare_fields(older.schema(), newer.schema(), found);
+    std::string report;
+    for (auto const& one : found) {
+        report += fmt::format("{}: {}\n", one.place, one.text);
+    }
+    CAPTURE(schema_of(older.fields), schema_of(newer.fields), newer.revision, report);
+    Outcome const upgrade = load_samples(older, newer);
+    Outcome const rollback = load_samples(newer, older);
+    REQUIRE(upgrade.misread == "");
+    REQUIRE(rollback.misread == "");
+    bool const is_unsafe = std::ranges::any_of(found, &janus::tool::Difference::loses_data);
+    REQUIRE(is_unsafe == (upgrade.refuses_some || upgrade.loses_data));
+    if (report.find("the old version refuses") != report.npos) {
+        REQUIRE_FALSE(rollback.loads_some);
+        return is_unsafe ? "unsafe" : "no rollback";
+    }
+    if (is_unsafe) {
+        return "unsafe";
+    }
+    REQUIRE((report.find("the old version cannot read") != report.npos) == rollback.refuses_some);
+    return rollback.refuses_some ? "limited rollback" : "safe";
+}
+
+} // namespace
+
+TEST_CASE("schema diff predicts what loading does, in both directions")
+{
+    std::map<std::string, int> verdicts;
+    for (unsigned seed = 0; seed < 3'000; ++seed) {
+        CAPTURE(seed);
+        VersionGenerator generator(seed);
+        Version const older{generator.record(2)};
+        Version const newer = generator.successor(older);
+        ++verdicts[check_verdict(older, newer)];
+        if (newer.revision == older.revision) {
+            ++verdicts[check_verdict(newer, older)];
+        }
+    }
+    for (char const* const verdict : {"safe", "limited rollback", "no rollback", "unsafe"}) {
+        CAPTURE(verdict);
+        CHECK(verdicts[verdict] > 100);
+    }
+}
+
+} // namespace runtime_record

@@ -1,0 +1,135 @@
+#!/usr/bin/env bash
+# Checks that no version of a program reads stored bytes as another type, and that `schema diff`
+# follows the fields through a schema migration.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+export JANUS_STORE=shop.db
+
+# A line that ends with `// old` or `// new` exists only in that version.
+cat >source <<'TEXT'
+struct Step { note: String }
+type Entry = Step // old
+type Entry = String // new
+func entry() -> Entry do Step { note: "a" } end // old
+func entry() -> Entry do "b" end // new
+struct Deep { entries: [Entry] }
+error Problem { Bad { entry: Entry } }
+message Msg { Add(Reply[String]), Fetch(Reply[Entry]), Take { entry: Entry } }
+
+@revision(2) // new
+grain Misread implements Msg do
+    var value: Entry
+    migrate from 1 to 2 do value = old.value end // new
+    receive do | Add(reply) => do value = entry(); reply.send("read") end end
+end
+@revision(3) // new
+grain Migrated implements Msg do
+    var history: [Entry]
+    var count = 0
+    migrate from 1 to 2 do count = 1 end // new
+    migrate from 2 to 3 do let all: [Step] = old.history; history = all.map(|s| s.note) end // new
+    receive do | Add(reply) => do history.push(entry()); reply.send($"{history}") end end
+end
+grain Cell[T] implements Msg do
+    var values: [?T]
+    receive do | Add(reply) => do values.push(null); reply.send("read") end end
+end
+grain Keeper implements Msg do
+    var failure: ?Error
+    receive do
+        | Fetch(reply) => do failure = Problem.Bad { entry: entry() }; reply.send(entry()) end
+        | Add(reply) => match failure do
+            Some(Problem.Bad { entry: _ }) => reply.send("read")
+            _ => reply.send("unknown")
+        end
+    end
+end
+grain Sender implements Msg do
+    var outcome = "waiting"
+    receive do
+        | Take { entry: _ } => do
+            sleep(1.hours) // old
+            outcome = "read"
+        end
+        | Fetch(reply) => do Sender().post(.Take { entry: entry() }); reply.send(entry()) end
+        | Add(reply) => reply.send(outcome)
+    end
+end
+func main() -> !void do
+    match args()[0] do
+        "misread" => println(Misread().ask(.Add)?)
+        "migrated" => println(Migrated().ask(.Add)?)
+        "generic" => println(Cell[Deep]().ask(.Add)?)
+        "reply" => println(Keeper().ask(.Fetch, key: "one")?)
+        "error" => println(Keeper().ask(.Add)?)
+        "post" => println(Sender().ask(.Fetch)?)
+        _ => do
+            Sender().ask(.Add)?
+            cluster.idle()
+            println(Sender().ask(.Add)?)
+        end
+    end
+    exit(0)
+end
+TEXT
+mkdir old new
+sed '\,// new$,d' source >old/shop.jan
+sed '\,// old$,d' source >new/shop.jan
+reads() { # VERSION WORD OUTPUT
+    run run "$1/shop.jan" -- "$2"
+    expect_code 0
+    expect_output "$3"
+}
+refuses() { # VERSION WORD TEXT
+    run run "$1/shop.jan" -- "$2"
+    expect_code 1 "$3"
+}
+
+reads old misread read
+reads old migrated '[Step { note: "a" }]'
+reads new migrated '["a", "b"]'
+reads old generic read
+run state dump
+cp output dump
+export JANUS_STORE=restored.db
+run state restore dump
+refuses new generic '`values[].entries[]` is stored as a struct, but the program expects String'
+for rows in with_layouts without; do
+    [ $rows = with_layouts ] || python3 "$here/remove_layouts.py" restored.db || fail "no layouts"
+    refuses new misread '`value` is stored as a struct, but `migrate from 1` expects String'
+    refuses old migrated 'it is of revision 3, in which `history[]` is stored as String'
+done
+reads old misread read
+reads new migrated '["a", "b", "b"]'
+
+reads old reply 'Step { note: "a" }'
+refuses new reply NoReply
+reads old error read
+reads new error unknown
+reads old post 'Step { note: "a" }'
+reads new outcome waiting
+run state outbox ls
+grep -q Msg.Take output || fail "the post has left the outbox"
+
+diff_says() { # EXIT-CODE TEXT...
+    run schema diff old/shop.jan new/shop.jan
+    expect_code "$1"
+    for text in "${@:2}"; do
+        grep -qF -- "$text" output || fail "the diff does not say '$text' but: $(cat output)"
+    done
+}
+diff_says 1 'error: shop.Misread.value: was shop.Step, is String in `migrate from 1`' \
+    'note: shop.Migrated: the old version refuses' 'error: shop.Cell.values[].entries[]'
+
+echo 'grain Account do var coins: i64; var email: String end' >old/shop.jan
+migration() { # CODE EXIT-CODE TEXT
+    printf '%s\n' '@revision(2)' 'grain Account do' 'var cents: i64' 'var address: String' \
+        "migrate from 1 to 2 do cents = old.coins; $1 end" end >new/shop.jan
+    diff_says "${@:2}"
+}
+migration 'address = ""' 1 'email: is gone, and no `migrate` step reads it'
+migration 'address = old.emial' 1 'emial: is read by `migrate from 1`, but is not stored'
+migration 'address = old.email; cents = old.gold when old.has("gold")' 0 'email: is taken over'
+migration 'let _: String = old.email' 0 'address: is new, and starts with its default'
+
+finish
