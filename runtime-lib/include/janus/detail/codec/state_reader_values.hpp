@@ -307,6 +307,7 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
 {
     T made;
     std::int64_t count = 0;
+    bool const saw_unknown_before = std::exchange(saw_unknown_, false);
     read_elements<typename T::value_type>(body, [&](auto&& element) {
         detail::add_element(made, std::move(element));
         bool const is_new = made.len() != count;
@@ -318,6 +319,7 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
         count = made.len();
         return is_new;
     });
+    saw_unknown_ = saw_unknown_ || saw_unknown_before;
     if (!kept_->elements.empty()) {
         kept_->fingerprints = StateWriter::fingerprints_of(made);
     }
