@@ -14,6 +14,7 @@
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"
 #include "schema/state_json.hpp"
+#include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 
 namespace janus::tool {
@@ -109,6 +110,7 @@ int get(Command const& command)
 {
     Schema schema = command.store.schema_of(command.words[0]);
     StoreRow const row = with_state(command.store.read(key_of(schema, command.words)));
+    schema = command.store.schema_of(command.words[0], row.layout);
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
             parse(R"(["@reminders", ["list", ["tuple", "String", "i64", "i64"]]])"));
@@ -136,13 +138,15 @@ int get(Command const& command)
 int set(Command const& command)
 {
     Words const words = command.words;
-    Schema const schema = command.store.schema_of(words[0]);
+    Schema schema = command.store.schema_of(words[0]);
     if (schema.facts.is_null()) {
         throw Problem(fmt::format(
             "the store has no schema of '{}'; a program stores its schemas when it starts",
             words[0]));
     }
     StoreKey const key = key_of(schema, words.first(words.size() - 2));
+    std::string const layout = command.store.read(key).layout;
+    schema = command.store.schema_of(words[0], layout);
     Type type = schema.state();
     std::vector<std::uint32_t> path;
     std::istringstream names(words[words.size() - 2] + '.');
@@ -161,11 +165,17 @@ int set(Command const& command)
     detail::append_replace(operations, path, field_of_json(path.back(), type, parse(words.back())));
     command.store.own({&key, 1});
     StoreRow row = with_state(command.store.read(key));
-    if (row.revision != schema.revision() ||
+    if (row.revision != schema.revision() || row.layout != layout ||
         detail::fold_changes(row.bytes += detail::change_of(operations, false)) ==
             detail::Folded::damaged) {
         throw Problem("the state was written by another version of the program; let the newest "
                       "version store it first");
+    }
+    if (auto const stored = detail::Layout::decode(layout); stored && !layout.empty()) {
+        detail::StateTypes const types(schema);
+        if (layout != types.encoded_fields) {
+            row.layout = detail::merge_layouts(types.fields, *stored).encoded(types.enum_cases);
+        }
     }
     row.stored_at = detail::RealClock().wall_nanoseconds() / 1'000'000;
     command.store.write({&key, 1}, {&row, 1});

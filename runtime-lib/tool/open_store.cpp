@@ -10,6 +10,7 @@
 #include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
+#include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
 #include "store/store_address.hpp"
@@ -107,19 +108,23 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
     return found[0].failure.empty() ? found[0] : throw Problem(found[0].failure);
 }
 
-Schema OpenStore::schema_of(std::string const& type)
+Schema OpenStore::schema_of(std::string const& type, std::string_view layout)
 {
     auto const found = std::ranges::find(schemas_, type, &Schema::name);
     if (found == schemas_.end()) {
         return {};
     }
+    auto const fitting = std::find_if(found, schemas_.end(), [&](Schema version) {
+        return version.name() == type && !detail::remove_conflicting_fields(version, layout);
+    });
     // After a rollback, the running program is not the one with the newest schema.
-    Schema newest = *found;
+    Schema newest = fitting != schemas_.end() ? *fitting : *found;
     for (Schema const& version : schemas_) {
         if (version.name() == type || version.was_called(type)) {
             newest.add_secrets_of(version);
         }
     }
+    detail::remove_conflicting_fields(newest, layout);
     return newest;
 }
 

@@ -12,6 +12,7 @@
 #include "message/inbox_level.hpp"
 #include "message/signal.hpp"
 #include "schema/state_json.hpp"
+#include "schema/state_types.hpp"
 
 namespace janus::detail {
 
@@ -23,7 +24,8 @@ namespace json = schema::json;
 constexpr std::size_t max_shown_state_bytes = 256 * 1024;
 
 // Adds `state` to the description, or else a `note` that says why it cannot be shown.
-void add_state(json::object& described, GrainType const& type, std::string_view bytes)
+void add_state(json::object& described, GrainType const& type, std::string_view bytes,
+               std::string_view layout = {})
 try {
     if (bytes.size() > max_shown_state_bytes) {
         described["note"] = fmt::format("The state has {} bytes, which is too much to show here. "
@@ -31,7 +33,8 @@ try {
                                         bytes.size());
         return;
     }
-    schema::Schema const known = schema_in_program(type);
+    schema::Schema known = schema_in_program(type);
+    remove_conflicting_fields(known, layout);
     json::value state = schema::json_of_record(known.state(), bytes);
     for (char const* const hidden : {"@posts", "@reminders", "@schedules", "@delays"}) {
         state.as_object().erase(fmt::format("#{}", field_tag(hidden)));
@@ -84,7 +87,7 @@ void add_row(json::object& described, GrainHost const& host, FoundRow const& fou
     }
     described["source"] = "store";
     described["stored_at_ms"] = found.row.stored_at;
-    add_state(described, *find_grain_type(host, found.key.type), found.row.bytes);
+    add_state(described, *find_grain_type(host, found.key.type), found.row.bytes, found.row.layout);
 }
 
 } // namespace

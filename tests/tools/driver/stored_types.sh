@@ -89,6 +89,9 @@ reads old misread read
 reads old migrated '[Step { note: "a" }]'
 reads new migrated '["a", "b"]'
 reads old generic read
+run state set shop.Misread value.note '"c"'
+run state get shop.Misread
+expect_output 'value: {"note":"c"}'
 run state dump
 cp output dump
 export JANUS_STORE=restored.db

@@ -96,4 +96,22 @@ std::vector<StateTypes::Step const*> StateTypes::steps_from(std::uint32_t stored
     return chain;
 }
 
+bool remove_conflicting_fields(schema::Schema& schema, std::string_view layout)
+{
+    if (schema.facts.is_null() || layout.empty()) {
+        return false;
+    }
+    Layout const stored = Layout::decode(layout).value_or(Layout());
+    Layout const own = SchemaLayoutBuilder().run(schema.state());
+    auto& fields = schema.facts.at("state").as_array();
+    std::size_t const count = fields.size();
+    auto next = fields.begin() + 1; // after the word "struct"
+    for (Layout::Member const& field : LayoutType(own).members()) {
+        next = find_conflict(LayoutType(stored).member(field.tag), {own, field.type})
+                   ? fields.erase(next)
+                   : next + 1;
+    }
+    return fields.size() != count;
+}
+
 } // namespace janus::detail

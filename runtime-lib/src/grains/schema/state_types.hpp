@@ -39,4 +39,8 @@ struct StateTypes {
     std::string encoded_session;
 };
 
+/// Removes the fields that a row with this encoded layout stores as another type, so that they are
+/// shown as unknown ones. Returns whether there were any.
+bool remove_conflicting_fields(schema::Schema& schema, std::string_view layout);
+
 } // namespace janus::detail
