@@ -55,6 +55,18 @@ grain Sender implements Msg do
         | Add(reply) => reply.send(outcome)
     end
 end
+@persist(.none)
+grain Roamer implements Msg do
+    var unsaved: [Entry]
+    var cart: Session.Replicated[Deep]
+    receive do
+        | Add(reply) => do
+            unsaved.push(entry())
+            cart.entries.push(entry())
+            reply.send($"{unsaved.len} {cart.entries.len}")
+        end
+    end
+end
 func main() -> !void do
     match args()[0] do
         "misread" => println(Misread().ask(.Add)?)
@@ -63,6 +75,8 @@ func main() -> !void do
         "reply" => println(Keeper().ask(.Fetch, key: "one")?)
         "error" => println(Keeper().ask(.Add)?)
         "post" => println(Sender().ask(.Fetch)?)
+        "host" => do println(Roamer().ask(.Add)?); cluster.run() end
+        "take" => do cluster.migrate(Roamer(), cluster.here())?; println(Roamer().ask(.Add)?) end
         _ => do
             Sender().ask(.Add)?
             cluster.idle()
@@ -113,6 +127,15 @@ reads old post 'Step { note: "a" }'
 reads new outcome waiting
 run state outbox ls
 grep -q Msg.Take output || fail "the post has left the outbox"
+
+node=(--cluster shop --listen 127.0.0.1:0 --store cluster.db)
+coproc { exec "$janusc" run old/shop.jan -- host "${node[@]}" 2>host.log; }
+host=$COPROC_PID
+read -r _ <&"${COPROC[0]}"
+run run new/shop.jan -- take "${node[@]}"
+expect_code 0 'has lost its unsaved state' '`cart.entries[]` is stored as a struct'
+expect_output '1 1'
+{ kill -9 "$host" && wait "$host"; } 2>/dev/null
 
 diff_says() { # EXIT-CODE TEXT...
     run schema diff old/shop.jan new/shop.jan

@@ -238,4 +238,28 @@ TEST_CASE("schema diff predicts what loading does, in both directions")
     }
 }
 
+TEST_CASE("a merged layout keeps the types of unknown fields, and a damaged one is harmless")
+{
+    using namespace janus::detail;
+    auto const layout_of = [](RecordType const& fields) {
+        return StateTypes(Version{fields}.schema()).fields;
+    };
+    for (unsigned seed = 0; seed < 100; ++seed) {
+        CAPTURE(seed);
+        VersionGenerator generator(seed);
+        RecordType fields = generator.record(2);
+        Layout const writer = layout_of(fields);
+        Layout const reader = layout_of(generator.successor({fields}).fields);
+        fields.back().inner.clear();
+        fields.erase(fields.begin());
+        std::string kept = merge_layouts(layout_of(fields), writer).encoded();
+        CHECK(find_conflict(Layout::decode(kept).value(), reader).has_value() ==
+              find_conflict(writer, reader).has_value());
+        kept[seed % kept.size()] = static_cast<char>(seed % 45);
+        if (auto const damaged = Layout::decode(kept)) {
+            CHECK_FALSE(find_conflict(merge_layouts(reader, *damaged), reader));
+        }
+    }
+}
+
 } // namespace runtime_record
