@@ -84,6 +84,7 @@ void FailureDetector::tick()
     std::uint64_t const digest = owner_.view().digest();
     bool const has_new_view = std::exchange(view_digest_, digest) != digest;
     bool const is_active = owner_.view().is_active(self_);
+    has_been_active_ = has_been_active_ || is_active;
     for (auto& [id, contact] : contacts_) {
         if (was_suspended) {
             contact.watched_since = now();
@@ -106,11 +107,14 @@ void FailureDetector::tick()
     }
 }
 
+// A node that has not been confirmed keeps its view to itself, because it may have read that view
+// from a copy of the store, and members of the previous release would believe it.
 ProbeFrame FailureDetector::frame_for(std::uint64_t their_view_version) const
 {
     MembershipView const& view = owner_.view();
+    bool const sends_view = has_been_active_ && their_view_version < view.view;
     return {.view = view.view,
-            .membership = Bytes(their_view_version < view.view ? view.document() : ""),
+            .membership = Bytes(sends_view ? view.document() : ""),
             .view_digest = view_digest_,
             .timeline = owner_.timeline_of_view(),
             .reaches_store = owner_.reaches_store()};
@@ -138,9 +142,25 @@ void FailureDetector::pass_on_newer_view(ProbeFrame const& frame)
     }
 }
 
+// The table is read early only once for each view, so that a node on a copy causes no load.
+void FailureDetector::look_up_newer_view(ProbeFrame const& probe)
+{
+    if (looked_up_views_.size() > MembershipView::max_members) {
+        looked_up_views_.clear();
+    }
+    if (probe.view > owner_.view().view && looked_up_views_.insert(probe.view_digest).second) {
+        owner_.on_table_outdated();
+    }
+}
+
+// A backup copies every identifier, so only an entry in this node's own view shows that the prober
+// uses the same store.
 ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
 {
-    pass_on_newer_view(probe);
+    if (owner_.view().find(prober) != nullptr) {
+        pass_on_newer_view(probe);
+    }
+    look_up_newer_view(probe);
     ProbeFrame reply = frame_for(probe.view);
     reply.sent = probe.sent;
     Contact* const contact = find(prober);
@@ -205,7 +225,7 @@ void FailureDetector::on_lost(NodeId member)
     if (context_.should_inject(bugs::votes_during_lease_grant)) {
         contact->heard_at = contact->watched_since = contact->given_grant_until = BootTime::never();
     }
-    owner_.on_connection_lost();
+    owner_.on_table_outdated();
 }
 
 // Requires a majority both with and without a confirmed joining node, because that node may already

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "membership/membership_context.hpp"
 #include "membership/membership_view.hpp"
@@ -30,8 +31,8 @@ public:
         virtual void on_newer_view(MembershipView view) = 0;
         // Called when `lease_granted_until` may have changed.
         virtual void on_grants_changed() = 0;
-        // Called when a member may just have died, of which the store may have proof.
-        virtual void on_connection_lost() = 0;
+        // Called when the store may have news, such as proof of a death or a joining node.
+        virtual void on_table_outdated() = 0;
 
     protected:
         ~Owner() = default;
@@ -94,6 +95,7 @@ private:
     void on_lost(NodeId member);
     ProbeFrame frame_for(std::uint64_t their_view_version) const;
     void pass_on_newer_view(ProbeFrame const& frame);
+    void look_up_newer_view(ProbeFrame const& probe);
     bool may_grant_to(NodeId member, Contact const& contact) const;
     Duration silence_of(Contact const& contact) const;
     bool is_back(Contact const& contact) const;
@@ -104,7 +106,9 @@ private:
     std::map<NodeId, Contact> contacts_;
     std::vector<BootTime> removals_; // when members that counted were removed
     BootTime ticked_at_;
-    std::uint64_t view_digest_ = 0; // as of the last tick
+    std::uint64_t view_digest_ = 0;           // as of the last tick
+    std::set<std::uint64_t> looked_up_views_; // the digests for which the table was read early
+    bool has_been_active_ = false;
 };
 
 } // namespace janus::detail

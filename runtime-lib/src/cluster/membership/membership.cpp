@@ -457,7 +457,7 @@ void Membership::on_newer_view(MembershipView view)
     context_.peers.net().after(0, [this] { poll(); });
 }
 
-void Membership::on_connection_lost()
+void Membership::on_table_outdated()
 {
     table_.make_heartbeat_due();
     send_heartbeat();

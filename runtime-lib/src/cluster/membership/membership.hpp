@@ -91,7 +91,7 @@ private:
     bool may_grant_lease() const override;
     void on_newer_view(MembershipView view) override;
     void on_grants_changed() override { update_lease(); }
-    void on_connection_lost() override;
+    void on_table_outdated() override;
 
     MembershipContext context_;
     Lease& lease_;
