@@ -20,12 +20,12 @@ public:
     NodeId id() const noexcept { return id_; }
     // Returns the last id with which this node has served, or 0.
     NodeId last_serving_id() const noexcept { return last_serving_id_; }
-    // Returns whether the member was this node, or was another process with this node's socket.
-    // Either proves that the member is gone.
+    // Returns whether this node was that member before it took a new id.
+    bool has_been(NodeId member) const { return std::ranges::count(former_ids_, member) != 0; }
+    // Returns whether the member had this node's socket, which proves that the member is gone.
     bool has_replaced(Member const& member) const
     {
-        return std::ranges::count(former_ids_, member.id) != 0 ||
-               (!member.socket.is_empty() && member.socket == description.socket);
+        return !member.socket.is_empty() && member.socket == description.socket;
     }
 
     void renew(NodeId id)

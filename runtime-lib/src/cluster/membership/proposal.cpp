@@ -44,7 +44,9 @@ bool Proposal::remove_the_dead()
         if (!member.is_live() || member.id == self_.id()) {
             continue;
         }
-        if (self_.has_replaced(member) || heartbeats.has_ended(member.id)) {
+        if (self_.has_been(member.id)) {
+            next_.remove(member.id, Member::dead, "rejoining", context_.wall_time());
+        } else if (self_.has_replaced(member) || heartbeats.has_ended(member.id)) {
             next_.remove(member.id, Member::dead, "proof", context_.wall_time());
         } else if (silent_member_ == 0 && is_silent(member)) {
             silent_member_ = member.id;

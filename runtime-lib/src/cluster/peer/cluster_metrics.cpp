@@ -8,7 +8,7 @@ ClusterMetrics::ClusterMetrics(MetricFamily::Registry& registry)
       view_version(registry, "janus_view_version", "Version of this node's membership view."),
       evictions(registry, "janus_evictions_total",
                 "Members that this node has seen being declared dead.",
-                {MetricLabel{"reason", {"proof", "votes", "silence", "operator"}}}),
+                {MetricLabel{"reason", {"proof", "votes", "silence", "operator", "rejoining"}}}),
       probe_duration(registry, "janus_probe_duration_seconds",
                      "Round-trip time of the probes that this node sends to other members."),
       lease_grants_missing(registry, "janus_lease_grants_missing",

@@ -1,5 +1,7 @@
 #include "session/session_copies.hpp"
 
+#include <algorithm>
+
 #include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
@@ -8,6 +10,8 @@ namespace {
 
 // A node keeps its copies when it is evicted, and usually rejoins within this time.
 constexpr Duration rejoin_time = seconds(10);
+// A node that has given up its id is known to run. This covers one attempt to join that fails.
+constexpr Duration announced_rejoin_time = seconds(30);
 
 } // namespace
 
@@ -161,7 +165,13 @@ bool SessionCopies::may_rejoin(NodeId node) const
     Member const* const member = context_.membership().find(node);
     bool const may_be_running =
         member == nullptr ? node != 0 : member->status == Member::dead && member->reason != "proof";
-    return may_be_running && context_.now() < context_.inbox.last_eviction.load() + rejoin_time;
+    auto const is_successor = [member](Member const& other) {
+        return other.status == Member::active && other.address == member->address;
+    };
+    bool const is_expected = member != nullptr && member->reason == "rejoining" &&
+                             std::ranges::none_of(context_.membership().members, is_successor);
+    Duration const wait = is_expected ? announced_rejoin_time : rejoin_time;
+    return may_be_running && context_.now() < context_.inbox.last_eviction.load() + wait;
 }
 
 } // namespace janus::detail
