@@ -8,6 +8,16 @@
 
 namespace janus::detail {
 
+namespace {
+
+// A heartbeat that a synchronous standby has confirmed allows queries for this long. The time
+// covers the next heartbeat, even if that one is slow.
+constexpr Duration query_lease = milliseconds(2'500);
+// The other members wait a little longer, which allows each clock to drift by 1 %.
+constexpr Duration time_to_outlast_query_lease = milliseconds(2'600);
+
+} // namespace
+
 Failover::Failover(MembershipContext& context, TableClient const& table,
                    std::function<void()> notify)
     : context_(context), table_(table), notify_(std::move(notify))
@@ -34,6 +44,7 @@ void Failover::begin_timeline(Duration wait, NodeId writer)
         recovered_timeline_ = timeline;
         return;
     }
+    may_write_at_ = context_.now() + time_to_outlast_query_lease;
     // If the cluster has continued without the writer, other nodes may have written its rows since.
     MembershipView const& stored = table_.view();
     bool const is_too_late =
@@ -92,12 +103,29 @@ void Failover::on_heartbeat()
         std::ranges::all_of(table_.view().members, [this](Member const& member) {
             return !member.is_live() || has_reported(member.id);
         });
+    if (!have_all_reported && context_.now() < may_write_at_) {
+        return;
+    }
+    may_write_at_ = BootTime::never();
     context_.store.allow(is_adopted() && have_all_reported ? RecoveringStore::Access::all
                                                            : RecoveringStore::Access::own_rows);
     if (context_.now() - aged_at_ > RecentWrites::aging_period) {
         aged_at_ = context_.now();
         context_.store.age();
     }
+}
+
+// A former primary can commit no heartbeat once its synchronous standby has been promoted. Without
+// such a standby, only the other members can reveal the promotion.
+void Failover::update_query_lease(bool is_peer_on_other_timeline)
+{
+    BootTime end = BootTime::forever();
+    if (is_peer_on_other_timeline) {
+        end = BootTime::never();
+    } else if (table_.state().replication == Replication::synchronous) {
+        end = table_.state().contact + query_lease;
+    }
+    context_.store.trust_server_until(context_.clock(), nanoseconds(end.nanoseconds));
 }
 
 // The write has adopted the timeline if that was allowed when the request was sent.

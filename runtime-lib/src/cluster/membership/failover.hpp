@@ -23,6 +23,10 @@ public:
     // Call it after every successful heartbeat.
     void on_heartbeat();
     void poll() { write_back_.poll(); }
+    // Decides until when queries may trust this node's server. Call it at every tick and heartbeat.
+    void update_query_lease(bool is_peer_on_other_timeline);
+    // Returns whether commits wait, because a member may still run queries on the former primary.
+    bool is_delaying_writes() const { return may_write_at_ != BootTime::never(); }
 
     // Returns the timeline that has all writes of this node, or 0 while they are being written
     // back.
@@ -53,6 +57,7 @@ private:
     bool is_timeline_reused_ = false; // the store has returned to an earlier timeline
     bool has_stale_adoption_ = false; // the table's adoption may date from that earlier time
     BootTime may_adopt_at_ = BootTime::forever();
+    BootTime may_write_at_; // when the query leases of the former timeline end, until they have
 
     std::uint64_t recovered_timeline_ = 0;
     bool is_write_back_due_ = false;

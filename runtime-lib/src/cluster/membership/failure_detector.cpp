@@ -204,6 +204,7 @@ void FailureDetector::on_reply(NodeId member, ProbeFrame const& reply)
     context_.metrics().probe_duration.observe(now() - sent_at);
     contact->heard_at = std::max(contact->heard_at, sent_at);
     contact->view_version = reply.view;
+    contact->timeline = reply.timeline;
     contact->reached_store_at = reply.reaches_store ? sent_at : BootTime::never();
     if (reply.view_digest == view_digest_ && reply.confirms) {
         contact->confirmed_at = now();
@@ -274,6 +275,14 @@ bool FailureDetector::does_peer_reach_store() const
 {
     return std::ranges::any_of(contacts_, [&](auto const& known) {
         return now() - known.second.reached_store_at < reply_lifetime;
+    });
+}
+
+bool FailureDetector::is_peer_on_other_timeline() const
+{
+    return std::ranges::any_of(contacts_, [&](auto const& known) {
+        return known.second.timeline != no_timeline &&
+               known.second.timeline != owner_.timeline_of_view();
     });
 }
 

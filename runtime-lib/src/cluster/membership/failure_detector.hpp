@@ -16,6 +16,9 @@ namespace janus::detail {
 
 class FailureDetector {
 public:
+    // Stands for the timeline of an invalid view.
+    static constexpr std::uint64_t no_timeline = UINT64_MAX;
+
     // The member on whose behalf the probes are sent. It must not destroy the detector in a call.
     class Owner {
     public:
@@ -57,6 +60,8 @@ public:
     bool have_all_replied_since(BootTime start) const;
     // Returns whether another member has recently reported that it reaches the store.
     bool does_peer_reach_store() const;
+    // Returns whether the last reply of some member has named another timeline than this node's.
+    bool is_peer_on_other_timeline() const;
 
     // Decides to vote against the members that are silent, which ends their lease grants.
     void begin_votes();
@@ -75,6 +80,7 @@ private:
         bool counts = false;            // it counts for majorities: it is active, or confirmed
         bool has_vote = false;          // the table may hold this node's vote against it
         std::uint64_t view_version = 0; // as it last reported
+        std::uint64_t timeline = no_timeline; // the timeline in its last reply
         BootTime dialled_at;
         BootTime probed_at;
         BootTime heard_at;         // when the last probe that it replied to was sent

@@ -254,6 +254,7 @@ void Membership::poll()
 {
     failover_.poll();
     life_.poll();
+    failover_.update_query_lease(detector_->is_peer_on_other_timeline());
     update_lease();
     send_heartbeat();
 }
@@ -291,8 +292,8 @@ void Membership::send_heartbeat()
     report.timeline = failover_.recovered_timeline();
     request.heartbeat_node = self_.id();
     request.report = report.bytes();
-    table_.send(std::move(request),
-                view_.is_active(self_.id()) ? heartbeat_interval : joining_heartbeat_interval,
+    bool const is_settled = view_.is_active(self_.id()) && !failover_.is_delaying_writes();
+    table_.send(std::move(request), is_settled ? heartbeat_interval : joining_heartbeat_interval,
                 [this, known_version = view_.view](TableClient::Outcome const& outcome) {
                     on_heartbeat(outcome, known_version);
                     poll();
@@ -436,7 +437,7 @@ void Membership::invalidate_view(LogLevel level, std::string_view why)
 // An invalid view belongs to no timeline, so that no other node takes it over.
 std::uint64_t Membership::timeline_of_view() const
 {
-    return is_view_valid_ ? table_.state().timeline : UINT64_MAX;
+    return is_view_valid_ ? table_.state().timeline : FailureDetector::no_timeline;
 }
 
 bool Membership::reaches_store() const

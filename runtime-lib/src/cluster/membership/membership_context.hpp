@@ -17,6 +17,7 @@ public:
         : store(its_store), peers(its_peers), clock_(clock)
     {}
 
+    Clock& clock() const noexcept { return clock_; }
     BootTime now() const noexcept { return BootTime::now(clock_); }
     // Returns the milliseconds since 1970. They are only displayed, and decide nothing.
     std::int64_t wall_time() const noexcept { return clock_.wall_nanoseconds() / 1'000'000; }

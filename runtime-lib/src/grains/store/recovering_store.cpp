@@ -10,6 +10,8 @@ namespace {
 
 constexpr char const* recovering =
     "a standby has taken over, and the nodes are writing back the commits that it lacks.";
+constexpr char const* unconfirmed_primary =
+    "this node cannot confirm that its database server is still the primary.";
 
 } // namespace
 
@@ -105,6 +107,27 @@ void RecoveringStore::release(StoreKey key)
     }
 }
 
+void RecoveringStore::trust_server_until(Clock& clock, Duration time_since_boot) noexcept
+{
+    trusted_until_ns_ = time_since_boot.nanoseconds();
+    clock_ = &clock;
+}
+
+bool RecoveringStore::may_be_former_primary() const
+{
+    Clock* const clock = clock_;
+    return clock != nullptr && clock->boot_nanoseconds() >= trusted_until_ns_;
+}
+
+// An empty listing only measures the delay of the store, and cannot be stale.
+void RecoveringStore::list(StoreKey from, std::size_t limit, Listed done)
+{
+    if (limit != 0 && may_be_former_primary()) {
+        return done({.failure = {unconfirmed_primary}});
+    }
+    store_->list(std::move(from), limit, std::move(done));
+}
+
 StoreFeatures RecoveringStore::features()
 {
     StoreFeatures offered = store_->features();
@@ -120,6 +143,9 @@ void RecoveringStore::use_view(ViewRequest const& request, ViewUsed done)
     std::uint64_t const recoveries = recoveries_;
     if (access_ != Access::all) {
         return done({.failure = {recovering}});
+    }
+    if (may_be_former_primary()) {
+        return done({.failure = {unconfirmed_primary}});
     }
     StoreViews& views = *store_->features().views;
     views.use_view(request, [this, recoveries, done = std::move(done)](ViewResult result) {

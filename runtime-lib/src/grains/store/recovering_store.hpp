@@ -30,6 +30,7 @@ public:
     void claim(StoreClaim claim, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
+    void list(StoreKey from, std::size_t limit, Listed done) override;
     StoreFeatures features() override;
     // Fails until all members have written back, because the rows may lack commits until then.
     void use_view(ViewRequest const& request, ViewUsed done) override;
@@ -41,6 +42,9 @@ public:
     // recovery may run at a time.
     void recover(std::uint64_t timeline, std::function<void(Recovery)> done);
     void allow(Access access) noexcept { access_ = access; }
+    // Makes queries and listings fail from the given time on `clock`, because other nodes may then
+    // be writing to a new primary. `clock` must outlive this object.
+    void trust_server_until(Clock& clock, Duration time_since_boot) noexcept;
     // See `RecentWrites::age`.
     void age();
     // Forgets all remembered writes, because other nodes may have written those rows since.
@@ -50,6 +54,7 @@ private:
     struct Progress;
 
     void pass_on_timeline(std::uint64_t timeline);
+    bool may_be_former_primary() const;
     bool refuses(Access needed, Loaded const& done) const;
     Loaded with_recording(StoreKey const& key, Loaded done);
     void recover_row(StoreKey const& key, RecentWrites::Row row,
@@ -58,6 +63,8 @@ private:
     std::atomic<Access> access_{Access::all};
     std::atomic<bool> is_recording_{false};
     std::atomic<std::uint64_t> recoveries_{0}; // how many have begun
+    std::atomic<Clock*> clock_{nullptr};       // null until `trust_server_until` is called
+    std::atomic<std::int64_t> trusted_until_ns_{0};
     Lock lock_;
     RecentWrites recent_;
 };
