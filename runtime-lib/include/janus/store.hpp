@@ -192,6 +192,9 @@ public:
     /// Makes the store log what delays requests without failing them, such as a lock that another
     /// client holds. `log` must outlive the store and its table of members.
     virtual void set_log(Log& /* log */) {}
+    /// Makes the store end the process, with a line in `log`, when it finds that it was replaced or
+    /// set back. It reports no further write as done. `log` must outlive the store.
+    virtual void exit_when_replaced(Log& /* log */) {}
     /// Makes all later reads see the rows as they were at one moment. Call it only in a process
     /// that never writes, such as a backup.
     virtual void read_from_snapshot() = 0;

@@ -21,6 +21,8 @@ public:
 
     // Makes the transaction fail almost at once if it meets a lock. Call it before `run`.
     void expect_locks();
+    // Ignores the result of one statement that the caller has queued. Call it before `run`.
+    void skip_result() { result_handlers_.emplace_back(); }
     // Fills in the result of each request. Call it only once. Throws PostgresError.
     void run(BatchingStore::Requests requests);
 

@@ -7,6 +7,7 @@
 
 #include "postgresql/batch.hpp"
 #include "postgresql/connection_url.hpp"
+#include "postgresql/database_watch.hpp"
 #include "postgresql/locked_rows.hpp"
 #include "postgresql/postgresql_members.hpp"
 #include "postgresql/postgresql_views.hpp"
@@ -138,6 +139,7 @@ public:
         }
     }
     void read_from_snapshot() override { wants_snapshot_ = true; }
+    void exit_when_replaced(Log& log) override { watch_log_ = &log; }
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
 private:
@@ -151,6 +153,12 @@ private:
         }
         if (!session_.is_usable() || owner_ != renewed_owner_) {
             reopen_session();
+        }
+        if (Log* const log = watch_log_; log != nullptr && !watch_) {
+            watch_.emplace(session_, *log, name());
+        }
+        if (watch_ && session_.is_open() && watch_->is_check_due()) {
+            check_database();
         }
         if (auto const due = locked_.next_retry(); due && time_since_boot() >= *due) {
             retry_waiting();
@@ -191,6 +199,9 @@ private:
         try {
             session_.open();
             become_owner();
+            if (watch_) {
+                watch_->check(owner_, wanted_timeline_ != 0);
+            }
             wait_for_standbys(session_.server(), owner_);
             group_->set_rows_failure({});
         } catch (PostgresError const& error) {
@@ -199,11 +210,23 @@ private:
         }
     }
 
+    // Returns whether a batch that has failed at its guard should run again.
+    bool check_database()
+    try {
+        return watch_->check(owner_, wanted_timeline_ != 0);
+    } catch (PostgresError const& error) {
+        if (error.kind() != PostgresError::Kind::locked) {
+            close_session(error);
+        }
+        return true;
+    }
+
     void become_owner()
     {
         owner_ = renewed_owner_;
         session_.queue_takeover(owner_);
         prepare_statements(session_.server());
+        DatabaseWatch::prepare(session_.server());
         session_.server().run();
         group_->rows_wait_for_standby = session_.waits_for_standby();
     }
@@ -235,13 +258,22 @@ private:
             if (locks == Locks::expected) {
                 batch.expect_locks();
             }
+            if (watch_) {
+                watch_->queue_guard();
+                batch.skip_result();
+            }
             batch.run(requests);
+            if (watch_) {
+                watch_->note(requests);
+            }
         } catch (PostgresError const& error) {
             if (error.ends_session()) {
                 close_session(error);
                 fail(requests, {session_failure_}, error.may_have_committed());
             } else if (error.kind() == PostgresError::Kind::locked) {
                 execute_around_locks(requests, keys, locks);
+            } else if (watch_ && DatabaseWatch::may_be_from_guard(error) && check_database()) {
+                execute(requests, locks);
             } else if (requests.size() > 1) {
                 execute_halves(requests, locks);
             } else {
@@ -318,6 +350,8 @@ private:
     std::atomic<std::uint64_t> wanted_timeline_{0};
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;
+    std::atomic<Log*> watch_log_{nullptr}; // makes the store's thread create `watch_`
+    std::optional<DatabaseWatch> watch_;
     LockedRows locked_;
     SharedSession view_session_{group_};
     ViewThreads views_{

@@ -1,6 +1,7 @@
 #include "sqlite/sqlite_store.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <new>
 #include <optional>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "sqlite/error_text.hpp"
 #include "sqlite/gathered_writes.hpp"
 #include "sqlite/stored_types.hpp"
+#include "store/boot_time.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -30,6 +32,35 @@ SqliteStore::SqliteStore(std::string const& path)
     : BatchingStore(path, std::size_t{512} << 20), file_(path), rows_(file_)
 {
     start();
+}
+
+SqliteStore::~SqliteStore()
+{
+    if (watch_alarm_) {
+        watch_alarm_->stop();
+    }
+    stop();
+}
+
+// A database that SQLite keeps in memory has no file to watch.
+void SqliteStore::exit_when_replaced(Log& log)
+{
+    std::error_code error;
+    watched_path_ = std::filesystem::absolute(name(), error).string();
+    if (!std::filesystem::exists(watched_path_, error)) {
+        return;
+    }
+    watch_alarm_.emplace([] { return time_since_boot().nanoseconds(); }, [this] { wake_watch(); });
+    watch_log_ = &log;
+    wake_watch();
+}
+
+// An idle store runs a transaction too, so that its grains do not keep replying from a lost state.
+void SqliteStore::wake_watch()
+{
+    list({}, 0, [this](ListResult const&) {
+        watch_alarm_->set((time_since_boot() + seconds(1)).millis());
+    });
 }
 
 std::vector<StoredType> SqliteStore::types(StoreUser const& user)
@@ -62,7 +93,12 @@ void SqliteStore::run(Requests requests)
             run_one(requests[reached]);
         }
         stage = Stage::commit;
-        return commit_transaction();
+        commit_transaction();
+        if (watch_) {
+            watch_->note(requests);
+            watch_->after_commit();
+        }
+        return;
     } catch (SqliteError const& caught) {
         error = caught;
     } catch (std::bad_alloc const&) {
@@ -125,6 +161,12 @@ void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 // does not either.
 void SqliteStore::begin(Requests requests)
 {
+    if (Log* const log = watch_log_; log != nullptr && !watch_) {
+        watch_.emplace(file_, watched_path_, *log);
+    }
+    if (watch_) {
+        watch_->check_file();
+    }
     bool const syncs = std::any_of(requests.begin(), requests.end(),
                                    [](Request const& request) { return bool(request.committed); });
     if (syncs != syncs_) {
@@ -135,6 +177,9 @@ void SqliteStore::begin(Requests requests)
     // A batch that only reads, as a backup does, must not block writers.
     bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
     (is_read_only ? begin_reading_ : begin_writing_).run();
+    if (watch_) {
+        watch_->check_rows();
+    }
 }
 
 void SqliteStore::commit_transaction()

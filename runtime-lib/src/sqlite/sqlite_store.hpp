@@ -1,7 +1,9 @@
 #pragma once
 // SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
 
+#include "seams/threads.hpp"
 #include "sqlite/grain_rows.hpp"
+#include "sqlite/restore_watch.hpp"
 #include "sqlite/sqlite_views.hpp"
 #include "sqlite/store_file.hpp"
 #include "store/batching_store.hpp"
@@ -11,7 +13,7 @@ namespace janus::detail {
 class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
     explicit SqliteStore(std::string const& path);
-    ~SqliteStore() override { stop(); }
+    ~SqliteStore() override;
 
     StoreFeatures features() override { return {.views = this, .diagnosis = this}; }
     void use_view(ViewRequest const& request, ViewUsed done) override
@@ -22,6 +24,7 @@ public:
     std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
     void renew_owner() override { file_.renew_number(); }
     void read_from_snapshot() override { wants_snapshot_ = true; }
+    void exit_when_replaced(Log& log) override;
     std::unique_ptr<MemberTable> open_members() override;
 
 private:
@@ -34,6 +37,7 @@ private:
     void run_one(Request& request);
     void commit_transaction();
     void roll_back();
+    void wake_watch();
 
     StoreFile file_;
     GrainRows rows_;
@@ -44,6 +48,10 @@ private:
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;
+    std::string watched_path_;
+    std::atomic<Log*> watch_log_{nullptr}; // makes the store's thread create `watch_`
+    std::optional<RestoreWatch> watch_;
+    std::optional<AlarmThread> watch_alarm_;
     ViewThreads views_{[this] { return make_sqlite_views(name()); }};
 };
 

@@ -244,6 +244,12 @@ try {
     return; // the next start tries again
 }
 
+bool StoreFile::has_issued_own_number()
+{
+    return connection_.number("SELECT max(seq) FROM sqlite_sequence WHERE name = 'processes'") >=
+           (own_number_ & 0xFFFF'FFFF);
+}
+
 bool StoreFile::has_row_ids()
 {
     return connection_.number("SELECT wr FROM pragma_table_list('grains')") == 0;

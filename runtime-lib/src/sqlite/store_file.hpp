@@ -23,6 +23,8 @@ public:
     std::int64_t own_number() const { return own_number_; }
     // Switches to a new number with the same low 32 bits. Any thread may call it.
     void renew_number();
+    // Returns false if the store dates from before this process took its number.
+    bool has_issued_own_number();
     bool is_alive(std::int64_t number) const { return lock_.is_held(number); }
     // Returns false for an older store whose table `grains` is WITHOUT ROWID. Such a table is not
     // converted, because copying it would take too long.

@@ -291,6 +291,7 @@ Store& GrainHost::store()
         }
         if (features.diagnosis != nullptr) {
             features.diagnosis->set_log(runtime_.log());
+            features.diagnosis->exit_when_replaced(runtime_.log());
         }
         store_ = std::move(opened);
         if (routes != nullptr) {

@@ -1,0 +1,128 @@
+#include "postgresql/database_watch.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "postgresql/stored_keys.hpp"
+#include "store/replaced_store.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+StoreRow watched_row_in(Pipeline::Rows const& found)
+{
+    StoreRow row;
+    if (found.count() != 0) {
+        row.has_state = found.number(0) != 0;
+        row.etag = found.number(1);
+        row.write_id = found.number(2);
+        row.stored_at = static_cast<std::int64_t>(found.number(3));
+        row.revision = static_cast<std::uint32_t>(found.number(4));
+        row.owner = found.number(5);
+    }
+    return row;
+}
+
+bool is_damaged_page(PostgresError const& error)
+{
+    return error.sqlstate().starts_with("XX");
+}
+
+} // namespace
+
+// A guard divides by zero, because plain SQL has no other way to fail a transaction. The server
+// resolves the table's name again when the table has been replaced.
+void DatabaseWatch::prepare(Pipeline& server)
+{
+    std::string const row =
+        fmt::format("FROM janus_grains WHERE type = $1 AND key = ANY (ARRAY[$2::bytea, {}])",
+                    stored_key_sql("$2::bytea"));
+    std::string const read =
+        fmt::format("SELECT bytes IS NOT NULL, etag, write_id, stored_at, revision, owner {}", row);
+    std::string const guard =
+        fmt::format("SELECT 1 / (EXISTS (SELECT {} AND tableoid::bigint = $3"
+                    " AND (etag > $4 OR etag = $4 AND coalesce(write_id, 0) = $5)))::int",
+                    row);
+    server.prepare("watched_row", read.c_str());
+    server.prepare("guard_row", guard.c_str());
+    server.prepare("guard_table", "SELECT 1 / ('janus_grains'::regclass::oid::bigint = $1)::int");
+}
+
+void DatabaseWatch::queue_guard()
+{
+    if (writes_.all().empty()) {
+        return session_.server().queue_prepared("guard_table", {table_});
+    }
+    KnownWrites::Write const& write = writes_.all().back();
+    session_.server().queue_prepared(
+        "guard_row", {write.key.type, write.key.key, table_, write.etag, write.write_id});
+}
+
+bool DatabaseWatch::may_be_from_guard(PostgresError const& error)
+{
+    constexpr std::string_view division_by_zero = "22012";
+    return error.sqlstate() == division_by_zero || is_damaged_page(error);
+}
+
+bool DatabaseWatch::check(std::uint64_t owner, bool writes_back)
+try {
+    Pipeline& server = session_.server();
+    if (timeline_ != 0 && !seen_timelines_.contains(session_.timeline()) &&
+        is_recovered_to_target(server)) {
+        exit_for_replaced_store(log_, store_, "its server was recovered to a point in time");
+    }
+    for (KnownWrites::Write const& write : writes_.all()) {
+        server.queue_prepared("watched_row", {write.key.type, write.key.key});
+    }
+    server.queue("SELECT 'janus_grains'::regclass::oid::bigint");
+    std::vector<Pipeline::Rows> const results = server.run();
+    std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
+    if (former_table != 0 && former_table != table_) {
+        exit_for_replaced_store(log_, store_, "its tables were created again");
+    }
+
+    std::vector<StoreRow> rows;
+    for (std::size_t i = 0; i + 1 < results.size(); ++i) {
+        rows.push_back(watched_row_in(results[i]));
+    }
+    bool const has_failed_over = timeline_ != session_.timeline();
+    timeline_ = session_.timeline();
+    seen_timelines_.insert(timeline_);
+    auto const tolerated =
+        has_failed_over && writes_back ? KnownWrites::Loss::recent : KnownWrites::Loss::none;
+    if (writes_.check(rows, owner, time_since_boot()) > tolerated) {
+        exit_for_replaced_store(log_, store_, KnownWrites::loss_text);
+    }
+    return former_table == 0 || writes_.all().size() != rows.size();
+} catch (PostgresError const& error) {
+    // A damaged page must fail only the requests that need it.
+    if (!is_damaged_page(error) || writes_.all().empty()) {
+        throw;
+    }
+    writes_ = {};
+    return true;
+}
+
+// A standby can inherit a recovery target with the files of its primary, but a standby has also
+// received a part of the log by streaming.
+bool is_recovered_to_target(Pipeline& server)
+try {
+    server.queue(R"(
+        SELECT FROM unnest(ARRAY['', '_lsn', '_name', '_time', '_xid']) suffix
+        WHERE current_setting('recovery_target' || suffix, true) <> '')");
+    if (server.run().back().count() == 0) {
+        return false;
+    }
+    server.queue(
+        "SELECT pg_last_wal_replay_lsn() IS NOT NULL AND pg_last_wal_receive_lsn() IS NULL");
+    return server.run().back().number(0) != 0;
+} catch (PostgresError const& error) {
+    if (error.may_have_committed()) { // the connection has failed
+        throw;
+    }
+    return false;
+}
+
+} // namespace janus::detail

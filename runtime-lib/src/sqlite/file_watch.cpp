@@ -1,0 +1,148 @@
+#include "sqlite/file_watch.hpp"
+
+#include <cerrno>
+#include <cstdio>
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+#include <unistd.h>
+
+#include "platform/platform.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The first three pages hold the header and the numbers of the processes that have used the store.
+constexpr int watched_head_bytes = 3 * 4'096;
+
+// No checkpoint takes a file out of WAL mode or lowers its schema cookie, which is big-endian. The
+// offsets are those of https://sqlite.org/fileformat.html.
+bool can_checkpoint_lead_to(std::string_view head, std::string_view former_head)
+{
+    constexpr std::size_t journal_mode = 18;
+    constexpr std::size_t schema_cookie = 40;
+    return former_head.empty() ||
+           (head[journal_mode] == former_head[journal_mode] &&
+            head.substr(schema_cookie, 4) >= former_head.substr(schema_cookie, 4));
+}
+
+} // namespace
+
+// The checkpoint puts this process's number into the head, which then differs from earlier copies.
+FileWatch::FileWatch(SqliteConnection& connection, std::string const& path)
+    : connection_(connection), path_(path),
+      resolved_path_(sqlite3_db_filename(connection.handle(), "main")),
+      log_path_(resolved_path_ + "-wal")
+{
+    sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file_);
+    connection.try_run("PRAGMA wal_checkpoint(PASSIVE)");
+    log_ = status_of(log_path_).value_or(Status());
+    status_ = status_of(path_).value_or(Status());
+}
+
+// Returns nothing after an error that says nothing about the file, such as a lack of memory.
+std::optional<FileWatch::Status> FileWatch::status_of(std::string const& path)
+{
+    struct stat found{};
+    if (::stat(path.c_str(), &found) != 0) {
+        return errno == ENOENT || errno == ENOTDIR ? std::optional(Status()) : std::nullopt;
+    }
+    timespec const time = platform::modification_time(found);
+    return Status{{found.st_dev, found.st_ino},
+                  found.st_size,
+                  (std::int64_t{time.tv_sec} & 0xFFFF'FFFF) * 1'000'000'000 + time.tv_nsec};
+}
+
+// Returns nothing while a checkpoint of any process runs. The positions are those of the words in
+// the log's shared index; see https://sqlite.org/walformat.html. Like SQLite, it reads them
+// without a lock.
+[[gnu::no_sanitize_thread]] std::optional<FileWatch::Checkpoints> FileWatch::finished_checkpoints()
+    const
+{
+    constexpr int region_bytes = 32'768;
+    constexpr std::size_t salts = 8, copied_frames = 24, attempted_frames = 32;
+    void volatile* region = nullptr;
+    if (file_->pMethods->xShmMap(file_, 0, region_bytes, 0, &region) != SQLITE_OK ||
+        region == nullptr) {
+        return std::nullopt;
+    }
+    file_->pMethods->xShmBarrier(file_);
+    auto const* const words = static_cast<std::uint32_t const volatile*>(region);
+    Checkpoints const found{words[salts], words[salts + 1], words[copied_frames]};
+    return words[attempted_frames] == found[2] ? std::optional(found) : std::nullopt;
+}
+
+// It reads through SQLite's descriptor, because closing another one would release SQLite's locks.
+std::optional<std::string> FileWatch::read_head() const
+{
+    std::string head(watched_head_bytes, '\0');
+    int const code = file_->pMethods->xRead(file_, head.data(), watched_head_bytes, 0);
+    if (code != SQLITE_OK && code != SQLITE_IOERR_SHORT_READ) {
+        return std::nullopt;
+    }
+    return head;
+}
+
+std::string FileWatch::find_change()
+{
+    std::optional<Status> const status = status_of(path_);
+    if (!status) {
+        return {};
+    }
+    bool const has_log = ::access(log_path_.c_str(), F_OK) == 0 || errno != ENOENT;
+    if (status->identity != status_.identity) {
+        // The former file may still exist under another name, and should then be complete.
+        connection_.try_run("PRAGMA wal_checkpoint(FULL)");
+        std::string const reason = "its file was deleted, moved or replaced";
+        bool const has_only_link_changed =
+            status_of(resolved_path_).value_or(Status()).identity == status_.identity;
+        return has_only_link_changed ? reason : set_log_aside(reason);
+    }
+    if (*status != status_ || has_new_checkpoint()) {
+        if (std::string change = find_overwrite(); !change.empty()) {
+            return change;
+        }
+    }
+    return has_log ? "" : "its write-ahead log was deleted";
+}
+
+// In WAL mode, only a checkpoint writes to the file.
+std::string FileWatch::find_overwrite()
+{
+    std::optional<Checkpoints> const checkpoints = finished_checkpoints();
+    std::optional<Status> const status = status_of(path_);
+    std::optional<std::string> head = read_head();
+    if (!status || status->identity != status_.identity || !head) {
+        return {};
+    }
+    bool const is_stable = checkpoints && finished_checkpoints() == checkpoints;
+    bool const must_be_unchanged = is_stable && checkpoints == checkpoints_;
+    if (must_be_unchanged ? *head != head_ || status->size != status_.size
+                          : !can_checkpoint_lead_to(*head, head_)) {
+        return set_log_aside("its file was overwritten");
+    }
+    // The log stays, because the file may only have been touched.
+    if (must_be_unchanged && *status != status_) {
+        return "a program other than SQLite has modified its file; check it with "
+               "`janusc state verify`";
+    }
+    status_ = *status;
+    head_ = *std::move(head);
+    checkpoints_ = is_stable ? checkpoints : std::nullopt;
+    return {};
+}
+
+// SQLite would apply the log of the former file to the new one, which would corrupt the new file.
+std::string FileWatch::set_log_aside(std::string const& reason)
+{
+    std::string const aside = log_path_ + ".replaced";
+    if (status_of(log_path_).value_or(Status()).identity != log_.identity ||
+        std::rename(log_path_.c_str(), aside.c_str()) != 0) {
+        return reason;
+    }
+    std::remove((resolved_path_ + "-shm").c_str());
+    return fmt::format("{}, and the log of the former file is now '{}'", reason, aside);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,58 @@
+#pragma once
+// FileWatch notices that the file of an SQLite store was deleted, replaced or overwritten behind
+// SQLite's back. See docs/internals/restores.md. Only the connection's thread may use it.
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "sqlite/sqlite_connection.hpp"
+
+struct sqlite3_file;
+
+namespace janus::detail {
+
+class FileWatch {
+public:
+    /// The connection must be in WAL mode, outside a transaction, and outlive this object.
+    FileWatch(SqliteConnection& connection, std::string const& path);
+
+    /// Returns what has happened to the file, or an empty string. After any other result the
+    /// connection must not be used again. It normally costs two system calls.
+    std::string find_change();
+    /// Returns whether a checkpoint may have run since `find_change`. It makes no system call.
+    bool has_new_checkpoint() const
+    {
+        return !checkpoints_ || finished_checkpoints() != checkpoints_;
+    }
+
+private:
+    struct Status {
+        std::pair<std::uint64_t, std::uint64_t> identity; // the device and the inode; 0 if absent
+        std::int64_t size = 0;
+        std::int64_t modified_ns = 0;
+
+        friend bool operator==(Status const&, Status const&) = default;
+    };
+    // The two salts of the log, and the number of its frames that checkpoints have copied.
+    using Checkpoints = std::array<std::uint32_t, 3>;
+
+    static std::optional<Status> status_of(std::string const& path);
+    std::optional<Checkpoints> finished_checkpoints() const;
+    std::optional<std::string> read_head() const;
+    std::string find_overwrite();
+    std::string set_log_aside(std::string const& reason);
+
+    SqliteConnection& connection_;
+    std::string const path_;
+    std::string const resolved_path_; // without symbolic links; the log is next to this path
+    std::string const log_path_;
+    sqlite3_file* file_ = nullptr;
+    Status log_;
+    Status status_;
+    std::string head_;                       // the first pages of the file, as of `status_`
+    std::optional<Checkpoints> checkpoints_; // as of `status_`; empty if one was running
+};
+
+} // namespace janus::detail

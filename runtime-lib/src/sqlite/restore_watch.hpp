@@ -1,0 +1,40 @@
+#pragma once
+// RestoreWatch notices that an SQLite store was replaced or set back under this process, and then
+// ends the process. See docs/internals/restores.md. Only the store's thread may use it.
+
+#include "sqlite/file_watch.hpp"
+#include "sqlite/store_file.hpp"
+#include "store/known_writes.hpp"
+
+namespace janus::detail {
+
+class RestoreWatch {
+public:
+    /// `path` must be absolute. The references must outlive this object. Throws SqliteError.
+    RestoreWatch(StoreFile& file, std::string const& path, Log& log);
+    /// Keeps the closing connection from writing its log into a file that has been replaced.
+    ~RestoreWatch();
+
+    /// Call it before each transaction, because SQLite must not touch a file that was overwritten.
+    void check_file();
+    /// Call it at the start of each transaction.
+    void check_rows();
+    /// Call it with the requests of each transaction that has been committed.
+    void note(BatchingStore::Requests requests) { writes_.note(requests); }
+    /// Checks the file again if the commit has caused a checkpoint, which would otherwise hide an
+    /// overwrite that follows it.
+    void after_commit();
+
+private:
+    std::vector<StoreRow> read_known_rows();
+
+    StoreFile& file_;
+    std::string const path_;
+    Log& log_;
+    FileWatch watch_;
+    KnownWrites writes_;
+    SqliteStatement read_schema_version_;
+    std::int64_t schema_version_ = 0; // as of the last check of the rows
+};
+
+} // namespace janus::detail
