@@ -34,6 +34,27 @@ int wait_for(int seconds, std::function<bool()> const& holds, std::string const&
     return 0;
 }
 
+// The heartbeats in a fresh copy are recent too, so only a counter that rises shows a running node.
+void require_no_heartbeats(OpenStore& store)
+{
+    constexpr std::int64_t observation_microseconds = 2'500'000; // more than two heartbeats
+    ClusterView const before(store);
+    if (std::ranges::all_of(before.living,
+                            [&](auto const& one) { return before.is_silent(one.id); })) {
+        return;
+    }
+    detail::EventCount().sleep_for(0, observation_microseconds);
+    ClusterView const after(store);
+    for (detail::Member const& member : after.living) {
+        if (member.status == detail::Member::active &&
+            after.heartbeat(member.id).counter != before.heartbeat(member.id).counter) {
+            throw Problem(fmt::format("node '{}' still sends heartbeats to this store; check "
+                                      "--store, or stop all nodes first",
+                                      member.name.view()));
+        }
+    }
+}
+
 } // namespace
 
 int migrate_grain(Command const& command)
@@ -80,6 +101,26 @@ int evict_node(Command const& command)
         view.membership.remove(id, detail::Member::dead, "operator",
                                detail::RealClock().wall_nanoseconds() / 1'000'000);
     });
+}
+
+// The operator assures that no node uses the store, so the next node need not wait for any. Even an
+// empty table needs that assurance if its server has failed over before.
+int reset_cluster(Command const& command)
+{
+    for (;;) {
+        detail::TableResult const table = command.store.exchange({});
+        auto view = detail::MembershipView::read(table.document);
+        if (!view || view->view != 0) {
+            require_no_heartbeats(command.store); // also reports a damaged table
+        }
+        view.value().evict_all(detail::RealClock().wall_nanoseconds() / 1'000'000);
+        view->settings.timeline = std::max<std::uint64_t>(table.timeline, 1);
+        detail::TableRequest const request{
+            .document = view->document(), .version = table.version, .timeline = table.timeline};
+        if (command.store.exchange(request).was_replaced) {
+            return 0;
+        }
+    }
 }
 
 int pause_rebalancing(Command const& command)

@@ -42,6 +42,7 @@ int diagnose(Command const& command);
 int migrate_grain(Command const& command);
 int drain_node(Command const& command);
 int evict_node(Command const& command);
+int reset_cluster(Command const& command);
 int pause_rebalancing(Command const& command);
 int resume_rebalancing(Command const& command);
 

@@ -73,6 +73,7 @@ constexpr Action actions[] = {
     {"move TYPE KEY... NODE", 2, SIZE_MAX, &migrate_grain, "cluster"},
     {"drain NODE", 1, 1, &drain_node, "cluster"},
     {"evict NODE", 1, 1, &evict_node, "cluster"},
+    {"reset", 0, 0, &reset_cluster, "cluster"},
     {"pause-rebalancing", 0, 0, &pause_rebalancing, "cluster"},
     {"resume-rebalancing", 0, 0, &resume_rebalancing, "cluster"},
 };

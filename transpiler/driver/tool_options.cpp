@@ -75,7 +75,7 @@ void add_cluster(CLI::App& app, CommandLine& line, std::string& format)
     CLI::App& command =
         add_tool(app, "cluster", "Inspect a cluster, migrate grains and drain nodes",
                  {"status", "nodes", "grains", "where", "events", "doctor", "migrate", "move",
-                  "drain", "evict", "pause-rebalancing", "resume-rebalancing"},
+                  "drain", "evict", "reset", "pause-rebalancing", "resume-rebalancing"},
                  line, format);
     add_store(command, line);
     command.footer(
@@ -86,6 +86,7 @@ void add_cluster(CLI::App& app, CommandLine& line, std::string& format)
         "  migrate TYPE KEY... NODE      migrate a grain to NODE (alias: move)\n"
         "  drain NODE                    migrate a node's grains away, then stop it\n"
         "  evict NODE                    declare a node dead that you know is gone\n"
+        "  reset                         declare all nodes dead, after a restore\n"
         "  pause-rebalancing             stop migrating grains to even out the load\n"
         "  resume-rebalancing            start rebalancing again\n\n"
         "Exit codes: 0 success, 1 doctor found a problem, 2 the command failed.");

@@ -2,6 +2,7 @@
 
 #include <janus/store.hpp>
 
+#include "postgresql/database_watch.hpp"
 #include "postgresql/schema.hpp"
 #include "store/threaded_member_table.hpp"
 
@@ -13,12 +14,14 @@ namespace {
 constexpr Duration heartbeat_timeout = seconds(3);
 
 // A role without special rights sees the rows of these views, but not `sync_state`. The senders of
-// logical replication are left out, because their receivers cannot be promoted.
+// logical replication and of backups are left out, because their receivers cannot be promoted.
 constexpr char const* replication_query = R"(
     SELECT current_setting('synchronous_standby_names') <> '',
-        EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical')
+        EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
         OR EXISTS (SELECT pid FROM pg_stat_replication
-                   EXCEPT SELECT active_pid FROM pg_replication_slots))";
+                   WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal')
+                   EXCEPT SELECT active_pid FROM pg_replication_slots
+                   WHERE slot_type = 'logical'))";
 constexpr char const* synchronous_query =
     "SELECT current_setting('synchronous_standby_names') <> ''";
 
@@ -87,6 +90,7 @@ public:
     {
         try {
             session_.open();
+            is_restored_ = is_recovered_to_target(session_.server());
             number_ = new_owner(session_.server());
             create_member_tables();
         } catch (PostgresError const& error) {
@@ -100,6 +104,7 @@ public:
         // also frees the session for rows from waiting for the former one.
         if (!session_.is_usable()) {
             session_.open();
+            is_restored_ = is_recovered_to_target(session_.server());
             session_.queue_takeover(number_);
             session_.server().run();
             add_replica_identity(session_.server());
@@ -172,7 +177,8 @@ private:
                            .version = rows[members].number(0),
                            .document = std::string(rows[members].bytes(1)),
                            .heartbeats = heartbeats_in(rows[heartbeats]),
-                           .timeline = session_.timeline()};
+                           .timeline = session_.timeline(),
+                           .is_restored = is_restored_};
         bool const waits = session_.waits_for_standby() && group_->rows_wait_for_standby;
         if (waits && rows[before].number(0) != 0 && rows[after].number(0) != 0) {
             result.replication = Replication::synchronous;
@@ -196,6 +202,7 @@ private:
     std::shared_ptr<SessionGroup> const group_;
     Session session_;
     std::uint64_t number_ = 0; // the advisory lock that identifies this table's sessions
+    bool is_restored_ = false; // see `TableResult::is_restored`
 };
 
 } // namespace

@@ -28,7 +28,7 @@ void Failover::begin_timeline(Duration wait, NodeId writer)
     std::uint64_t const timeline = table_.state().timeline;
     bool const is_first = seen_timelines_.empty();
     is_timeline_reused_ = has_stale_adoption_ = !seen_timelines_.insert(timeline).second;
-    if (context_.should_inject(bugs::adopts_timeline_early)) {
+    if (has_started_after_restore() || context_.should_inject(bugs::adopts_timeline_early)) {
         wait = Duration();
     }
     may_adopt_at_ = context_.now() + wait;
@@ -36,7 +36,8 @@ void Failover::begin_timeline(Duration wait, NodeId writer)
         context_.log_once(
             LogLevel::warning,
             fmt::format("the store has failed over, and may have forgotten a member that is still "
-                        "serving; no node can join for up to {} s",
+                        "serving; no node can join for up to {} s. If you are sure that no node is "
+                        "serving, as after a restore, run: janusc cluster reset",
                         wait.seconds() + 1));
     }
     if (is_first) {

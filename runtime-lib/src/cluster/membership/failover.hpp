@@ -40,6 +40,12 @@ public:
     // Returns whether the table has adopted its present timeline, so that nodes may join and vote.
     bool is_adopted() const;
     bool may_adopt() const { return context_.now() >= may_adopt_at_; }
+    // Returns whether this node has started on a server that an operator has recovered to a point
+    // in time. The members from before that recovery need not be waited for.
+    bool has_started_after_restore() const
+    {
+        return table_.state().is_restored && seen_timelines_.size() == 1;
+    }
     // Call it when this node has replaced the view.
     void on_view_written();
     // Returns whether the member has reported that it has written back on the present timeline.

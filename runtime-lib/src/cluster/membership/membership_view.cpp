@@ -137,6 +137,15 @@ void MembershipView::remove(NodeId id, Member::Status status, String reason, std
     gone.votes = {};
 }
 
+void MembershipView::evict_all(std::int64_t now)
+{
+    for (Member const& member : std::vector(members)) {
+        if (member.is_live()) {
+            remove(member.id, Member::dead, "operator", now);
+        }
+    }
+}
+
 NodeReport NodeReport::read(std::string_view bytes)
 {
     Option<NodeReport> const found = decode<NodeReport>(bytes);

@@ -117,6 +117,8 @@ struct MembershipView {
 
     // Ends a membership and removes the member's votes. Invalidates all pointers to members.
     void remove(NodeId id, Member::Status status, String reason, std::int64_t now);
+    // Declares all live members dead on the authority of an operator who has restored the store.
+    void evict_all(std::int64_t now);
 
     friend bool operator==(MembershipView const&, MembershipView const&) = default;
 };

@@ -33,6 +33,9 @@ bool Proposal::adopt_timeline()
             member.votes = {};
         }
     }
+    if (failover_.has_started_after_restore()) {
+        next_.evict_all(context_.wall_time());
+    }
     must_write_ = true;
     return true;
 }
@@ -41,7 +44,7 @@ bool Proposal::remove_the_dead()
 {
     Heartbeats const& heartbeats = table_.heartbeats();
     for (Member const& member : table_.view().members) {
-        if (!member.is_live() || member.id == self_.id()) {
+        if (!next_.is_live(member.id) || member.id == self_.id()) {
             continue;
         }
         if (self_.has_been(member.id)) {

@@ -15,7 +15,8 @@ struct TableState {
     std::uint64_t version = 0;
     std::uint64_t timeline = 0;
     Replication replication = Replication::none;
-    BootTime contact; // when the request was sent
+    BootTime contact;         // when the request was sent
+    bool is_restored = false; // see `TableResult::is_restored`
 };
 
 class TableClient {

@@ -61,6 +61,8 @@ struct TableResult {
     std::string warning = {};   // how this engine may lose acknowledged writes
     std::uint64_t timeline = 0; // changes when a standby takes over; 0 if there can be none
     Replication replication = Replication::none;
+    // The timeline has begun with an operator's recovery to a point in time, not with a failover.
+    bool is_restored = false;
 };
 
 class MemberTable {
