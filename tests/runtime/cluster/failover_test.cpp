@@ -42,6 +42,24 @@ TEST_CASE("a node that writes back to a former primary does so again on the new 
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("no node lists rows of a former primary once the new one has a write", "[cluster]")
+{
+    StoreCluster sim(3, Replication::asynchronous);
+    auto const can_list = [&] {
+        auto const is_done = std::make_shared<bool>(false);
+        sim.world.member(2).placement().host.shared_store().list(
+            {}, 1, [is_done](janus::ListResult const& result) {
+                *is_done = result.status == janus::StoreStatus::done;
+            });
+        sim.world.run_for(janus::seconds(1));
+        return *is_done;
+    };
+    REQUIRE(can_list());
+    sim.world.store().copy_to_standby({2}, janus::seconds(30))();
+    REQUIRE(sim.write());
+    CHECK(!can_list());
+}
+
 TEST_CASE("changes of a large state are written back long after its snapshot", "[cluster]")
 {
     Grains sim(2, 2);

@@ -79,6 +79,31 @@ TEST_CASE("a session survives a crash of its handler, a migration and a drain", 
     }
 }
 
+TEST_CASE("sessions survive a failover after which all nodes rejoin", "[cluster]")
+{
+    constexpr std::int64_t sessions = 12;
+    for (std::uint64_t const seed : {1U, 2U, 3U}) {
+        Baskets sim(seed, 3);
+        for (std::int64_t key = 0; key < sessions; ++key) {
+            REQUIRE(sim.ask(key, sim.add) == "1");
+        }
+        auto const fail_over = sim.world.store().copy_to_standby();
+        for (std::int64_t key = sessions; key < 2 * sessions; ++key) {
+            sim.ask(key, sim.read); // the standby lacks these claims
+        }
+        fail_over();
+        for (std::int64_t step = 0; step < 200; ++step) {
+            sim.ask(step % sessions, sim.read);
+            sim.world.run_for(janus::milliseconds(20));
+        }
+        REQUIRE(sim.world.run_until_stable());
+        CHECK(sim.log.has("is declared dead by rejoining"));
+        for (std::int64_t key = 0; key < sessions; ++key) {
+            CHECK(sim.ask(key, sim.read) == "1");
+        }
+    }
+}
+
 TEST_CASE("a session that is not used regains its second copy after each loss", "[cluster]")
 {
     OneBasket sim(2, 5);

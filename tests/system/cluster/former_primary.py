@@ -1,0 +1,30 @@
+"""A node that reaches only the former primary must not answer a query from it."""
+
+from pathlib import Path
+
+from nodes import ANY_PORT, configure, join
+from postgresql import Server
+from processes import expect_equal, wait_until
+
+FAILED = -1
+program = ["janusc", "run", Path(__file__).with_name("former_primary.jan"), "--"]
+
+
+def execute(node, command):
+    number = len(node.logged("^result")) + 1
+    node.send(command)
+    return int(node.await_log(f"result {number}: (.*)"))
+
+
+former = Server("former").create().start()
+standby = Server("standby").create_standby_of(former).start()
+former.await_standby(is_synchronous=True)
+configure(cluster="shop", listen=ANY_PORT, store_grace_period="1h")
+writer = join("writer", *program, "--store", f"{former.url()},{standby.host}", reads_input=True)
+expect_equal(execute(writer, "add"), 1)
+reader = join("reader", *program, "--store", former.url(), reads_input=True)
+wait_until(lambda: execute(reader, "query") == 1, "the index is ready")
+
+standby.promote()
+wait_until(lambda: execute(writer, "add") != FAILED, "the new primary has confirmed a write")
+expect_equal(execute(reader, "query"), FAILED)

@@ -1,0 +1,117 @@
+"""Replaces a store under a running process, which must exit and leave the backup as it is."""
+
+import contextlib
+import os
+import shutil
+import sqlite3
+from pathlib import Path
+
+from nodes import ANY_PORT, configure
+from postgresql import Server, find_programs
+from processes import Process, expect, expect_equal, expect_output, run
+
+FILE = "data/shop.db"
+IN_CLUSTER = ["--cluster", "shop", "--listen", ANY_PORT]
+
+
+def add(shop, owner, item):
+    shop.send(f"add {owner} {item}")
+    shop.await_log(f"{owner} has .*{item}")
+
+
+def start(*options):
+    shop = Process(["shop", *options], "shop.log", reads_input=True)
+    add(shop, "ann", "apples")
+    return shop
+
+
+def expect_noticed(shop, is_idle=False):
+    """Ann's row is the same in the backup, so her write would meet no conflict."""
+    if not is_idle:
+        with contextlib.suppress(BrokenPipeError):
+            shop.send("add ann lost")
+    shop.await_log("was replaced or set back|ann has .*lost")
+    expect(not shop.logged("ann has .*lost"), "a write was acknowledged")
+    shop.expect_exit(1)
+    expect("bob" not in expect_output("[ann: apples]", "shop", input="show\n"), "bob is back")
+
+
+def connect(path):
+    return contextlib.closing(sqlite3.connect(path, timeout=60))
+
+
+def copy_database(source, target):
+    with connect(source) as origin, connect(target) as copy:
+        origin.backup(copy)
+
+
+def replace_folder():
+    os.rename("data", "former")
+    os.rename("backup", "data")
+
+
+def start_with_file(*options):
+    for folder in "data", "backup", "former":
+        shutil.rmtree(folder, ignore_errors=True)
+    os.mkdir("data")
+    os.mkdir("backup")
+    shop = start(*options)
+    copy_database(FILE, "backup/shop.db")
+    add(shop, "bob", "figs")
+    return shop
+
+
+configure(store=FILE)
+for restore in (
+    replace_folder,
+    lambda: os.rename("backup/shop.db", FILE),
+    lambda: shutil.copyfile("backup/shop.db", FILE),
+    lambda: copy_database("backup/shop.db", FILE),
+):
+    for options in [], IN_CLUSTER:
+        shop = start_with_file(*options)
+        restore()
+        expect_noticed(shop, is_idle=restore == replace_folder and not options)
+        with connect(FILE) as database:
+            expect_equal(database.execute("PRAGMA integrity_check").fetchall(), [("ok",)])
+
+# Maintenance is not a restore.
+shop = start_with_file()
+for number, statement in enumerate(["VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)", "ANALYZE"]):
+    with connect(FILE) as database:
+        database.execute(statement)
+    add(shop, "ann", f"item{number}")
+shop.kill()
+
+server = Server().create()
+(server.data / "postgresql.auto.conf").write_text("fsync = off\n")  # makes each restart quick
+server.start()
+
+
+def start_with_database(name, *options):
+    server.sql(f"CREATE DATABASE {name}")
+    configure(store=server.url(name))
+    return start(*options)
+
+
+for mode, options in ("alone", []), ("member", IN_CLUSTER):
+    for kind, prelude in ("clean", ""), ("data-only", "DELETE FROM janus_grains;"):
+        name = mode + kind[:4]
+        shop = start_with_database(name, *options)
+        dump = run(find_programs() / "pg_dump", "--" + kind, "-t", "janus_grains", server.url(name))
+        add(shop, "bob", "figs")
+        run(*server.psql(name), "--single-transaction", "-f", "-", input=f"{prelude}\n{dump}\n")
+        expect_noticed(shop)
+
+# A crash loses nothing, but a snapshot of the disk does, although the timeline stays the same.
+shop = start_with_database("snapshot")
+run(*server.psql("snapshot"), "-c", "VACUUM FULL janus_grains")
+server.kill()
+run("cp", "-a", server.data, "snapshot")
+server.start()
+add(shop, "bob", "figs")
+server.kill()
+shutil.rmtree(server.data)
+Path("snapshot").rename(server.data)
+server.start()
+expect_noticed(shop)
