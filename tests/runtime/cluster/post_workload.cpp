@@ -136,9 +136,11 @@ public:
         world_.heal();
         wait_until_settled();
         repeat_keyed_requests();
-        world_.node(world_.living().front()).run([] { return fill_own_outbox(); });
-        for (LateDelivery const& late : copies_) {
-            world_.node(world_.living().front()).run([&] { return deliver(late); });
+        if (is_sound()) { // otherwise the faults may still be ending nodes
+            world_.node(world_.living().front()).run([] { return fill_own_outbox(); });
+            for (LateDelivery const& late : copies_) {
+                world_.node(world_.living().front()).run([&] { return deliver(late); });
+            }
         }
         wait_until_settled();
         check_money();
