@@ -33,6 +33,7 @@ List<ActorName> export_callers(ReplySlot const& request, PeerReferences& table)
         } else if (link->is_post) {
             ActorName post;
             post.node = node_of_post;
+            post.number = link->is_sender_stalled ? 1 : 0;
             callers.push(std::move(post));
         } else if (link->waiter != nullptr && link->waiter->kind.load()->protocols != nullptr) {
             if (Address const caller = address_of(*link->waiter);
@@ -51,6 +52,7 @@ void import_callers(ReplySlot& request, List<ActorName> const& callers, Referenc
     for (std::int64_t i = std::min(callers.len(), max_chain_length); i-- > 0;) {
         auto* const link = new RemoteLink(callers[i]);
         link->is_post = link->name.node == node_of_post;
+        link->is_sender_stalled = link->is_post && link->name.number != 0;
         if (link->name.node == table.this_node()) {
             Address const caller = table.import_actor(link->name, {});
             link->waiter = caller.cell;

@@ -3,6 +3,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/actor_life.hpp"
+#include "message/call_chain.hpp"
 #include "message/inbox_level.hpp"
 #include "message/node_directory.hpp"
 #include "message/remote_actors.hpp"
@@ -75,6 +76,11 @@ bool has_capacity(Address address, Level more) noexcept
 bool pauses_for(Cell const* sender, Address target) noexcept
 {
     if (sender == nullptr || sender == target.cell) {
+        return false;
+    }
+    // A grain whose deliveries have stalled waits for this sender, although no mailbox shows it.
+    if (ReplySlot const* const post = post_served_by(request_slot(sender->request));
+        post != nullptr && post->is_sender_stalled) {
         return false;
     }
     if (!is_waited_for(*sender) || is_half_empty(*sender)) {

@@ -10,6 +10,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
+#include "message/delay_predictor.hpp"
 #include "message/request_trace.hpp"
 #include "message/signal.hpp"
 
@@ -45,15 +46,24 @@ bool closes_cycle(ReplySlot const& request, Address to) noexcept
     return true;
 }
 
-bool serves_post(ReplySlot const& request) noexcept
+ReplySlot const* post_served_by(ReplySlot const* request) noexcept
 {
-    for (ReplySlot const* link = &request; link != nullptr && !link->has_reply();
-         link = link->parent) {
+    for (ReplySlot const* link = request;
+         link != nullptr && (link == request || !link->has_reply()); link = link->parent) {
         if (link->is_post) {
-            return true;
+            return link;
         }
     }
-    return false;
+    return nullptr;
+}
+
+// A grain's mailbox may be full because its outbox is, and the outbox because this very ask fails.
+// There are only as many such asks as there are running handlers of posts.
+bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept
+{
+    return cell.owner.load(std::memory_order_relaxed) == Owner::grain && is_ask(envelope) &&
+           cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::suspend &&
+           post_served_by(request_slot(envelope.slot)) != nullptr;
 }
 
 String cycle_text(ReplySlot const& request, Address to)

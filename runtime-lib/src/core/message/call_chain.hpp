@@ -44,8 +44,11 @@ private:
 
 // Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.
 bool closes_cycle(ReplySlot const& request, Address to) noexcept;
-// Returns whether the handler of a durable message waits, directly or indirectly, for the request.
-bool serves_post(ReplySlot const& request) noexcept;
+// Returns the durable message whose handler waits, directly or indirectly, for the request. Both
+// may be null.
+ReplySlot const* post_served_by(ReplySlot const* request) noexcept;
+// Returns whether the message is such a request, and may enter the mailbox although that is full.
+bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept;
 // Describes the cycle that the request closes, as in `Bank <4> -> Account <5> -> Bank <4>`.
 String cycle_text(ReplySlot const& request, Address to);
 

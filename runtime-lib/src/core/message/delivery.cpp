@@ -94,7 +94,8 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 word = again;
                 continue;
             }
-            outcome = when_full(kind, total, limit);
+            outcome = may_exceed_limit(cell, *envelope) ? Delivery::delivered
+                                                        : when_full(kind, total, limit);
             if (outcome == Delivery::full) {
                 if (kind.limits.policy == MailboxPolicy::drop_oldest) {
                     return keep_newest(cell, envelope);
@@ -252,7 +253,8 @@ Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effe
     }
     bool const evicts_oldest =
         to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest;
-    return evicts_oldest || has_capacity(to, effects.held_for(to) + level_of(envelope))
+    return evicts_oldest || has_capacity(to, effects.held_for(to) + level_of(envelope)) ||
+                   may_exceed_limit(*to.cell, envelope)
                ? Delivery::delivered
                : Delivery::full;
 }

@@ -20,6 +20,7 @@ public:
     InjectedAsk& operator=(InjectedAsk const&) = delete;
     ~InjectedAsk() { drop_owner(*slot_); }
 
+    ReplySlot& slot() const { return *slot_; }
     /// Returns the error with which the handler has replied, or `Unhandled` if no arm has matched.
     Option<AskError> refusal() const;
     /// Returns the reply of a handler that has returned. Panics if it has not replied, or if the

@@ -145,9 +145,10 @@ void PostState::cancel_recovery()
     is_changed_ |= std::exchange(stored_.recover_at, 0) != 0;
 }
 
-bool PostState::is_full(GrainType const& type) const
+bool PostState::is_full(GrainType const& type, std::int64_t factor) const
 {
-    return stored_.outbox.len() >= type.max_outbox_posts || outbox_bytes_ >= max_outbox_bytes;
+    return stored_.outbox.len() >= factor * type.max_outbox_posts ||
+           outbox_bytes_ >= static_cast<std::size_t>(factor) * max_outbox_bytes;
 }
 
 // Raising the clock makes every post newer than the post that caused it; see `PostReceiver`.

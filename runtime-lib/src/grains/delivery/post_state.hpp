@@ -49,8 +49,9 @@ public:
     void raise_clock(PostNumber minimum);
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();
-    /// Returns true if the outbox is so large that the grain must not take more work.
-    bool is_full(GrainType const& type) const;
+    /// Returns true if the outbox is so large that the grain must not take more work. The
+    /// limits are multiplied by `factor`.
+    bool is_full(GrainType const& type, std::int64_t factor = 1) const;
     std::size_t outbox_bytes() const { return outbox_bytes_; }
 
     // -- As a receiver

@@ -70,6 +70,7 @@ struct ReplySlot : Pooled {
     // request's envelope uses this field.
     bool is_probe = false;
     bool is_post = false; // the request stands for a durable message, which an error would refuse
+    bool is_sender_stalled = false; // that message's sender waits for it; see `pauses_for`
 
     bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // Returns whether the waiting end no longer wants the reply.

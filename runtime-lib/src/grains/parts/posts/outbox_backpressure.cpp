@@ -21,8 +21,9 @@ constexpr Duration min_stall_time = milliseconds(100);
 constexpr Duration max_stall_time = days(1);
 // So many messages pass after a stall if the last attempt has not helped.
 constexpr std::uint32_t small_allowance = 16;
-// A row should stay below 16 MiB, because larger writes are not repeated after a failover.
-constexpr std::size_t max_reserve_bytes = std::size_t{8} << 20;
+// The asks of posts' handlers may take the outbox to this multiple of its limits. It is generous
+// because each of them takes the sends before it along.
+constexpr std::int64_t reserve_factor = 16;
 // These stop an endless loop before it uses up the node's memory.
 constexpr std::int64_t max_pending_posts = 1'000'000;
 constexpr std::size_t max_pending_post_bytes = std::size_t{256} << 20;
@@ -67,10 +68,7 @@ bool OutboxBackpressure::may_post(Envelope& message) const
 // The handler of a post may be unable to end without its ask.
 bool OutboxBackpressure::has_reserve_for(ReplySlot const& request) const
 {
-    std::int64_t const growth =
-        congestion_ ? state_.stored().outbox.len() - congestion_->initial_length : 0;
-    return serves_post(request) && growth < grain_.type().max_outbox_posts &&
-           state_.outbox_bytes() < max_reserve_bytes;
+    return post_served_by(&request) != nullptr && !state_.is_full(grain_.type(), reserve_factor);
 }
 
 bool OutboxBackpressure::refuses(Envelope& message, ReplySlot const& request) const
@@ -87,7 +85,6 @@ bool OutboxBackpressure::hold_messages()
     }
     if (!congestion_) {
         congestion_ = std::make_unique<Congestion>();
-        congestion_->initial_length = state_.stored().outbox.len();
         congestion_->progress_at = grain_.now();
     }
     Cell& cell = grain_.cell();

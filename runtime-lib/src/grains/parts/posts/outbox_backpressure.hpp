@@ -33,7 +33,6 @@ public:
 private:
     // This exists while the outbox is full.
     struct Congestion {
-        std::int64_t initial_length = 0;
         std::uint32_t allowance = 0;    // how many more messages may pass all the same
         std::uint64_t acknowledged = 0; // the count of DeliveryProgress at `progress_at`
         Duration progress_at;

@@ -9,7 +9,6 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "actor/cold_state.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery/injected_ask.hpp"
 #include "delivery/stored_message.hpp"
@@ -234,7 +233,8 @@ Behaviour PostsPart::begin_turn()
         active_->turn.emplace<PostProtocol::ReturnHook>();
         return active_->returned.begin_turn(*grain_.incarnation().state().object);
     }
-    active_->turn.emplace<InjectedAsk>(grain_.cell(), active_->receiver.begin_turn());
+    auto& ask = active_->turn.emplace<InjectedAsk>(grain_.cell(), active_->receiver.begin_turn());
+    ask.slot().is_sender_stalled = active_->receiver.is_sender_stalled();
     return {};
 }
 
@@ -245,9 +245,6 @@ void PostsPart::end_turn()
         Option<AskError> refusal = std::get<InjectedAsk>(active_->turn).refusal();
         if (refusal.is_some() && !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
             committer().undo_turn(*refusal);
-        }
-        if (active_->receiver.is_sender_stalled()) {
-            grain_.cell().cold_state->full_target = {}; // see OutboxBackpressure
         }
         active_->receiver.finish_turn(std::move(refusal));
     } else {
