@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# Repeats calls with a key across an upgrade, a rollback, and the loss of a session's node.
+set -uo pipefail
+# shellcheck source=expect.sh
+. "$(dirname "$0")/expect.sh"
+
+mkdir old new
+cat >old/bank.jan <<'TEXT'
+struct Line { price: i32 }
+message AccountMsg { Pay { lines: [Line], old: i64 = 4, reply: Reply[i64] } }
+
+grain Account implements AccountMsg do
+    var payments: i64
+    receive do
+        | Pay { reply } => do
+            payments += 1
+            reply.send(payments)
+        end
+    end
+end
+
+func main() do
+    for key in args() do
+        print(Account().ask(.Pay { lines: [Line { price: 30 }] }, key: key), " ")
+    end
+    print(Account().ask(.Pay { lines: [Line { price: 31 }] }, key: "a"), " ")
+    println(Account().ask(.Pay { lines: [Line { price: 30 }], old: 5 }, key: "a"))
+end
+TEXT
+sed 's/price: i32/tax: i64 = 19, price: i64/; s/old:/added:/' old/bank.jan >new/bank.jan
+
+for step in 'old:a:Ok(1)' 'new:a b:Ok(1) Ok(2)' 'old:a b:Ok(1) Ok(2)'; do
+    IFS=: read -r version keys replies <<<"$step"
+    # shellcheck disable=SC2086
+    run run --store bank.db "$version/bank.jan" -- $keys
+    [[ $(<output) == "$replies Err(KeyReused) Err(KeyReused)" ]] || fail "$step"
+done
+
+cat >quiz.jan <<'TEXT'
+message QuizMsg { Answer, Totals(Reply[(i64, i64)]) }
+
+grain Quiz implements QuizMsg do
+    var answers: i64
+    var streak: Session.Replicated[i64]
+    receive do
+        | Answer => do
+            sleep(1000)
+            answers += 1
+            streak += 1
+        end
+        | Totals(reply) => reply.send((answers, streak))
+    end
+end
+
+func lose_node() do
+    sleep(random_int(995, 1015))
+    sim.partition(["node-2"])
+    sleep(800)
+    sim.kill("node-2")
+end
+
+func main() -> !void do
+    cluster.migrate(Quiz(), "node-2")?
+    Quiz().ask(.Answer)?
+    let fault = async lose_node()
+    Quiz().ask(.Answer, key: "question-2", timeout: 30000)?
+    await fault
+    assert(Quiz().ask(.Totals, key: "totals", timeout: 30000)? == (2, 2))
+end
+TEXT
+run test --sim --seeds 20 --nodes 3 quiz.jan
+expect_code 0
+
+finish
