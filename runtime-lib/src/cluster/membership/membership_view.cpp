@@ -11,6 +11,10 @@ namespace {
 constexpr std::uint32_t view_format = 2;
 using Document = std::tuple<std::uint32_t, std::uint64_t, ClusterSettings, List<Member>>;
 
+// An older node discards a report that has an unknown field. A warning is therefore encoded as an
+// entry of `grains` with the count 0, which older nodes ignore. No type's name has this prefix.
+constexpr std::string_view warning_prefix = "warning: ";
+
 } // namespace
 
 std::string_view Member::status_text() const
@@ -149,12 +153,28 @@ void MembershipView::evict_all(std::int64_t now)
 NodeReport NodeReport::read(std::string_view bytes)
 {
     Option<NodeReport> const found = decode<NodeReport>(bytes);
-    return found ? *found : NodeReport();
+    if (!found) {
+        return {};
+    }
+    NodeReport report = *found;
+    report.grains = {};
+    for (auto const& [name, count] : (*found).grains) {
+        if (name.view().starts_with(warning_prefix)) {
+            report.warnings.push(String(name.view().substr(warning_prefix.size())));
+        } else {
+            report.grains.push({name, count});
+        }
+    }
+    return report;
 }
 
 std::string NodeReport::bytes() const
 {
-    return encode(*this).unwrap();
+    NodeReport encoded = *this;
+    for (String const& warning : warnings) {
+        encoded.grains.push({String(warning_prefix) + warning, 0});
+    }
+    return encode(encoded).unwrap();
 }
 
 std::int64_t NodeReport::load() const

@@ -142,7 +142,6 @@ struct NodeReport {
         archive& boost::serialization::make_nvp("unreachable", unreachable);
         archive& boost::serialization::make_nvp("disconnected", disconnected);
         archive& boost::serialization::make_nvp("timeline", timeline);
-        archive& boost::serialization::make_nvp("warnings", warnings);
     }
 };
 
