@@ -30,8 +30,8 @@ run_seeds() { # PROGRAM SEEDS
 command_sim() {
     local preset=clang seeds=1000 arguments=()
     ! choose_build "${1:-}" || shift
-    [[ "${1:-}" == supervision || "${1:-}" == cluster ]] ||
-        fail "sim: expected 'supervision' or 'cluster' (see ./dev --help)" 2
+    [[ "${1:-}" == supervision || "${1:-}" == cluster || "${1:-}" == grains ]] ||
+        fail "sim: expected 'supervision', 'cluster' or 'grains' (see ./dev --help)" 2
     local target="sim_$1"
     shift
     while (($# > 0)); do

@@ -1,0 +1,138 @@
+#include "callers.hpp"
+
+#include <fmt/format.h>
+#include <janus/keyed_ask.hpp>
+
+namespace grain_workload {
+
+namespace {
+
+// A call with this timeout outlasts the loss of a node.
+constexpr Duration long_timeout = janus::seconds(8);
+
+JobCall call_for(Job const& job, bool is_reversed)
+{
+    JobCall call{job.id};
+    call.labels.insert(is_reversed ? 2 : 1);
+    call.labels.insert(is_reversed ? 1 : 2);
+    return call;
+}
+
+bool has_failed_with(janus::Result<std::int64_t> const& reply, std::string_view name)
+{
+    return reply.is_error() && reply.error().name().view() == name;
+}
+
+janus::Task<> repeat_with_key(Ledger& ledger, Job& job)
+{
+    if (job.ending == Ending::ends_process) {
+        // The rule limits the runtime's own repetitions, and not those of a caller.
+        auto asking = request(ledger, job, janus::seconds(30));
+        (void)co_await asking;
+        co_return;
+    }
+    int busy_replies = 0;
+    bool has_succeeded = false;
+    for (std::int64_t left = 2 + ledger.below(2); left > 0; --left) {
+        auto asking =
+            request(ledger, job, ledger.below(4) == 0 ? janus::milliseconds(50) : long_timeout);
+        janus::Result<std::int64_t> const reply = co_await asking;
+        has_succeeded = reply.is_ok();
+        busy_replies += has_failed_with(reply, "NoCapableNode") ? 1 : 0;
+        auto pause = janus::sleep(janus::milliseconds(1 << ledger.below(11)));
+        co_await pause;
+    }
+    ledger.expect(busy_replies <= 1 || job.ending != Ending::is_busy_once, Rule::keys,
+                  "an outcome that means 'not executed' is stored", describe(job));
+    if (has_succeeded && ledger.below(3) == 0) {
+        TwinMsg::Call twin{call_for(job, false)};
+        auto asking =
+            janus::ask_with_key(subject_at(job.grain), std::move(twin), janus::to_text(job.id));
+        janus::Result<std::int64_t> const reply = co_await asking;
+        bool const may_be_forgotten = ledger.now() - job.turns.front()->time >= key_retention;
+        ledger.expect(reply.is_error() || (*reply == 0 && may_be_forgotten), Rule::keys,
+                      "a key is accepted for a message of another protocol", describe(job));
+    }
+}
+
+} // namespace
+
+janus::Task<janus::Result<std::int64_t>> request(Ledger& ledger, Job& job, Duration timeout)
+{
+    JobMsg::Call call{call_for(job, ledger.plan.has_load && ledger.below(8) == 0)};
+    janus::String const key = job.way == Way::key ? janus::to_text(job.id) : janus::String();
+    auto asking = janus::ask_with_key(subject_at(job.grain), std::move(call), key, timeout);
+    janus::Result<std::int64_t> const reply = co_await asking;
+    ledger.trace(fmt::format("{} returns {}", describe(job), janus::to_text(reply).view()));
+    ledger.expect(!has_failed_with(reply, "KeyReused"), Rule::keys,
+                  "a key is refused for an equal message", describe(job));
+    if (reply.is_ok()) {
+        ledger.expect(ledger.turn(*reply).job == &job, Rule::keys,
+                      "a call gets the reply of another", describe(job));
+        ledger.confirm(ledger.turn(*reply), "a reply");
+    } else if (job.way == Way::ask && !reply.error().maybe_executed()) {
+        ledger.expect(job.attempts == 0 || has_failed_with(reply, "StorageFailed"), Rule::admission,
+                      "a call was refused after its handler had run", describe(job));
+    }
+    co_return reply;
+}
+
+janus::Behaviour use_at_random(Ledger& ledger)
+{
+    std::int64_t const grain = ledger.below(collector_grain);
+    if (ledger.chance(Feature::kills, 6)) {
+        ledger.trace(fmt::format("grain {} is killed", grain));
+        subject_at(grain).kill();
+    } else if (ledger.below(10) == 0) {
+        janus::deactivate(subject_at(grain));
+    } else if (grain < first_lazy_grain && ledger.chance(Feature::keys, 2)) {
+        janus::Task<> asking = repeat_with_key(ledger, ledger.draw_job(Way::key, grain));
+        co_await asking;
+    } else if (ledger.chance(Feature::sends, 3)) {
+        subject_at(grain).send(JobMsg::Tell{ledger.draw_job(Way::send, grain).id});
+    } else {
+        auto asking = request(ledger, ledger.draw_job(Way::ask, grain), long_timeout);
+        (void)co_await asking;
+    }
+}
+
+janus::Behaviour check_query(Ledger& ledger, Rows const& rows)
+{
+    std::map<std::int64_t, std::int64_t> confirmed;
+    for (std::int64_t grain = 0; grain < first_lazy_grain; ++grain) {
+        confirmed[grain] = ledger.record(grain).last_confirmed;
+    }
+    std::int64_t const start_ms = janus::nanoseconds(ledger.clock.wall_nanoseconds()).millis();
+    auto querying = query_subjects();
+    auto const found = co_await querying;
+    ledger.expect(found.is_ok() || !ledger.plan.is_calm(), Rule::coverage,
+                  "a query fails without a fault");
+    // While the standby is away, a query sees commits that the failover may still undo.
+    if (found.is_error() || ledger.plan.faults.has("failover")) {
+        co_return;
+    }
+    std::map<std::int64_t, std::int64_t> values;
+    for (SubjectRow const& row : *found) {
+        values[row.key] = row.last_turn;
+        // A row that waits for a reminder or a post is due sooner after its write.
+        auto const stored = rows.find(
+            {std::string(type_name_of(0)), *janus::detail::encode_key(std::tuple{row.key})});
+        bool const has_expired =
+            ledger.plan.expires(row.key) && stored != rows.end() && stored->second.has_fields() &&
+            stored->second.next_reminder - stored->second.stored_at >= expiry_time.millis() &&
+            start_ms > std::max(stored->second.next_reminder,
+                                stored->second.stored_at + expiry_time.millis() * 9 / 8);
+        ledger.expect(!has_expired, Rule::bookkeeping, "a query returns a grain that has expired",
+                      fmt::format("grain {}", row.key));
+    }
+    for (auto const& [grain, since] : confirmed) {
+        bool const may_have_expired = values[grain] == 0 && since != 0 &&
+                                      ledger.plan.expires(grain) &&
+                                      ledger.now() - ledger.turn(since).time >= expiry_time;
+        ledger.expect(may_have_expired || ledger.record(grain).stored.has_had(values[grain], since),
+                      Rule::atomicity, "a query returns a state that is stale or was not committed",
+                      fmt::format("turn {} of grain {}", values[grain], grain));
+    }
+}
+
+} // namespace grain_workload

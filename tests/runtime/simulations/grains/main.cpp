@@ -1,0 +1,80 @@
+// sim_grains combines the features of grains at random; see `./dev sim grains`. It parses its own
+// options, because CLI11 would take longer to compile than the workload.
+
+#include <charconv>
+#include <span>
+
+#include <fmt/format.h>
+
+#include "seams/forked.hpp"
+#include "workload.hpp"
+
+namespace {
+
+constexpr char const* usage =
+    R"(usage: sim_grains [--pairs] [--first SEED] [--seeds COUNT] [--seed SEED]
+  --pairs   only take each pair of parts through each event, without other features or faults
+  --first   the first seed (default: 1)
+  --seeds   the number of seeds (default: one for each pair and event)
+  --seed    run only this seed, and show its events
+)";
+
+struct Arguments {
+    std::uint64_t first = 1;
+    std::uint64_t seeds = grain_workload::crossing_count;
+    bool is_pair_only = false;
+    bool is_verbose = false;
+};
+
+std::optional<Arguments> parse(std::span<char*> words)
+{
+    Arguments parsed;
+    for (std::size_t i = 1; i < words.size(); ++i) {
+        std::string_view const option = words[i];
+        if (option == "--pairs") {
+            parsed.is_pair_only = true;
+            continue;
+        }
+        if ((option != "--first" && option != "--seeds" && option != "--seed") ||
+            ++i == words.size()) {
+            return {};
+        }
+        char const* const end = words[i] + std::string_view(words[i]).size();
+        auto const read =
+            std::from_chars(words[i], end, option == "--seeds" ? parsed.seeds : parsed.first);
+        if (read.ec != std::errc() || read.ptr != end) {
+            return {};
+        }
+        parsed.is_verbose = parsed.is_verbose || option == "--seed";
+    }
+    parsed.seeds = parsed.is_verbose ? 1 : parsed.seeds;
+    return parsed;
+}
+
+} // namespace
+
+int main(int argc, char** argv)
+{
+    std::optional<Arguments> const arguments = parse({argv, static_cast<std::size_t>(argc)});
+    if (!arguments) {
+        fmt::print(stderr, "{}", usage);
+        return 2;
+    }
+    int failed = 0;
+    for (std::uint64_t i = 0; i < arguments->seeds; ++i) {
+        grain_workload::Plan const plan(arguments->first + i, arguments->is_pair_only);
+        if (arguments->is_verbose) {
+            fmt::print("{}\n", plan.to_text());
+        }
+        // Each seed has its own process, so that a failed assertion ends only that seed.
+        janus::detail::ForkedResult const result = janus::detail::run_forked(
+            [&] { return grain_workload::run_workload(plan, arguments->is_verbose); },
+            janus::minutes(2));
+        std::string const report =
+            result.value.value_or(fmt::format("seed {}: {}\n", plan.seed, result.abnormal_end));
+        fmt::print("{}", report);
+        failed += report.empty() ? 0 : 1;
+    }
+    fmt::print("{} seeds from {}, {} failed\n", arguments->seeds, arguments->first, failed);
+    return failed == 0 ? 0 : 1;
+}
