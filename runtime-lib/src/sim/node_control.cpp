@@ -170,6 +170,11 @@ Behaviour run_node_function(std::shared_ptr<NodeFunctionRun> run, Reply<void> do
         if (run->has_value_to_encode()) {
             run->encode_value();
         }
+    } catch (Cancelled const&) {
+        if (run->call.world().is_shutting_down(run->node)) {
+            co_return; // the shutdown cancels the function, as it would cancel `main`
+        }
+        run->failure = std::current_exception();
     } catch (...) {
         run->failure = std::current_exception();
     }
@@ -194,7 +199,7 @@ Task<bool> run_on_node(String node, std::shared_ptr<NodeFunction> function,
     auto waiting = done.wait(unlimited_wait);
     Result<void> const outcome = co_await waiting;
     if (outcome.is_error()) {
-        if (call.is_living(number)) {
+        if (call.is_living(number) && !call.world().is_shutting_down(number)) {
             throw Cancelled(where);
         }
         co_return false;

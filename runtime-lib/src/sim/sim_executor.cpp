@@ -10,6 +10,7 @@
 #include "actor/turn_sampler.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
+#include "sim/lockstep_thread.hpp"
 
 namespace janus::detail {
 
@@ -269,6 +270,10 @@ bool SimExecutor::end_program() noexcept
 
 bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due_nanoseconds)
 {
+    if (LockstepThread* const call = LockstepThread::of_this_thread()) {
+        call->wait_until([&] { return done(context) || timeline_.now() >= due_nanoseconds; });
+        return done(context);
+    }
     for (;;) {
         if (done(context)) {
             return true;

@@ -219,6 +219,7 @@ private:
             job_.change_settings(made.options.settings);
         }
         made.listener = &recorder_;
+        made.drains_like_signal = true;
         return made;
     }
 

@@ -4,12 +4,15 @@
 #include "node/node.hpp"
 #include "roles/cluster_member.hpp"
 #include "roles/cluster_module.hpp"
+#include "sim/lockstep_thread.hpp"
 #include "sim/model_session.hpp"
 #include "task/task_failures.hpp"
 
 namespace janus::detail {
 
 namespace {
+
+constexpr Duration drain_poll_interval = milliseconds(10);
 
 // A clock whose rate is off by up to 1 % and whose wall time is off by up to ten minutes.
 class DriftingClock final : public Clock {
@@ -68,7 +71,8 @@ struct World::Machine {
     std::unique_ptr<Stores> stores;
     std::unique_ptr<Net> net;
     std::unique_ptr<Net> sockets;
-    std::unique_ptr<ActorSystem> system; // null once it has crashed
+    std::unique_ptr<ActorSystem> system;    // null once it has crashed
+    std::unique_ptr<LockstepThread> shutdown; // null unless the node is shutting down
     ClusterMember* member = nullptr;
     bool is_client = false;
 
@@ -238,6 +242,7 @@ bool World::is_stable()
            std::ranges::all_of(all, [this](std::size_t number) {
                Placement& placement = member(number).placement();
                return placement.lease.is_held() && !placement.is_draining &&
+                      !is_shutting_down(number) &&
                       placement.membership()->view == store_.membership().view;
            });
 }
@@ -274,6 +279,7 @@ void World::heal()
 void World::crash(std::size_t number, bool with_machine)
 {
     Machine& gone = *nodes_[number];
+    gone.shutdown = nullptr;
     Runtime const* const runtime = &gone.system->runtime();
     Observing const observing(&check_.observer); // the checks must see the dropped messages
     check_.checks.backpressure.forget(*runtime);
@@ -290,14 +296,42 @@ void World::crash(std::size_t number, bool with_machine)
 
 void World::drain(std::size_t number)
 {
-    member(number).begin_draining();
-    leave_when_drained(number);
+    if (!settings_.drains_like_signal) {
+        member(number).begin_draining();
+        leave_when_drained(number);
+    } else if (!is_shutting_down(number)) {
+        member(number).request_end();
+        nodes_[number]->shutdown = std::make_unique<LockstepThread>([this, number] {
+            Observing const observing(&check_.observer); // the checks must see dropped messages
+            Node& stopping = node(number).node();
+            stopping.wait_until([] { return false; }, settings_.options.cluster.drain_delay);
+            stopping.stop();
+        });
+        continue_shutdown(number);
+    }
 }
 
-// Polls through the steps of `Node::stop`, which itself would block the only thread.
+bool World::is_shutting_down(std::size_t number) const
+{
+    return nodes_[number]->shutdown != nullptr;
+}
+
+// The call belongs to no node, because a node's own calls are discarded when it closes its links.
+void World::continue_shutdown(std::size_t number)
+{
+    if (!is_shutting_down(number)) {
+        return; // the node has crashed meanwhile
+    }
+    if (!frozen_.contains(number) && nodes_[number]->shutdown->try_finish()) {
+        return crash(number);
+    }
+    timeline_.at(timeline_.now() + drain_poll_interval.nanoseconds(), Timeline::no_node,
+                 [this, number] { continue_shutdown(number); });
+}
+
 void World::leave_when_drained(std::size_t number)
 {
-    timeline_.at(timeline_.now() + 10'000'000, number, [this, number] {
+    timeline_.at(timeline_.now() + drain_poll_interval.nanoseconds(), number, [this, number] {
         if (!member(number).is_member()) {
             return crash(number);
         }
@@ -318,7 +352,7 @@ void World::stop()
         return node(0).stop();
     }
     for (std::size_t const number : living()) {
-        if (member(number).placement().is_draining) {
+        if (member(number).placement().is_draining || is_shutting_down(number)) {
             crash(number);
         }
     }

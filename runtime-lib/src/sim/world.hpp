@@ -44,6 +44,10 @@ public:
         // Replaces the schedule that the seed would plan for `faults`.
         std::optional<FaultSchedule> schedule{};
         ProgramListener* listener = nullptr; // must outlive the world
+        // Makes `drain` run the real shutdown, with its time limits, as SIGTERM does. Otherwise the
+        // node's actors keep running until its grains have migrated, however long that takes, so
+        // that a test can keep calling from the node and demand that nothing is lost.
+        bool drains_like_signal = false;
     };
 
     // All nodes write to `log` and `output`, which must outlive the world.
@@ -79,8 +83,10 @@ public:
     // Ends the node's process at once. With `with_machine`, other nodes do not see its connections
     // close.
     void crash(std::size_t number, bool with_machine = false);
-    // Drains the node, which ends when its grains have migrated.
+    // Drains the node, which then ends; see `Settings::drains_like_signal`.
     void drain(std::size_t number);
+    // Returns whether the node is running the real shutdown.
+    bool is_shutting_down(std::size_t number) const;
     // Starts another node and returns its number. If `offers` is empty, the node offers what
     // the settings say, which by default is every capability.
     // If `types` is set, the node runs that version of the program instead of `Settings::types`.
@@ -121,6 +127,7 @@ private:
     struct Machine;
 
     void inject(ScheduledFault const& fault);
+    void continue_shutdown(std::size_t number);
     void leave_when_drained(std::size_t number);
 
     std::uint64_t const seed_;

@@ -32,6 +32,20 @@ TEST_CASE("a caller that waits for a crashed node learns that the node is lost",
     }
 }
 
+TEST_CASE("a node that drains as after a signal stops its actors, and then leaves", "[world]")
+{
+    World::Settings settings = Cluster::settings(2, "none");
+    settings.drains_like_signal = true;
+    Cluster sim(1, settings);
+    std::vector<std::string> notes;
+    sim.on_node(1, &notes);
+    sim.world.drain(1);
+    sim.pass(janus::seconds(3));
+    CHECK(notes == std::vector<std::string>{"stop shutdown"});
+    CHECK(sim.world.living().size() == 1);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("on node loss a monitor fires once, and a link ends its actor", "[world]")
 {
     Cluster sim(5);

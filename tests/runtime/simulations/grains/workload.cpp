@@ -60,6 +60,7 @@ private:
         made.replication = janus::detail::Replication::synchronous;
         made.always_models_store = true;
         made.may_end_first_node = true;
+        made.drains_like_signal = true;
         return made;
     }
 
