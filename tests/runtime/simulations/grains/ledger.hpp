@@ -68,7 +68,7 @@ struct Turn {
     Job* job = nullptr;
     Duration time{};
     bool is_durable = false;   ///< its effects promise that its changes are stored
-    bool is_abandoned = false; ///< it panicked, reloaded or returned a post
+    bool is_abandoned = false; ///< it panicked, reloaded or was undone by a refusal
     Fate stored = Fate::kept;
     Fate replicated = Fate::kept;
     std::string evidence{}; ///< names an effect that was seen, if there is one
@@ -144,7 +144,8 @@ public:
 
     Plan const plan;
     janus::detail::ManualClock clock;
-    Duration last_activity; ///< when the code of a grain last ran
+    Duration last_activity;  ///< when the code of a grain last ran
+    bool is_at_rest = false; ///< the hooks must start no further work
     bool has_lost_session = false;
     int dead_posts = 0;
 

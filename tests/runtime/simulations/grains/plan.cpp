@@ -53,7 +53,9 @@ void Plan::draw_features()
     if (has(Feature::small_mailboxes) && below(3) == 0) {
         policy = below(2) == 0 ? janus::MailboxPolicy::reject : janus::MailboxPolicy::drop_oldest;
     }
-    idle_timeout = below(2) == 0 ? janus::milliseconds(300) : max_idle_timeout;
+    // A deactivation ends a pause for backpressure, so only a long timeout shows a deadlock.
+    idle_timeout =
+        std::array{janus::milliseconds(300), usual_idle_timeout, janus::minutes(15)}[below(3)];
 }
 
 void Plan::add_crossing()
@@ -73,12 +75,12 @@ void Plan::add_crossing()
     } else if (event == Event::migration) {
         nodes = 3;
         faults.set("deactivate", false);
-        idle_timeout = max_idle_timeout;
+        idle_timeout = std::max(idle_timeout, usual_idle_timeout);
     } else if (event == Event::hibernation) {
         // The fault `wake` brings memory pressure. A session hibernates only outside a cluster.
         faults.set("wake", true);
         faults.set("deactivate", false);
-        idle_timeout = max_idle_timeout;
+        idle_timeout = std::max(idle_timeout, usual_idle_timeout);
         nodes = has(Feature::sessions) ? 1 : nodes;
     }
 }

@@ -57,7 +57,7 @@ inline constexpr std::int64_t grain_count = 7;
 // These times are short, so that a run passes each of them several times.
 inline constexpr janus::Duration expiry_time = janus::seconds(4);
 inline constexpr janus::Duration key_retention = janus::seconds(10);
-inline constexpr janus::Duration max_idle_timeout = janus::seconds(3);
+inline constexpr janus::Duration usual_idle_timeout = janus::seconds(3);
 
 struct Plan {
     /// With `is_pair_only`, the plan has only the features and faults that its crossing needs.
@@ -85,7 +85,7 @@ struct Plan {
     janus::detail::FaultKinds faults;
     janus::Persist lazy_persist = janus::Persist::interval;
     janus::MailboxPolicy policy = janus::MailboxPolicy::suspend;
-    janus::Duration idle_timeout = max_idle_timeout;
+    janus::Duration idle_timeout = usual_idle_timeout;
 
 private:
     void draw_features();

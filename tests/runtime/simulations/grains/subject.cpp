@@ -80,6 +80,9 @@ void Subject::on_activate()
     }
     known.stored.roll_back_to(last_turn_);
     known.replicated.roll_back_to(session_turn_);
+    expect(session_turn_ == last_turn_ || !plan().has(Feature::sessions) ||
+               plan().persist_of(key_) != Persist::turn || ledger->has_lost_session,
+           Rule::atomicity, "the stored and the replicated fields are from different turns");
     check_state();
     if (plan().has(Feature::hooks)) {
         ++hook_runs_;
@@ -99,6 +102,12 @@ void Subject::on_deactivate(janus::DeactivationReason reason)
         expire();
     } else if (plan().has(Feature::hooks)) {
         ++hook_runs_;
+        if (can_post() && key_ % 2 == 1 && !ledger->is_at_rest) {
+            Turn& turn = ledger->add_turn(ledger->add({key_, Way::hook}), key_);
+            change(turn);
+            record_state(turn, turn.id);
+            start(ledger->add({.grain = collector_grain, .way = Way::post, .cause = &turn}));
+        }
     }
 }
 
@@ -207,17 +216,15 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
     janus::Task<> waiting = wait_before_changes(job);
     co_await waiting;
     job.last_attempt = ledger->now();
-    if (job.ending == Ending::is_busy_once && is_first) {
-        // The runtime has no reason for this error, so the caller knows that it is from here.
-        co_return janus::AskError{janus::AskError::NoCapableNode{}};
-    }
     if (job.reset == Reset::reloads && plan().persist_of(key_) != Persist::never) {
         change_and_reload(job);
     }
     bool const panics =
         job.ending == Ending::panics || (job.ending == Ending::panics_once && is_first);
     Turn& turn = ledger->add_turn(job, key_);
-    turn.is_abandoned = panics || (job.ending == Ending::refuses && job.way == Way::post);
+    bool const is_busy = job.ending == Ending::is_busy_once && is_first;
+    turn.is_abandoned =
+        panics || is_busy || (job.ending == Ending::refuses && job.way == Way::post);
     if (job.reset == Reset::erases || job.reset == Reset::only_erases) {
         note("erases itself");
         janus::erase();
@@ -238,6 +245,10 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
         (job.way == Way::reminder || ledger->below(2) == 0)) {
         janus::grain_save();
         turn.is_durable = true;
+    }
+    if (is_busy) {
+        // The runtime has no reason for this error, so the caller knows that it is from here.
+        co_return janus::AskError{janus::AskError::NoCapableNode{}};
     }
     if (job.ending == Ending::refuses) {
         co_return janus::AskError{janus::AskError::Failed{"refused"}};

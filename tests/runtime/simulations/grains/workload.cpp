@@ -31,7 +31,8 @@ public:
         if (plan_.has_load) {
             apply_load();
         }
-        if (come_to_rest()) {
+        if (come_to_rest() && deactivate_all_grains()) {
+            ledger_.is_at_rest = true;
             check_rows();
             read_all_grains();
             ledger_.check_completeness();
@@ -268,7 +269,7 @@ private:
                 last_change = ledger_.now();
             }
             last_change = std::max(last_change, ledger_.last_activity);
-            if (ledger_.now() - last_change > max_idle_timeout && due_rows().empty()) {
+            if (ledger_.now() - last_change > usual_idle_timeout && due_rows().empty()) {
                 return true;
             }
         }
@@ -277,6 +278,24 @@ private:
                        due_rows());
         ledger_.expect(is_busy, Rule::admission, "stored work is stuck", due_rows());
         return false;
+    }
+
+    // Returns whether the grains have come to rest again.
+    bool deactivate_all_grains()
+    {
+        if (plan_.idle_timeout <= usual_idle_timeout) {
+            return true;
+        }
+        for (std::int64_t grain = 0; grain < grain_count; ++grain) {
+            start(deactivate(grain));
+        }
+        return come_to_rest();
+    }
+
+    static janus::Behaviour deactivate(std::int64_t grain)
+    {
+        janus::deactivate(subject_at(grain));
+        co_return;
     }
 
     // Names the rows of grains for which `is_selected` returns true.
