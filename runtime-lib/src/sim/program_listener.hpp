@@ -13,6 +13,8 @@ class ProgramListener {
 public:
     virtual void on_message(Cell& receiver, Envelope const& envelope) = 0;
     virtual void on_activation(GrainActivation& grain) = 0;
+    /// Receives what `SimulationObserver::reports` does.
+    virtual void on_event(Cell& actor, std::string_view event, Envelope const* message) = 0;
     /// Receives the report of a panic in a task that was never awaited.
     virtual void on_lost_task_panic(std::string_view) {}
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <janus/cluster.hpp>
+#include <janus/detail/message/reply_slot.hpp>
 
 #include "activation/grain_route.hpp"
 #include "actor/cold_state.hpp"
@@ -64,8 +65,16 @@ void SimHistory::add_log_line(std::string_view line)
 
 void SimHistory::on_message(Cell& receiver, Envelope const& envelope)
 {
-    add(fmt::format("{}{} takes {}", node_prefix(receiver), actor_title(receiver),
-                    describe_message(envelope)));
+    ReplySlot const* const slot = request_slot(envelope.slot);
+    add(fmt::format("{}{} takes {}{}", node_prefix(receiver), actor_title(receiver),
+                    describe_message(envelope),
+                    slot != nullptr && slot->is_post ? " as a post" : ""));
+}
+
+void SimHistory::on_event(Cell& actor, std::string_view event, Envelope const* message)
+{
+    add(fmt::format("{}{} {}{}", node_prefix(actor), actor_title(actor), event,
+                    message != nullptr ? ": " + describe_message(*message) : ""));
 }
 
 void SimHistory::on_activation(GrainActivation& grain)

@@ -27,6 +27,7 @@ public:
     void add_log_line(std::string_view line);
     void on_message(Cell& receiver, Envelope const& envelope) override;
     void on_activation(GrainActivation& grain) override;
+    void on_event(Cell& actor, std::string_view event, Envelope const* message) override;
 
     /// Returns one line for each event, oldest first.
     std::deque<std::string> const& lines() const noexcept { return lines_; }

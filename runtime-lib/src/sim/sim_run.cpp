@@ -89,6 +89,12 @@ public:
             history.on_activation(grain);
         }
     }
+    void on_event(Cell& actor, std::string_view event, Envelope const* message) override
+    {
+        if (keeps_history_) {
+            history.on_event(actor, event, message);
+        }
+    }
     void on_lost_task_panic(std::string_view report) override
     {
         if (first_panic.empty()) {

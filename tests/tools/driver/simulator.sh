@@ -53,6 +53,13 @@ expect_report 1 'Depot("north") is activated' \
     'to reproduce: janusc test --sim --seed 1 --filter events sim_control.jan'
 [ "$(grep -c 'takes BoxMsg.Where$' output)" = 2 ] || fail "an ask is missing: $(cat output)"
 
+control causes
+expect_report 1 'Order(1) takes the reminder "payment deadline"' \
+    'Order(1) sets a timer of 100 ms: OrderMsg.Tick' 'Order(2) takes OrderMsg.Charge as a post' \
+    'Order(1) gets a returned post from Order(2) with declined: OrderMsg.Charge' \
+    'Order(1) repeats its stored reply for the key "first": OrderMsg.Place' 'is down: normal' \
+    'Order(1) is deactivated: expired' 'Order(1) refuses with KeyReused the key "first"'
+
 run test --sim --nodes 3 --seeds 2 wallet.jan
 expect_report 0 '2 seeds passed'
 run test --sim --nodes 3 --seeds 10 --faults all,no-failover --filter correct wallet.jan

@@ -8,10 +8,13 @@
 #include <janus/registry.hpp>
 #include <janus/spawn.hpp>
 
+#include <fmt/format.h>
+
 #include "actor/cold_state.hpp"
 #include "message/after_commit.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/history_event.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "values/assertion.hpp"
@@ -180,6 +183,9 @@ void bind_message_to_incarnation(Cell& cell, Envelope& envelope)
 
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 {
+    add_to_history(
+        current_cell(), [&] { return fmt::format("sets a timer of {} ms", time.millis()); },
+        envelope);
     auto* const sending = new DelayedSend(to, envelope);
     EffectBuffer* const effects = current().effects;
     AtomicEffects* const atomic = effects != nullptr ? effects->atomic : nullptr;

@@ -20,6 +20,7 @@
 #include "message/actor_trace.hpp"
 #include "message/backpressure.hpp"
 #include "message/dead_letter.hpp"
+#include "message/history_event.hpp"
 #include "message/inbox_level.hpp"
 #include "message/observer.hpp"
 #include "message/overflow.hpp"
@@ -325,6 +326,7 @@ Turn deliver_down(Cell& cell)
     cold_state.noticing = std::move(cold_state.postponed.front());
     cold_state.postponed.pop_front();
     ColdState::Notice const& notice = cold_state.noticing;
+    add_down_to_history(cell, notice.pid, notice.reason);
     try {
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)
                                         : cell.body->on_down(notice.pid, notice.reason);

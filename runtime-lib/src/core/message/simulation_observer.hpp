@@ -34,6 +34,10 @@ struct Crossing {
 
 class SimulationObserver {
 public:
+    // Adds an event other than a message to the history of a failure. `event` continues a sentence
+    // that begins with the actor's name, and is followed by `message` unless that is null.
+    virtual void reports(Cell& cell, std::string_view event, Envelope const* message) = 0;
+
     // -- messages
     virtual void departs(Crossing const& message) = 0;
     virtual void arrives(Crossing const& message) = 0;

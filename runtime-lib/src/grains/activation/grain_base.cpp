@@ -5,11 +5,14 @@
 #include <janus/grain.hpp>
 #include <janus/values/panic.hpp>
 
+#include <fmt/format.h>
+
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/schemas.hpp"
 #include "actor/cold_state.hpp"
 #include "commit/grain_metrics.hpp"
+#include "message/history_event.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -116,7 +119,11 @@ DeactivationReason Grain::deactivation_reason() const
     DeactivationReason const reason = activation_->incarnation().idle().reason();
     bool const is_shutdown =
         activation_->host().is_stopping() && reason != DeactivationReason::expired;
-    return is_shutdown ? DeactivationReason::shutdown : reason;
+    DeactivationReason const shown = is_shutdown ? DeactivationReason::shutdown : reason;
+    // The body asks for the reason once, just before it runs the hooks.
+    add_to_history(activation_->cell(),
+                   [&] { return fmt::format("is deactivated: {}", to_text(shown).view()); });
+    return shown;
 }
 
 Option<String> Grain::destination() const

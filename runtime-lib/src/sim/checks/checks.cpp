@@ -21,6 +21,13 @@ GrainActivation* grain_in(Cell* cell)
 
 } // namespace
 
+void Checks::reports(Cell& cell, std::string_view event, Envelope const* message)
+{
+    if (listener != nullptr && cell.owner != Owner::peer) {
+        listener->on_event(cell, event, message);
+    }
+}
+
 void Checks::arrives(Crossing const& message)
 {
     if (std::optional<std::int64_t> const left = order.arrives(message)) {

@@ -26,6 +26,7 @@ public:
           activations(verdict), groups(verdict), sessions(verdict), verdict_(verdict)
     {}
 
+    void reports(Cell& cell, std::string_view event, Envelope const* message) override;
     void departs(Crossing const& message) override { order.departs(message); }
     void arrives(Crossing const& message) override;
     void overtakes(Envelope const& envelope) override { order.overtakes(envelope); }

@@ -13,6 +13,7 @@
 #include "delivery/injected_ask.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
+#include "message/history_event.hpp"
 #include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_call.hpp"
 #include "store/checksum.hpp"
@@ -146,6 +147,13 @@ void KeyedCalls::examine(KeyedCall& call)
         bool const is_repetition = loaded.envelope != nullptr && !known->fingerprint.is_empty()
                                        ? matches_fingerprint(*loaded.envelope, known->fingerprint)
                                        : known->message_hash == hash_of_message(call.message);
+        auto const describe = [&] {
+            return fmt::format("{} the key \"{}\"",
+                               is_repetition ? "repeats its stored reply for"
+                                             : "refuses with KeyReused",
+                               call.key.view());
+        };
+        add_to_history(grain_.cell(), describe, loaded.envelope.get());
         return call.reply.send(is_repetition ? known->reply : rejection("KeyReused"));
     }
     if (loaded.envelope == nullptr) {

@@ -4,6 +4,7 @@
 
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_message.hpp"
+#include "message/history_event.hpp"
 #include "message/request_trace.hpp"
 #include "observe/recent_events.hpp"
 #include "parts/posts/grain_ids.hpp"
@@ -93,6 +94,11 @@ void ReturnedPosts::discard_oldest_dead_letters()
 Behaviour ReturnedPosts::begin_turn(Grain& object)
 {
     StoredPost const& post = state_.stored().outbox.at(chosen_);
+    auto const describe = [&] {
+        return fmt::format("gets a returned post from {} with {}",
+                           text_of_id(grain_.host(), post.receiver), post.error->name().view());
+    };
+    add_to_history(grain_.cell(), describe, message_.get());
     return object.on_returned(with_present_name(grain_.host(), post.receiver), message_.release(),
                               *post.error);
 }

@@ -12,6 +12,7 @@
 #include "activation/incarnation.hpp"
 #include "calendar/schedule.hpp"
 #include "commit/grain_metrics.hpp"
+#include "message/history_event.hpp"
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 #include "parts/reminders/reminder_timer.hpp"
@@ -173,6 +174,8 @@ Behaviour RemindersPart::begin_turn()
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
         sim_observer->reminds(grain_, reminder.due);
     }
+    add_to_history(grain_.cell(),
+                   [&] { return fmt::format("takes the reminder \"{}\"", reminder.name.view()); });
     grain_.runtime().get<GrainMetrics>().reminder_delay.observe(milliseconds(now() - reminder.due));
     // Without its zone the reminder could not be advanced, and the hook would run again and again.
     if (reminder.rule) {
