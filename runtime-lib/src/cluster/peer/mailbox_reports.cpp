@@ -51,15 +51,19 @@ bool MailboxReports::should_scan() const noexcept
 void MailboxReports::scan()
 {
     for (auto entry = reported_.begin(); entry != reported_.end();) {
-        auto const& [receiver, name, state, excess_bytes] = entry->second;
+        auto& [receiver, name, state, excess_bytes] = entry->second;
         if (has_capacity(receiver)) {
             queue_.send(MailboxFrame{name, MailboxFrame::not_full});
             entry = reported_.erase(entry);
             continue;
         }
         // Other senders have filled the mailbox again since it released its waiting senders.
-        if (state == MailboxFrame::overfilled && !receiver.cell->backpressure.load()) {
-            context_.runtime.add_waiting_sender(*receiver.cell, context_.cell);
+        // They are always faster, so the other node would never get its turn.
+        if (state == MailboxFrame::overfilled &&
+            !context_.runtime.has_waiting_sender(*receiver.cell, context_.cell)) {
+            state = MailboxFrame::full;
+            excess_bytes = 0;
+            queue_.send(MailboxFrame{name, state});
         }
         ++entry;
     }

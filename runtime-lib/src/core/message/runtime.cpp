@@ -250,6 +250,13 @@ bool Runtime::is_waiting_sender(Cell const& target, Cell const& sender) noexcept
     return last != last_waited_for_.end() && last->second == &target;
 }
 
+bool Runtime::has_waiting_sender(Cell& target, Cell const& sender) noexcept
+{
+    LockGuard guard(waiting_senders_lock_);
+    auto const waiting = waiting_senders_.find(&target);
+    return waiting != waiting_senders_.end() && std::ranges::count(waiting->second, &sender) != 0;
+}
+
 void Runtime::release_waiting_senders(Cell& target) noexcept
 {
     std::vector<Cell*> released;

@@ -84,6 +84,8 @@ public:
     // -- senders that wait for capacity in a mailbox
     void add_waiting_sender(Cell& target, Cell& sender);
     bool is_waiting_sender(Cell const& target, Cell const& sender) noexcept;
+    /// Works like `is_waiting_sender` for a sender with several targets, but takes linear time.
+    bool has_waiting_sender(Cell& target, Cell const& sender) noexcept;
     void release_waiting_senders(Cell& target) noexcept;
 
     Random& random() noexcept { return *random_; }
