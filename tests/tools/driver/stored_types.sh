@@ -129,10 +129,10 @@ run state outbox ls
 grep -q Msg.Take output || fail "the post has left the outbox"
 
 node=(--cluster shop --listen 127.0.0.1:0 --store cluster.db)
-coproc { exec "$janusc" run old/shop.jan -- host "${node[@]}" 2>host.log; }
+coproc { exec "$janusc" run old/shop.jan -- "${node[@]}" host 2>host.log; }
 host=$COPROC_PID
 read -r _ <&"${COPROC[0]}"
-run run new/shop.jan -- take "${node[@]}"
+run run new/shop.jan -- "${node[@]}" take
 expect_code 0 'has lost its unsaved state' '`cart.entries[]` is stored as a struct'
 expect_output '1 1'
 { kill -9 "$host" && wait "$host"; } 2>/dev/null
