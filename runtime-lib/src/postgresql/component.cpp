@@ -1,6 +1,7 @@
 #include "node/component.hpp"
 #include "postgresql/connection_url.hpp"
 #include "postgresql/postgresql_dialect.hpp"
+#include "postgresql/row_export.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {
@@ -14,7 +15,8 @@ JANUS_COMPONENT(postgresql)
                       .usage = "postgresql://USER@HOST:PORT/DATABASE",
                       .open = open_postgresql_store,
                       .without_passwords = url_without_passwords,
-                      .dialect = postgresql_dialect});
+                      .dialect = postgresql_dialect,
+                      .export_rows = export_postgresql_rows});
 }
 
 } // namespace janus::detail

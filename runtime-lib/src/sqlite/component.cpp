@@ -1,4 +1,5 @@
 #include "node/component.hpp"
+#include "sqlite/row_export.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
 #include "store/store_engine.hpp"
@@ -14,7 +15,8 @@ JANUS_COMPONENT(sqlite)
                       .kind = StoreKind::file,
                       .usage = "./NAME for a file",
                       .open = open_sqlite_store,
-                      .dialect = sqlite_dialect});
+                      .dialect = sqlite_dialect,
+                      .export_rows = export_sqlite_rows});
 }
 
 } // namespace janus::detail

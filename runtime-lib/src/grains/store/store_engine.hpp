@@ -21,6 +21,8 @@ enum class StoreKind : std::uint8_t {
     remote  ///< In a server, which nodes on other machines can reach too.
 };
 
+using RowVisitor = std::function<void(StoreKey const&, StoreRow)>;
+
 /// Describes an engine. Its strings must be literals, and any thread may call its functions.
 struct StoreEngine {
     /// The name of its component, which is also the argument of `janusc schema sql`.
@@ -40,6 +42,9 @@ struct StoreEngine {
     std::string (*without_passwords)(std::string const& url) = nullptr;
     /// Returns its SQL for views. It is null if the engine has no SQL.
     SqlDialect const& (*dialect)() = nullptr;
+    /// Visits every row that was ever written, as of one moment, and changes nothing in the store.
+    /// The rows lack their owner, epoch, write id and columns. Throws StoreError. It may be null.
+    void (*export_rows)(std::string const& address, RowVisitor const& visit) = nullptr;
 };
 
 /// Registers an engine, whose name and schemes must be new. Call it before `main` begins.
