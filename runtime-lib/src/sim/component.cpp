@@ -1,3 +1,5 @@
+#include <climits>
+
 #include <fmt/format.h>
 
 #include "node/component.hpp"
@@ -44,6 +46,9 @@ public:
         TextTarget const set_files = [this](std::string const& files) {
             settings_.repeat_as = files;
         };
+        auto const set_step = [this](std::uint64_t file) {
+            settings_.rehearsal_step = static_cast<int>(file);
+        };
         char const* const group = "Simulation";
         return {
             {.name = "--sim",
@@ -82,6 +87,7 @@ public:
              .problem_with = &problem_with_time,
              .group = group},
             {.name = "--repeat-as", .target = set_files, .group = ""},
+            {.name = "--rehearsal-step", .target = NumberTarget{0, INT_MAX, set_step}, .group = ""},
         };
     }
 

@@ -13,6 +13,7 @@
 
 #include "program/duration_option.hpp"
 #include "seams/thread_stack.hpp"
+#include "sim/rehearsal/steps.hpp"
 #include "sim/sim_run.hpp"
 
 namespace janus::detail {
@@ -185,8 +186,13 @@ int simulate(SimSettings const& settings, Options const& options,
                      FaultPlan::parse(settings.inject)};
     // A recursion must get as deep as on a worker, whatever the stack of the main thread is.
     int code = 0;
-    run_on_program_thread(
-        [&] { code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run); });
+    run_on_program_thread([&] {
+        if (settings.rehearsal_step) {
+            code = rehearsal::serve_step(*settings.rehearsal_step, settings, options, jobs);
+        } else {
+            code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run);
+        }
+    });
     output().flush();
     return code;
 }

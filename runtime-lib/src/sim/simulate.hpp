@@ -32,6 +32,8 @@ struct SimSettings {
     // for a project, and absent if janusc did not start the program.
     std::optional<std::string> repeat_as;
     std::vector<std::string> setting_flags; // the program's settings, for that command too
+    // The descriptor of a file that requests a step of a rehearsal, which replaces the seeds.
+    std::optional<int> rehearsal_step;
 };
 
 // Returns the exit code: 0 if all seeds passed, 1 if one failed, and 2 if the program calls

@@ -97,6 +97,9 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
                   [this](StoreWrite const& write) {
                       check_.checks.commits.stored(write.write_id);
                       check_.checks.sessions.stored(write);
+                      if (settings_.on_stored) {
+                          settings_.on_stored(write.key);
+                      }
                   }},
              replication_for(settings_, seed))
 {
@@ -176,10 +179,10 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
     }
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
-        options,
-        Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-              &made.files, made.stores.get(), made.net.get(), made.sockets.get(), &check_.checks,
-              types != nullptr ? types : settings_.types, &check_.checks.states});
+        options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
+                       &made.files, made.stores ? made.stores.get() : settings_.stores,
+                       made.net.get(), made.sockets.get(), &check_.checks,
+                       types != nullptr ? types : settings_.types, &check_.checks.states});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
         made.member = &made.system->runtime().get<ClusterModule>().join(made.clock);

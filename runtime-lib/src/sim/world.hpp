@@ -48,6 +48,9 @@ public:
         // node's actors keep running until its grains have migrated, however long that takes, so
         // that a test can keep calling from the node and demand that nothing is lost.
         bool drains_like_signal = false;
+        Stores* stores = nullptr; // opens the store of a single node, unless it is null
+        // Is called after each write to the ModelStore.
+        std::function<void(StoreKey const&)> on_stored{};
     };
 
     // All nodes write to `log` and `output`, which must outlive the world.

@@ -6,6 +6,7 @@
 
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
+#include "parts/keys/key_observer.hpp"
 #include "parts/keys/keyed_call.hpp"
 #include "seams/backoff.hpp"
 
@@ -32,6 +33,10 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
         co_return AskError{AskError::Failed{String("MessageTooLarge")}};
     }
     Runtime& runtime = current_runtime();
+    if (KeyObserver* const observer = runtime.find<KeyObserver>();
+        observer != nullptr && grain.address().is_grain()) {
+        observer->on_call(grain.address(), call.key, call.message);
+    }
     Duration const deadline = milliseconds(request_deadline(current_cell(), timeout));
     auto const time_left = [&] { return deadline - milliseconds(runtime.elapsed_milliseconds()); };
     Option<AskError> uncertain; // the error of the last attempt that may have run

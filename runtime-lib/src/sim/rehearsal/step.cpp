@@ -1,0 +1,158 @@
+#include "sim/rehearsal/step.hpp"
+
+#include <array>
+#include <cerrno>
+#include <concepts>
+#include <system_error>
+
+#include <unistd.h>
+
+#include <janus/detail/codec/codec_format.hpp>
+
+namespace janus::detail::rehearsal {
+
+namespace {
+
+template <class T, class Wanted>
+concept Is = std::same_as<std::remove_const_t<T>, Wanted>;
+
+// Passes the fields of a struct to `visit`.
+template <class T, class Visit> void visit_fields(T& of, Visit& visit)
+{
+    if constexpr (Is<T, StoreKey>) {
+        visit(of.type, of.key);
+    } else if constexpr (Is<T, StoreRow>) { // The owner has ended, and is therefore left out.
+        visit(of.has_state, of.bytes, of.etag, of.epoch, of.write_id, of.stored_at, of.revision,
+              of.checksum, of.next_reminder, of.columns.indexed, of.columns.plain);
+    } else if constexpr (Is<T, RecordedCall>) {
+        visit(of.grain, of.key, of.message, of.error, of.reply, of.expires_at_ms);
+    } else if constexpr (Is<T, Snapshot>) {
+        visit(of.rows, of.time_ms, of.calls, of.handled_posts);
+    } else if constexpr (Is<T, Defect>) {
+        visit(of.kind, of.place, of.text, of.identity);
+    } else if constexpr (Is<T, LoadedGrain>) {
+        visit(of.title, of.fields, of.has_fields, of.is_in_post);
+    } else if constexpr (Is<T, RereadPost>) {
+        visit(of.title, of.protocol, of.stored, of.reread);
+    } else if constexpr (Is<T, StepRequest>) {
+        visit(of.step, of.seed, of.test);
+    } else if constexpr (Is<T, StepResult>) {
+        visit(of.tests, of.snapshot, of.after_reminders, of.grains, of.reread_posts, of.defects,
+              of.posts, of.reminders, of.calls);
+    } else {
+        visit(of.first, of.second);
+    }
+}
+
+struct StepWriter {
+    template <class... T> void operator()(T const&... values) { (write(values), ...); }
+
+    template <class T> void write(T const& value)
+    {
+        if constexpr (std::is_scalar_v<T>) {
+            append_varint(bytes, static_cast<std::uint64_t>(value));
+        } else if constexpr (Is<T, std::string>) {
+            append_counted(bytes, value);
+        } else if constexpr (requires { value.size(); }) {
+            write(value.size());
+            for (auto const& element : value) {
+                write(element);
+            }
+        } else {
+            visit_fields(value, *this);
+        }
+    }
+
+    std::string bytes;
+};
+
+struct StepReader {
+    template <class... T> void operator()(T&... values) { (read(values), ...); }
+
+    template <class T> void read(T& value)
+    {
+        if constexpr (std::is_scalar_v<T>) {
+            value = static_cast<T>(from.varint());
+        } else if constexpr (Is<T, std::string>) {
+            value = from.counted();
+        } else if constexpr (requires { typename T::mapped_type; }) {
+            read_elements<std::pair<StoreKey, typename T::mapped_type>>(value);
+        } else if constexpr (requires { value.size(); }) {
+            read_elements<typename T::value_type>(value);
+        } else {
+            visit_fields(value, *this);
+        }
+    }
+    template <class Element, class Collection> void read_elements(Collection& all)
+    {
+        for (u128 left = from.varint(); left != 0 && !from.failed(); --left) {
+            Element element;
+            read(element);
+            all.insert(all.end(), std::move(element));
+        }
+    }
+
+    ByteCursor from;
+};
+
+void throw_if_failed(std::int64_t result)
+{
+    if (result < 0 && errno != EINTR) {
+        throw std::system_error(errno, std::generic_category(), "the rehearsal's temporary file");
+    }
+}
+
+} // namespace
+
+std::string encode_request(StepRequest const& request, Snapshot const& snapshot)
+{
+    StepWriter writer;
+    writer(request, snapshot);
+    return std::move(writer.bytes);
+}
+
+std::string encode_result(StepResult const& result)
+{
+    StepWriter writer;
+    writer(result);
+    return std::move(writer.bytes);
+}
+
+bool decode_request(std::string_view bytes, StepRequest& request, Snapshot& snapshot)
+{
+    StepReader reader{ByteCursor(bytes)};
+    reader(request, snapshot);
+    return !reader.from.failed() && reader.from.at_end();
+}
+
+bool decode_result(std::string_view bytes, StepResult& result)
+{
+    StepReader reader{ByteCursor(bytes)};
+    reader(result);
+    return !reader.from.failed() && reader.from.at_end();
+}
+
+std::string read_descriptor(int descriptor)
+{
+    ::lseek(descriptor, 0, SEEK_SET);
+    std::string bytes;
+    std::array<char, 65'536> buffer{};
+    while (ssize_t const count = ::read(descriptor, buffer.data(), buffer.size())) {
+        throw_if_failed(count);
+        bytes.append(buffer.data(), count > 0 ? static_cast<std::size_t>(count) : 0);
+    }
+    return bytes;
+}
+
+void write_descriptor(int descriptor, std::string_view bytes)
+{
+    throw_if_failed(::ftruncate(descriptor, 0));
+    ::lseek(descriptor, 0, SEEK_SET);
+    while (!bytes.empty()) {
+        ssize_t const count = ::write(descriptor, bytes.data(), bytes.size());
+        throw_if_failed(count);
+        bytes.remove_prefix(count > 0 ? static_cast<std::size_t>(count) : 0);
+    }
+}
+
+} // namespace janus::detail::rehearsal

@@ -1,0 +1,119 @@
+#pragma once
+// A rehearsal needs two versions of a program, and so consists of steps, each of which runs in a
+// process of one version. This header defines what `janus-state` exchanges with such a process.
+// Both are always built from the same Janus. See docs/internals/rehearsal.md.
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <janus/store.hpp>
+
+namespace janus::detail::rehearsal {
+
+using Rows = std::map<StoreKey, StoreRow>;
+
+/// A call with a key, whose outcome its grain has stored.
+struct RecordedCall {
+    StoreKey grain;
+    std::string key;
+    std::string message;    ///< An encoded StoredMessage.
+    std::string error = {}; ///< The text of the stored error, or empty.
+    std::string reply = {};
+    std::int64_t expires_at_ms = 0;
+};
+
+/// What one version leaves to the next.
+struct Snapshot {
+    Rows rows;
+    std::int64_t time_ms = 0; ///< The time since 1970.
+    std::vector<RecordedCall> calls;
+    std::set<std::string> handled_posts; ///< The `post_id()` of posts that must not run again.
+};
+
+enum class Step : std::uint8_t {
+    list,   ///< Returns the titles of the tests.
+    record, ///< Runs a test, and returns the store as it was at a moment that the seed chooses.
+    load,   ///< Decodes every row and pending post without running a hook or a handler.
+    work,   ///< Finishes the posts, repeats the calls, activates the grains, fires the reminders.
+};
+
+enum class DefectKind : std::uint8_t {
+    failed_test,
+    ended_process,
+    schema,
+    unreadable_grain,
+    missing_grain,
+    lost_value,
+    changed_value,
+    crash,
+    unreadable_post,
+    stranded_post,
+    returned_post,
+    dead_post,
+    repeated_post,
+    changed_effect,
+    stuck_reminder,
+    idle_reminder,
+    forgotten_key,
+};
+
+/// Something that went wrong in one grain.
+struct Defect {
+    DefectKind kind = {};
+    std::string place; ///< A type, field or case, such as `main.Account.city`.
+    std::string text;  ///< A sentence that names the grain.
+    /// Is equal for the same defect of the same grain in both versions, despite renamings.
+    std::string identity = {};
+};
+
+/// A grain as one version sees it after loading its row.
+struct LoadedGrain {
+    std::string title;       ///< Such as `Account("ann")`.
+    std::string fields;      ///< The encoded fields that the version knows.
+    bool has_fields = false; ///< False if the row is unreadable, or holds only posts.
+    bool is_in_post = false; ///< True if it is the sender or the receiver of a pending post.
+};
+
+/// A pending post whose bytes change when a version decodes it and encodes it again.
+struct RereadPost {
+    std::string title;
+    std::string protocol;
+    std::string stored;
+    std::string reread;
+};
+
+struct StepRequest {
+    Step step = Step::list;
+    std::uint64_t seed = 1;
+    std::size_t test = 0; ///< For `record`, an index into the titles.
+};
+
+struct StepResult {
+    std::vector<std::string> tests;
+    /// After `load`, the rows as the version would write them. After `work`, the store before the
+    /// clock was advanced to the reminders.
+    Snapshot snapshot;
+    Snapshot after_reminders;
+    std::map<StoreKey, LoadedGrain> grains; ///< By the present name of their type.
+    std::vector<RereadPost> reread_posts;
+    std::vector<Defect> defects;
+    std::size_t posts = 0; ///< These three count the work that `work` has found.
+    std::size_t reminders = 0;
+    std::size_t calls = 0;
+};
+
+std::string encode_request(StepRequest const& request, Snapshot const& snapshot);
+std::string encode_result(StepResult const& result);
+/// These return false if the bytes are incomplete.
+bool decode_request(std::string_view bytes, StepRequest& request, Snapshot& snapshot);
+bool decode_result(std::string_view bytes, StepResult& result);
+
+/// Reads a pipe to its end, or a whole file. Throws std::system_error.
+std::string read_descriptor(int descriptor);
+/// Replaces the content of a file. Throws std::system_error.
+void write_descriptor(int descriptor, std::string_view bytes);
+
+} // namespace janus::detail::rehearsal

@@ -1,0 +1,64 @@
+#include "sim/rehearsal/steps.hpp"
+
+#include <system_error>
+
+#include <janus/values/print.hpp>
+
+#include "seams/forked.hpp"
+
+namespace janus::detail::rehearsal {
+
+namespace {
+
+// These limits of real time end a step that spins without letting virtual time pass.
+constexpr Duration max_time_per_step = minutes(5);
+constexpr Duration max_time_per_row = milliseconds(50);
+
+} // namespace
+
+int serve_step(int descriptor, SimSettings const& settings, Options const& options,
+               std::vector<ProgramJob> const& jobs)
+try {
+    StepRequest request;
+    Snapshot snapshot;
+    if (!decode_request(read_descriptor(descriptor), request, snapshot)) {
+        eprintln("the program and janusc come from different versions of Janus");
+        return 2;
+    }
+    auto const run = [&] {
+        StepResult result;
+        switch (request.step) {
+        case Step::list:
+            for (ProgramJob const& job : jobs) {
+                result.tests.push_back(job.title);
+            }
+            break;
+        case Step::record:
+            result = record_test(jobs.at(request.test), request.seed, settings, options);
+            break;
+        case Step::load:
+            result = load_grains(snapshot, request.seed, options);
+            break;
+        case Step::work:
+            result = finish_work(snapshot, request.seed, options);
+            break;
+        }
+        return encode_result(result);
+    };
+    ForkedResult child =
+        run_forked(run, max_time_per_step + max_time_per_row * std::ssize(snapshot.rows));
+    if (!child.value) {
+        StepResult ended;
+        ended.defects.push_back(
+            {DefectKind::ended_process, "",
+             child.abnormal_end.empty() ? "the program has called `exit`" : child.abnormal_end});
+        child.value = encode_result(ended);
+    }
+    write_descriptor(descriptor, *child.value);
+    return 0;
+} catch (std::system_error const& error) {
+    eprintln(error.what());
+    return 2;
+}
+
+} // namespace janus::detail::rehearsal

@@ -1,0 +1,40 @@
+#pragma once
+// Finds grains and their pending work in rows, without activating them.
+
+#include <janus/detail/grain/grain_base.hpp>
+
+#include "delivery/stored_posts.hpp"
+#include "parts/reminders/reminders.hpp"
+#include "sim/rehearsal/step.hpp"
+
+namespace janus::detail::rehearsal {
+
+/// A grain, named by the present name of its type if this program has the type.
+struct StoredGrain {
+    /// Takes the name of a row, which may be a former one.
+    explicit StoredGrain(StoreKey const& row);
+    explicit StoredGrain(GrainId const& id);
+
+    /// Returns the row that an activation would load, which is empty if there is none.
+    StoreRow const& row_in(Rows const& rows) const;
+    std::string title() const;
+    /// Returns a defect of this grain. `subject` tells it from others of its kind in the grain.
+    Defect defect(DefectKind kind, std::string text, std::string_view subject = {}) const;
+    /// Returns a defect of one of this grain's posts. `text` continues the post's title.
+    Defect defect(DefectKind kind, StoredPost const& post, std::string_view text) const;
+    std::string title_of(StoredPost const& post) const;
+
+    StoreKey name;
+    GrainType const* type = nullptr; ///< Null if this program cannot name the grain.
+};
+
+/// Returns each grain that has state once, even if it has rows under several names.
+std::vector<StoredGrain> grains_in(Rows const& rows);
+StoredPosts posts_in(StoreRow const& row);
+std::vector<Reminder> reminders_in(StoreRow const& row);
+/// Returns the name that the message's type had when it was stored.
+std::string protocol_of(StoredMessage const& message);
+/// Encodes the object's fields, without the hidden and the unknown ones.
+std::string fields_of(Grain const& object);
+
+} // namespace janus::detail::rehearsal
