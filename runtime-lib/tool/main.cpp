@@ -8,6 +8,7 @@
 //   janus-state text|json sql ENGINE SCHEMAS.json
 //   janus-state text cert|client-cert CLUSTER FOLDER
 //   janus-state text call TIMEOUT OPTION... -- WORD...
+//   janus-state text rehearse WORD...
 
 #include <algorithm>
 #include <cstdlib>
@@ -17,6 +18,7 @@
 #include <fmt/format.h>
 
 #include "commands.hpp"
+#include "rehearsal/rehearse.hpp"
 #include "schema_diff.hpp"
 #include "schema_view.hpp"
 
@@ -94,6 +96,9 @@ int run(std::span<std::string const> words)
     }
     if (words.size() > 2 && words[1] == "call") {
         return call_grain(words.subspan(2), reveals ? Secrets::revealed : Secrets::masked);
+    }
+    if (words.size() > 8 && words[1] == "rehearse") {
+        return rehearse(words.subspan(2));
     }
     for (Action const& action : actions) {
         if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {

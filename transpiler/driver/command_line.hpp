@@ -52,6 +52,7 @@ struct CommandLine {
     std::vector<std::string> program_arguments; // run and test: the arguments after `--`
     std::vector<std::string> test_arguments;    // test: options that the program reads
     bool simulates = false;                     // test --sim
+    std::optional<std::string> upgrade_from;    // test --upgrade-from
     BuildMode mode = BuildMode::quick;          // --release, --gdb, --static
     bool watches = false;                       // run and test: --watch
     std::optional<std::uintmax_t> cache_size;   // bytes

@@ -32,6 +32,10 @@ int run_command(CommandLine const& line);
 int build_command(CommandLine const& line);
 
 [[nodiscard]] BuildCache cache_of(CommandLine const& line);
+/// Writes the schemas of a program as JSON. If the files have errors or `out` fails, prints the
+/// reason and returns false.
+bool write_schemas(CommandLine const& line, std::vector<std::string> const& files,
+                   std::ostream& out);
 /// Prints the unreadable files and the diagnostics. Returns the exit code: 0, 1 or 2.
 int report(Result const& result, bool json);
 /// Prints an error that prevents the command from running. Returns the exit code 2.

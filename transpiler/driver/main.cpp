@@ -3,6 +3,7 @@
 #include "driver/commands.hpp"
 #include "driver/project.hpp"
 #include "driver/project_tests.hpp"
+#include "driver/rehearsal/rehearse_command.hpp"
 #include "lsp/server.hpp"
 
 #include <algorithm>
@@ -65,6 +66,9 @@ static void apply_project(CommandLine& line)
 
 static int run(CommandLine& line)
 {
+    if (line.upgrade_from) {
+        return rehearse_command(line, &apply_project);
+    }
     if (uses_project(line.command)) {
         apply_project(line);
         if (line.options.load.files.empty()) {

@@ -57,32 +57,6 @@ void select_program(LoadOptions& load, Words const& files)
     }
 }
 
-/// Writes the schemas of a program as JSON. If the files have errors or `out` fails, prints the
-/// reason and returns false.
-bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
-{
-    Options options = line.options;
-    options.goal = Goal::check;
-    select_program(options.load, files);
-    auto const result = compile(Disk{}, options);
-    if (!result->ok()) {
-        report(*result, line.json);
-        return false;
-    }
-    std::string all;
-    for (semantics::Actor const& actor : result->program->actors) {
-        if (actor.grain) {
-            all += (all.empty() ? "" : ", ") +
-                   semantics::schema_with_messages_of(*result->program, actor);
-        }
-    }
-    out << '[' << all << ']' << std::endl;
-    if (!out) {
-        fail("cannot write the schemas");
-    }
-    return !out.fail();
-}
-
 /// Returns the path of a file with the schemas of a program, or an empty string after an error. The
 /// file is anonymous, so that it survives the exec of janus-state and needs no cleanup.
 std::string schema_file(CommandLine const& line, Words const& files)
@@ -107,6 +81,30 @@ int print_sql(CommandLine const& line)
 }
 
 } // namespace
+
+bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
+{
+    Options options = line.options;
+    options.goal = Goal::check;
+    select_program(options.load, files);
+    auto const result = compile(Disk{}, options);
+    if (!result->ok()) {
+        report(*result, line.json);
+        return false;
+    }
+    std::string all;
+    for (semantics::Actor const& actor : result->program->actors) {
+        if (actor.grain) {
+            all += (all.empty() ? "" : ", ") +
+                   semantics::schema_with_messages_of(*result->program, actor);
+        }
+    }
+    out << '[' << all << ']' << std::endl;
+    if (!out) {
+        fail("cannot write the schemas");
+    }
+    return !out.fail();
+}
 
 int state_command(CommandLine const& line)
 {

@@ -198,6 +198,31 @@ void add_debug_adapter(CLI::App& app, CommandLine& line)
     }
 }
 
+void add_rehearsal_options(CLI::App& test, CommandLine& line)
+{
+    CLI::Option* const upgrade =
+        test.add_option_function<std::string>(
+                "--upgrade-from", [&line](std::string const& text) { line.upgrade_from = text; },
+                "Rehearse the upgrade from this git revision or folder, and the rollback; with "
+                "--store, also on a copy of that store")
+            ->group("Rehearsal")
+            ->type_name("REF");
+    for (char const* const other : {"--watch", "--gdb", "--no-run", "--faults", "--inject"}) {
+        upgrade->excludes(other);
+    }
+    auto const accept = [&line](std::vector<std::string> const& places) {
+        for (std::string const& place : places) {
+            line.test_arguments.insert(line.test_arguments.end(), {"--accept", place});
+        }
+    };
+    test.add_option_function<std::vector<std::string>>(
+            "--accept", accept, "Accept the findings at a place of the report, or `no-rollback`")
+        ->allow_extra_args(false)
+        ->needs(upgrade)
+        ->group("Rehearsal")
+        ->type_name("PLACE");
+}
+
 /// Adds `--components`, whose names extend `choice`.
 void add_components_option(CLI::App& command, CommandLine& line, ComponentChoice const& choice,
                            std::string const& help)
@@ -266,6 +291,7 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_new(app, line);
     add_doc(app, line);
     add_debug_adapter(app, line);
+    add_rehearsal_options(*app.get_subcommand("test"), line);
     add_doctor(app, line);
     add_state(app, line, format);
     add_schema(app, line, format);

@@ -1,0 +1,310 @@
+#include "handover.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "value_changes.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using Defects = std::vector<Defect>;
+using LoadedGrains = std::map<StoreKey, LoadedGrain>;
+
+// A difference between the versions counts only if it appears under this many schedules, because
+// the order of posts, the clock and random numbers may cause one too.
+constexpr std::uint64_t confirming_runs = 8;
+
+std::set<std::string> identities_of(Defects const& defects)
+{
+    std::set<std::string> all;
+    for (Defect const& defect : defects) {
+        all.insert(defect.identity);
+    }
+    return all;
+}
+
+// Removes the defects that `others` has too, and returns them.
+Defects remove_shared(Defects& defects, Defects const& others)
+{
+    Defects shared;
+    std::set<std::string> const known = identities_of(others);
+    for (Defect& defect : std::exchange(defects, {})) {
+        (known.contains(defect.identity) ? shared : defects).push_back(std::move(defect));
+    }
+    return shared;
+}
+
+bool is_migrated_between(Schema const& one, Schema const& other)
+{
+    auto const [older, newer] = std::ranges::minmax(one, other, {}, &Schema::revision);
+    return std::ranges::any_of(
+        newer.facts.at("migrates").as_array(),
+        [first = older.revision(), last = newer.revision()](json::value const& from) {
+            return from.as_int64() >= first && from.as_int64() < last;
+        });
+}
+
+Defect defect_of(ValueChange const& change, std::string const& place, std::string const& owner)
+{
+    std::string const field = change.path.empty() ? "a field" : '`' + change.path.substr(1) + '`';
+    if (change.after.empty()) {
+        return {DefectKind::lost_value, place + change.path,
+                fmt::format("{} loses {}, which was {}", owner, field, change.before)};
+    }
+    return {
+        DefectKind::changed_value, place + change.path,
+        fmt::format("{} of {} changes from {} to {}", field, owner, change.before, change.after)};
+}
+
+// Returns the content of an encoded message, which is the tag of its case followed by its fields.
+detail::ByteCursor case_in(std::string_view message)
+{
+    detail::ByteCursor from(message);
+    from.varint();
+    return detail::ByteCursor(from.counted());
+}
+
+class HandoverCheck : Handover {
+public:
+    HandoverCheck(Handover const& handover, Report& report)
+        : Handover(handover), report_(report),
+          direction_(to.is_new ? Direction::upgrade : Direction::rollback)
+    {}
+
+    std::optional<Snapshot> run()
+    try {
+        ++report_.totals.handovers;
+        check_loading();
+        if (must_stop_) {
+            return std::nullopt;
+        }
+        StepResult worked = to.run({Step::work, seed}, snapshot);
+        report_.totals.posts += worked.posts;
+        report_.totals.reminders += worked.reminders;
+        report_.totals.calls += worked.calls;
+        bool const is_finished = check_work(std::move(worked.defects));
+        if (is_finished && worked.posts != 0) {
+            check_effects(worked.snapshot);
+        }
+        if (must_stop_) {
+            return std::nullopt;
+        }
+        // Keys and grains expire while the clock advances, so both stores are worth handing back.
+        return std::move(seed % 2 == 0 ? worked.after_reminders : worked.snapshot);
+    } catch (StepEnded const& ended) {
+        report_.add(direction_, ended.defect, origin);
+        return std::nullopt;
+    }
+
+private:
+    // A grain as `from` has loaded it, together with the same grain in another result.
+    struct GrainPair {
+        StoreKey const& name;
+        Schema const& schema;
+        Schema const* other_schema; // null if the other version lacks the type
+        LoadedGrain const& grain;
+        LoadedGrain const* other; // null if the other version has not found the grain
+
+        std::vector<ValueChange> changes() const
+        {
+            return other != nullptr && other->has_fields
+                       ? value_changes(schema.state(), grain.fields, other->fields)
+                       : std::vector<ValueChange>();
+        }
+    };
+
+    std::vector<GrainPair> pair_up(LoadedGrains const& own, Version const& version,
+                                   LoadedGrains const& others) const
+    {
+        std::vector<GrainPair> pairs;
+        for (auto const& [name, grain] : own) {
+            Schema const* const schema = from.schema_of(name.type);
+            if (schema == nullptr || !grain.has_fields) {
+                continue;
+            }
+            Schema const* const counterpart = version.counterpart_of(*schema);
+            auto found = others.end();
+            if (counterpart != nullptr) {
+                std::string const arguments = name.type.substr(schema->name().size());
+                found = others.find({counterpart->name() + arguments, name.key});
+            }
+            bool const is_found = found != others.end() && !found->second.title.empty();
+            pairs.push_back(
+                {name, *schema, counterpart, grain, is_found ? &found->second : nullptr});
+        }
+        return pairs;
+    }
+
+    // Compares the grains as `version` has loaded them with `before_`.
+    Defects compare_with(Version const& version, LoadedGrains const& grains) const
+    {
+        // The old version keeps the fields and the grains that only the new version knows.
+        bool const may_know_less = from.is_new && !version.is_new;
+        Defects defects;
+        for (GrainPair const& pair : pair_up(before_, version, grains)) {
+            std::string const type = pair.schema.name();
+            bool const is_renamed = pair.other_schema && pair.other_schema->name() != type;
+            if (pair.other == nullptr && (is_renamed || !may_know_less)) {
+                defects.push_back({DefectKind::missing_grain, type,
+                                   fmt::format("{} does not find the stored state of {}",
+                                               version.title(), pair.grain.title),
+                                   type + '\n' + pair.name.key});
+            }
+            if (pair.other == nullptr || is_migrated_between(pair.schema, *pair.other_schema)) {
+                continue;
+            }
+            for (ValueChange const& change : pair.changes()) {
+                if (!change.after.empty() || !may_know_less) {
+                    Defect& defect =
+                        defects.emplace_back(defect_of(change, type, pair.grain.title));
+                    defect.identity = defect.place + '\n' + pair.name.key;
+                }
+            }
+        }
+        return defects;
+    }
+
+    void check_loading()
+    {
+        StepResult control = from.run({Step::load, seed}, snapshot);
+        before_ = std::move(control.grains);
+        control.snapshot = {};
+        StepResult loaded = to.run({Step::load, seed}, snapshot);
+        StepResult returned = from.run({Step::load, seed}, loaded.snapshot);
+        report_.totals.grains += loaded.grains.size();
+        Defects changed = compare_with(to, loaded.grains);
+        Defects round_trip = compare_with(from, returned.grains);
+        if (!changed.empty() || !round_trip.empty()) { // A default may come from the clock.
+            Defects const varying =
+                compare_with(from, from.run({Step::load, seed + 1}, snapshot).grains);
+            remove_shared(changed, varying);
+            remove_shared(round_trip, varying);
+        }
+        for (Defect& defect : remove_shared(loaded.defects, control.defects)) {
+            defect.text += "; this is so in both versions";
+            must_stop_ |= report_.add(Direction::upgrade, defect, origin);
+        }
+        add(loaded.defects);
+        must_stop_ |= direction_ == Direction::rollback && !loaded.defects.empty();
+        for (Defect const& defect : changed) { // A rollback may repeat posts for the same reason.
+            must_stop_ |= report_.add(direction_, defect, origin) && to.is_new;
+        }
+        if (to.is_new) {
+            for (RereadPost const& post : loaded.reread_posts) {
+                check_post(post);
+            }
+        }
+        remove_shared(returned.defects, control.defects);
+        for (Defects const* const defects : {&returned.defects, &round_trip}) {
+            for (Defect defect : *defects) {
+                if (from.is_new && defect.kind == DefectKind::unreadable_grain) {
+                    defect.kind = DefectKind::changed_value; // The old version has damaged the row.
+                }
+                defect.text = fmt::format("once {} has written it, {}", to.title(), defect.text);
+                report_.add(Direction::rollback, defect, origin);
+            }
+        }
+    }
+
+    void check_post(RereadPost const& post)
+    {
+        detail::ByteCursor stored = case_in(post.stored);
+        detail::ByteCursor reread = case_in(post.reread);
+        auto const tag = static_cast<std::int64_t>(stored.varint());
+        reread.varint();
+        for (Schema const& schema : from.schemas) {
+            for (Protocol const& protocol : schema.messages().protocols()) {
+                Member const* const held = member_with(protocol.type, tag);
+                if (held == nullptr || std::ranges::count(protocol.names, post.protocol) == 0) {
+                    continue;
+                }
+                for (auto const& change : value_changes(held->type, stored.rest(), reread.rest())) {
+                    add({defect_of(change, post.protocol + '.' + held->name, post.title)});
+                }
+                return;
+            }
+        }
+    }
+
+    // Returns true if the change has caused none of the defects.
+    bool check_work(Defects defects)
+    {
+        for (std::uint64_t run = 0; run < confirming_runs && !defects.empty(); ++run) {
+            Defects const control = from.run({Step::work, seed + run}, snapshot).defects;
+            for (Defect const& shared : remove_shared(defects, control)) {
+                if (shared.kind == DefectKind::crash || shared.kind == DefectKind::stranded_post) {
+                    report_.note(shared.place, "in both versions, " + shared.text);
+                }
+            }
+            if (run != 0 && !defects.empty()) {
+                defects =
+                    remove_shared(defects, to.run({Step::work, seed + run}, snapshot).defects);
+            }
+        }
+        add(defects);
+        return defects.empty();
+    }
+
+    // Only integers are compared, because a release often changes texts on purpose.
+    Defects compare_effects(Snapshot const& outcome, std::uint64_t run_seed) const
+    {
+        Snapshot const control = from.run({Step::work, run_seed}, snapshot).snapshot;
+        LoadedGrains const expected = from.run({Step::load, run_seed}, control).grains;
+        LoadedGrains const actual = to.run({Step::load, run_seed}, outcome).grains;
+        Defects defects;
+        for (GrainPair const& pair : pair_up(expected, to, actual)) {
+            auto const first = before_.find(pair.name);
+            if (first == before_.end() || !first->second.is_in_post || pair.other == nullptr ||
+                is_migrated_between(pair.schema, *pair.other_schema)) {
+                continue;
+            }
+            for (ValueChange const& change : pair.changes()) {
+                if (change.is_integer) {
+                    std::string const text = fmt::format(
+                        "after the pending posts, `{}` of {} is {}, whereas {} arrives at {}",
+                        change.path.substr(1), pair.grain.title, change.after, from.title(),
+                        change.before);
+                    defects.push_back(
+                        {DefectKind::changed_effect, pair.schema.name() + change.path, text, text});
+                }
+            }
+        }
+        return defects;
+    }
+
+    void check_effects(Snapshot const& outcome)
+    {
+        Defects defects = compare_effects(outcome, seed);
+        std::erase_if(defects,
+                      [&](Defect const& one) { return report_.has_finding_at(one.place); });
+        for (std::uint64_t run = 1; run < confirming_runs && !defects.empty(); ++run) {
+            Snapshot const again = to.run({Step::work, seed + run}, snapshot).snapshot;
+            defects = remove_shared(defects, compare_effects(again, seed + run));
+        }
+        add(defects);
+    }
+
+    void add(Defects const& defects)
+    {
+        for (Defect const& defect : defects) {
+            must_stop_ |= report_.add(direction_, defect, origin);
+        }
+    }
+
+    Report& report_;
+    Direction const direction_;
+    LoadedGrains before_; // the grains of the snapshot, as `from` loads them
+    bool must_stop_ = false;
+};
+
+} // namespace
+
+std::optional<Snapshot> hand_over(Handover const& handover, Report& report)
+{
+    return HandoverCheck(handover, report).run();
+}
+
+} // namespace janus::tool

@@ -1,0 +1,270 @@
+#include "rehearse.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <fstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "../schema_diff.hpp"
+#include "handover.hpp"
+#include "store/store_address.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+struct RehearsalPlan {
+    std::vector<std::string> accepted;
+    std::string filter;
+    std::uint64_t seeds = 20; // A seed costs about thirty processes for each test.
+    std::optional<std::uint64_t> only_seed;
+    std::vector<std::string> program_arguments;
+};
+
+std::uint64_t positive_number(std::string const& option, std::string const& digits)
+{
+    std::uint64_t number = 0;
+    char const* const end = digits.data() + digits.size();
+    if (std::from_chars(digits.data(), end, number).ptr != end || number == 0) {
+        throw Problem(fmt::format("{}: '{}' is not a positive number", option, digits));
+    }
+    return number;
+}
+
+RehearsalPlan read_plan(std::span<std::string const> words)
+{
+    RehearsalPlan plan;
+    for (; words.size() > 2 && words[0] != "--"; words = words.subspan(2)) {
+        if (words[0] == "--accept") {
+            plan.accepted.push_back(words[1]);
+        } else if (words[0] == "--filter") {
+            plan.filter = words[1];
+        } else if (words[0] == "--seeds") {
+            plan.seeds = positive_number(words[0], words[1]);
+        } else if (words[0] == "--seed") {
+            plan.only_seed = positive_number(words[0], words[1]);
+        } else {
+            plan.program_arguments.insert(plan.program_arguments.end(), {words[0], words[1]});
+        }
+    }
+    plan.program_arguments.insert(plan.program_arguments.end(), words.begin() + 1, words.end());
+    return plan;
+}
+
+json::array read_schemas(std::string const& path)
+{
+    std::ifstream file(path);
+    return parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
+}
+
+bool is_grain_row(Rows::value_type const& row)
+{
+    return row.second.has_state && !row.first.type.starts_with('@');
+}
+
+// Two programs may have a type of the same name, but then hardly with the same fields.
+bool is_row_of(Version const& version, Rows::value_type const& row)
+{
+    Schema const* const schema = version.schema_of(row.first.type);
+    if (schema == nullptr) {
+        return false;
+    }
+    Type const state = schema->state();
+    for (detail::ByteCursor from(row.second.bytes); !from.at_end() && !from.failed();) {
+        u128 const key = from.varint();
+        if (member_with(state, static_cast<std::int64_t>(key >> 3)) != nullptr) {
+            return true;
+        }
+        from.skip(static_cast<detail::WireKind>(key & 7));
+    }
+    return state.members().empty() || row.second.revision < schema->revision();
+}
+
+Snapshot read_real_store(std::string const& address)
+{
+    auto const [engine, location] = detail::parse_store_address(address);
+    if (engine.export_rows == nullptr) {
+        throw Problem(fmt::format("a store of the kind '{}' cannot be rehearsed; name a file or "
+                                  "postgresql://…, or leave out --store",
+                                  engine.name));
+    }
+    Snapshot snapshot;
+    engine.export_rows(location, [&](StoreKey const& key, StoreRow row) {
+        snapshot.time_ms = std::max(snapshot.time_ms, row.stored_at);
+        snapshot.rows.emplace(key, std::move(row));
+    });
+    return snapshot;
+}
+
+class Rehearsal {
+public:
+    explicit Rehearsal(std::span<std::string const> words)
+        : plan_(read_plan(words.subspan(6))),
+          old_{false, words[0], words[1], plan_.program_arguments},
+          new_{true, words[3], words[4], plan_.program_arguments}, report_(plan_.accepted)
+    {
+        json::array const older = read_schemas(words[2]);
+        json::array const newer = read_schemas(words[5]);
+        differences_ = differences(older, newer);
+        for (json::value const& facts : newer) {
+            new_.schemas.push_back({facts});
+        }
+        for (json::value const& facts : older) {
+            Schema& schema = old_.schemas.emplace_back(Schema{facts});
+            if (Schema const* const later = new_.counterpart_of(schema)) {
+                schema.add_secrets_of(*later);
+            }
+        }
+    }
+
+    int run(std::string const& store)
+    {
+        if (!store.empty()) {
+            rehearse_store(read_real_store(store));
+        }
+        rehearse_tests();
+        if (!report_.fails_upgrade()) {
+            note_unseen_types();
+        }
+        for (Difference const& one : differences_) {
+            if (one.loses_data && !report_.has_finding_at(one.place)) {
+                report_.add(Direction::upgrade,
+                            {DefectKind::schema, one.place, one.place + ": " + one.text},
+                            "by comparing the schemas");
+            }
+        }
+        if (report_.totals.handovers == 0 && !report_.fails_upgrade() &&
+            std::ranges::any_of(old_.schemas, &Schema::stores)) {
+            throw Problem("nothing was rehearsed, because no selected test stores a grain; write "
+                          "such a test, or name a store with --store");
+        }
+        return report_.print();
+    }
+
+private:
+    struct Test {
+        Version const* version;
+        std::size_t index;
+        std::string title;
+    };
+
+    void rehearse_store(Snapshot const& snapshot)
+    {
+        std::set<std::string> own;
+        std::set<std::string> foreign;
+        for (auto const& row : snapshot.rows) {
+            if (is_grain_row(row) && !own.contains(row.first.type)) {
+                (is_row_of(old_, row) || is_row_of(new_, row) ? own : foreign)
+                    .insert(row.first.type);
+            }
+        }
+        std::erase_if(foreign, [&](std::string const& type) { return own.contains(type); });
+        std::string const unknown =
+            fmt::format("neither version knows the store's grains of {}", fmt::join(foreign, ", "));
+        if (own.empty() && !foreign.empty()) {
+            throw Problem(fmt::format("the store belongs to another program: {}. It was not "
+                                      "changed; check --store",
+                                      unknown));
+        }
+        if (own.empty() || !foreign.empty()) {
+            report_.note("store", own.empty() ? "the store has no grains" : unknown);
+        }
+        hand_over_and_back({old_, new_, snapshot, 1, "in the real store"});
+    }
+
+    void rehearse_tests()
+    {
+        std::vector<Test> tests;
+        for (Version const* const version : {&old_, &new_}) {
+            std::vector<std::string> const titles = version->run({Step::list}).tests;
+            for (std::size_t index = 0; index < titles.size(); ++index) {
+                if (titles[index].find(plan_.filter) != std::string::npos) {
+                    tests.push_back({version, index, titles[index]});
+                }
+            }
+        }
+        for (std::uint64_t done = 0; done < (plan_.only_seed ? 1 : plan_.seeds); ++done) {
+            for (auto test = tests.begin(); test != tests.end() && !report_.fails_upgrade();) {
+                bool const stores = rehearse_test(*test, plan_.only_seed.value_or(done + 1));
+                test = stores ? test + 1 : tests.erase(test);
+            }
+        }
+    }
+
+    // Returns false if the test is of no use, because it stores nothing or ends its process.
+    bool rehearse_test(Test const& test, std::uint64_t seed)
+    {
+        Version const& writer = *test.version;
+        std::string const origin =
+            fmt::format("with --seed {} in {}'s test \"{}\"", seed, writer.title(), test.title);
+        StepResult recorded;
+        try {
+            recorded = writer.run({Step::record, seed, test.index});
+        } catch (StepEnded const& ended) {
+            recorded.defects = {ended.defect};
+        }
+        // A release may fix a test, and the `main` of a service never ends by itself.
+        for (Defect const& defect : recorded.defects) {
+            if (writer.is_new && test.title != "main") {
+                report_.add(Direction::upgrade, defect, origin);
+            } else {
+                report_.note(test.title, fmt::format("in {}, {}", writer.title(), defect.text));
+            }
+        }
+        Rows const& rows = recorded.snapshot.rows;
+        if (std::ranges::any_of(rows, is_grain_row)) {
+            hand_over_and_back(
+                {writer, writer.is_new ? old_ : new_, recorded.snapshot, seed, origin});
+        }
+        return std::ranges::any_of(rows, [](auto const& row) {
+            return row.second.etag != 0 && !row.first.type.starts_with('@');
+        });
+    }
+
+    void hand_over_and_back(Handover const& first)
+    {
+        for (auto const& row : first.snapshot.rows) {
+            if (first.to.is_new && is_grain_row(row)) {
+                seen_types_.insert(old_.schema_of(row.first.type));
+            }
+        }
+        if (std::optional<Snapshot> const left = hand_over(first, report_)) {
+            std::string const origin =
+                first.origin + (first.to.is_new ? ", after an upgrade" : ", after a rollback");
+            hand_over({first.to, first.from, *left, first.seed, origin}, report_);
+        }
+    }
+
+    void note_unseen_types()
+    {
+        for (Schema const& schema : old_.schemas) {
+            if (schema.stores() && !seen_types_.contains(&schema)) {
+                report_.note(schema.name(),
+                             fmt::format("no test of the old version has stored a {}, so only its "
+                                         "schemas were compared",
+                                         schema.name()));
+            }
+        }
+    }
+
+    RehearsalPlan const plan_;
+    Version old_;
+    Version new_;
+    Report report_;
+    std::vector<Difference> differences_;
+    std::set<Schema const*> seen_types_; // those of the old version that were handed over
+};
+
+} // namespace
+
+int rehearse(std::span<std::string const> words)
+{
+    char const* const named = std::getenv("JANUS_STORE");
+    std::string const store = named != nullptr ? named : "";
+    ::setenv("JANUS_STORE", "memory", 1); // The programs never learn where the real store is.
+    return Rehearsal(words).run(store);
+}
+
+} // namespace janus::tool

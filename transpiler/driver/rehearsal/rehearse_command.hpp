@@ -1,0 +1,15 @@
+//! `janusc test --upgrade-from`, which builds two versions of a program and lets `janus-state`
+//! rehearse the change between them.
+#pragma once
+
+#include "driver/command_line.hpp"
+
+namespace janus::driver {
+
+/// Completes a command line from the janus.toml of the working folder. Throws ProjectError.
+using ApplyProject = void (*)(CommandLine& line);
+
+/// Returns the exit code. No project has been applied to `line`, because each version has its own.
+int rehearse_command(CommandLine const& line, ApplyProject apply_project);
+
+} // namespace janus::driver
