@@ -53,4 +53,9 @@ for count in 1 2; do
     wait $! 2>/dev/null
 done
 
+git init -q . && git add . && git -c user.name=test -c user.email=test@example.org commit -qm first
+git tag deployed
+run test --upgrade-from deployed --store my-shop.db --seeds 2
+expect_code 0
+
 finish

@@ -1,0 +1,87 @@
+#!/usr/bin/env bash
+# `janusc test --upgrade-from`: its verdicts, a real store, and bad input.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+limit=250
+mkdir temporary shop
+export TMPDIR=$work/temporary
+
+expect_report() {
+    for line in "$@"; do
+        grep -qE -- "$line" output || fail "$called: the report lacks $line: $(<output)"
+    done
+}
+commit() { git -c user.name=test -c user.email=test@example.org commit -qam "$1"; }
+rehearse() { run test --upgrade-from HEAD --seeds 1 shop/bank.jan "$@"; }
+sql() {
+    python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$@"
+}
+checksums() { find .git ./*.db* -type f -exec cksum {} + | sort; }
+
+git init -q .
+echo 'func main( do' >shop/bank.jan
+git add shop
+commit broken
+cp "$here/rehearsal.jan" shop/bank.jan
+commit released
+run test --store real.db shop/bank.jan
+expect_code 0
+cp real.db foreign.db
+sql foreign.db "UPDATE grains SET type = replace(type, 'bank.', 'game.')"
+cp real.db damaged.db
+sql damaged.db "UPDATE grains SET checksum = 1 WHERE type = 'bank.Account'"
+sql other.db 'CREATE TABLE songs (title)'
+before=$(checksums)
+
+rehearse --store real.db
+expect_code 0
+expect_report 'pending posts: [1-9].* with a key: [1-9]' '^the upgrade and the rollback passed$'
+rehearse --store damaged.db
+expect_code 1
+expect_report 'Account.* cannot be loaded' 'in the real store'
+
+run test --upgrade-from nowhere shop/bank.jan
+expect_code 2 "'nowhere' is neither a folder nor a git revision"
+run test --upgrade-from HEAD~ shop/bank.jan
+expect_code 2 "the old version, 'HEAD~', cannot be built"
+rehearse --store foreign.db
+expect_code 2 'the store belongs to another program' game.Account
+rehearse --store other.db
+expect_code 2 'is not a Janus store'
+rehearse --store absent.db
+expect_code 2 'there is no store'
+rehearse --filter nothing
+expect_code 2 'nothing was rehearsed'
+
+# The program reads its options from a pipe, so opening that pipe waits for the first step.
+mkfifo options.toml
+"$janusc" test --upgrade-from HEAD shop/bank.jan -- --config "$work/options.toml" 2>error &
+{
+    kill $!
+    wait $!
+    code=$? called='an interrupted rehearsal'
+} 3>options.toml
+expect_code 143 'the rehearsal was interrupted'
+
+sed 's/Free, Gold/&, Platinum/; s/= .Gold/= .Platinum/' "$here/rehearsal.jan" >shop/bank.jan
+rehearse
+expect_code 1
+expect_report '^FAIL  no rollback: Account.* cannot be loaded' '--accept no-rollback' \
+    '^the upgrade passed, but the old version refuses'
+rehearse --accept no-rollback
+expect_code 0
+
+sed 's/pin/code/; s/total += 1/reply.send(Error.closed())/' "$here/rehearsal.jan" >shop/bank.jan
+rehearse --store real.db --accept no-rollback
+expect_code 1
+expect_report 'upgrade: Account.* loses `pin`' 'in the real store' '--accept bank.Account.pin'
+! grep sesame output || fail "the report shows a secret"
+rehearse --accept bank.Account.pin
+expect_code 1
+expect_report '^accepted .*`pin`' 'LedgerMsg.Credit .* becomes a dead letter' \
+    'with --seed 1 in the old version.s test "payments"'
+
+[ "$(checksums)" = "$before" ] || fail "a store or the repository was changed"
+[ -z "$(ls -A temporary)" ] || fail "temporary files are left"
+
+finish
