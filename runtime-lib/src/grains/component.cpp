@@ -16,6 +16,8 @@
 #include "parts/queries/columns_part.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "parts/session/grain_session.hpp"
+#include "quarantine/quarantine.hpp"
+#include "quarantine/quarantine_part.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::detail {
@@ -35,7 +37,10 @@ public:
         } else if (stage == NodeStage::services && hosts_grains) {
             start_scans();
         } else if (stage == NodeStage::main && hosts_grains && program_has_durable_grains()) {
-            host_->store(); // an unusable store ends the program before `main` has any effect
+            // An unusable store ends the program before `main` has any effect.
+            if (host_->store().is_shared() && quarantine() != nullptr) {
+                quarantine()->refresh();
+            }
         }
     }
 
@@ -43,6 +48,9 @@ public:
     {
         if (stage == NodeStage::services) {
             stop_grains();
+            if (quarantine() != nullptr) {
+                quarantine()->flush();
+            }
         } else if (stage == NodeStage::storage) {
             host_->close();
             if (abandon_unstored_work(*host_)) {
@@ -54,6 +62,8 @@ public:
     }
 
 private:
+    Quarantine* quarantine() const { return node_.runtime().find<Quarantine>(); }
+
     void attach_host()
     {
         Runtime& runtime = node_.runtime();
@@ -64,6 +74,9 @@ private:
         host_->state_observer = node_.seams().state_observer;
         runtime.grains = host_.get();
         runtime.slots.set(host_.get());
+        if (!node_.is_simulated()) {
+            runtime.slots.emplace<Quarantine>(*host_);
+        }
     }
 
     // A simulated node without a cluster starts with an empty store, so it needs the scan only for
@@ -134,6 +147,7 @@ std::string hide_store_passwords(std::string const& option, std::string const& v
 
 JANUS_COMPONENT(grains)
 {
+    add_part_kind(quarantine_kind());
     add_part_kind(expiry_kind());
     add_part_kind(session_kind());
     add_part_kind(reminders_kind());

@@ -279,7 +279,7 @@ check_runtime_layers() {
         xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" \
             -v reexports=" $reexports " '
         function merged(folder) {
-            return folder ~ /^(commit|activation|delivery|parts)$/ ? "grain" : folder
+            return folder ~ /^(commit|activation|delivery|quarantine|parts)$/ ? "grain" : folder
         }
         function layer_of(path, parts) { # below janus/
             split(path, parts, "/")

@@ -234,8 +234,13 @@ void Link::give_up() noexcept
 
 void Link::set_connected(bool is_now_connected)
 {
-    if (is_connected_.exchange(is_now_connected) != is_now_connected && context_.is_client_link()) {
+    if (is_connected_.exchange(is_now_connected) == is_now_connected) {
+        return;
+    }
+    if (context_.is_client_link()) {
         context_.peers.on_client_link_event(*context_.handle.peer);
+    } else if (!is_now_connected && context_.peers.on_disconnected) {
+        context_.peers.on_disconnected(context_.node);
     }
 }
 

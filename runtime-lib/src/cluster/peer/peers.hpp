@@ -98,6 +98,8 @@ public:
     bool has_hosted_children() const noexcept { return totals_.peers_with_children.load() != 0; }
     /// Returns the members to which this node has had no working data connection for some seconds.
     List<NodeId> disconnected() const;
+    /// Is called on any thread when the connection to a member ends. Set it before any link opens.
+    std::function<void(NodeId)> on_disconnected;
     NodeId self() const noexcept { return directory_.self(); }
     /// Returns the cell of the node's peer. A node that was never a member counts as lost.
     Cell& cell_for(NodeId node) { return *directory_.of(node).handle.cell; }

@@ -5,6 +5,7 @@
 #include "group/groups.hpp"
 #include "net/certificate_monitor.hpp"
 #include "platform/platform.hpp"
+#include "quarantine/quarantine.hpp"
 
 namespace janus::detail {
 
@@ -24,6 +25,13 @@ ClusterMember::~ClusterMember() = default;
 
 void ClusterMember::start()
 {
+    // This node may be given a dead member's grain before its own view shows the death.
+    peers_.on_disconnected = [this](NodeId node) {
+        auto const view = placement_.membership();
+        if (view->is_active(node) && !view->find(node)->is_draining) {
+            note_process_loss(runtime_);
+        }
+    };
     runtime_.get<Groups>().connect(peers_);
     RecoveringStore& store = placement_.host.shared_store();
     Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
@@ -138,6 +146,9 @@ void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
 // it.
 void ClusterMember::on_view_changed(ViewChange const& change)
 {
+    if (std::ranges::count(change.changed_members(), Member::dead, &Member::status) != 0) {
+        note_process_loss(runtime_);
+    }
     update_peers(change);
     placement_.set_membership(change.after);
     gateway_.publish_status();

@@ -168,6 +168,9 @@ GrainActivation::Step GrainActivation::begin_incarnation()
         cell().cold_state->stop_requested = false;
         return Step::wait_for_message;
     }
+    for (PartKind const* const kind : part_kinds()) {
+        kind->before_activation(*this);
+    }
     bool const is_for_use =
         std::exchange(is_activation_requested_, false) ||
         (has_message(cell()) && role_of_request(*cell().queue) != RequestRole::command);

@@ -33,6 +33,8 @@ public:
     virtual GrainPart& ensure(GrainActivation& grain) const = 0;
     /// Returns true if each grain of the type has the part from the start.
     virtual bool belongs_to(GrainType const&) const { return false; }
+    /// Called when an incarnation is about to begin, so that a part can take a share in the load.
+    virtual void before_activation(GrainActivation&) const {}
     /// Decodes the part's hidden fields, if the reader has them.
     virtual void read_fields(StateReader&, GrainState&) const {}
     /// Returns true if a state that has just been restored from the row needs the part.
@@ -42,6 +44,8 @@ public:
     virtual RequestRole role_of(Envelope const&) const { return RequestRole::none; }
     /// Returns the name of the message in a request with the role `call`, such as `Bank.Deposit`.
     virtual std::string name_of_call(Envelope&) const { return {}; }
+    /// Returns the wall time since which the runtime may have been repeating a request, if it may.
+    virtual std::optional<Duration> repeated_since(Envelope&) const { return std::nullopt; }
 
 protected:
     ~PartKind() = default;

@@ -20,7 +20,7 @@ inline constexpr std::string_view session_row_type = "@session";
 // Returns whether rows of this type belong to the runtime, and not to a grain.
 inline bool is_runtime_row_type(std::string_view type)
 {
-    return type == schema_type || type == session_row_type;
+    return type.starts_with('@');
 }
 
 // Returns the schema as JSON, or an empty view if the program has none for this type.

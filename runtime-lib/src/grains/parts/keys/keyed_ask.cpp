@@ -53,6 +53,7 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
         if (reply.error().maybe_executed()) {
             uncertain = reply.error();
         }
+        call.has_lost_node |= which(reply.error()) == AskError::Case::NodeLost;
         Duration const delay = backoff.next(runtime.random());
         if (!is_worth_repeating(reply.error()) || time_left() <= backoff.last()) {
             co_return uncertain.unwrap_or(reply.error());

@@ -14,12 +14,14 @@ struct KeyedCall {
     String key;
     StoredMessage message;
     Reply<KeyedReply> reply = {};
+    bool has_lost_node = false; ///< An earlier attempt may have ended the process of the grain.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("key", key, "#1");
         archive& stored_field("message", message, "#2");
         archive& stored_field("reply", reply, "#3");
+        archive& stored_field("has_lost_node", has_lost_node, "#4");
     }
 };
 

@@ -13,9 +13,11 @@
 #include "delivery/injected_ask.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
+#include "message/call_chain.hpp"
 #include "message/history_event.hpp"
 #include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_call.hpp"
+#include "quarantine/quarantine_part.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::detail {
@@ -39,6 +41,10 @@ KeyedReply rejection(std::string_view name)
     return {AskError{AskError::Failed{String(name)}}};
 }
 
+struct AcceptedKeyedCall : KeyedCall {
+    Attempt attempt = {};
+};
+
 class KeyedCalls final : public GrainPart {
 public:
     // A call leaves the mailbox only when no other request is waiting, so its turn comes first.
@@ -59,7 +65,8 @@ public:
     }
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     bool has_requests() const override { return !calls_.empty(); }
-    bool needs_cell() const override { return !calls_.empty(); }
+    bool keeps_active() const override { return !parked_.empty(); }
+    bool needs_cell() const override { return !calls_.empty() || !parked_.empty(); }
 
 private:
     PostState& state() const { return grain_.incarnation().state().ensure_field<PostState>(); }
@@ -67,13 +74,15 @@ private:
     ReplySlot& request() const { return *calls_.front().reply.reply_slot(); }
     void expire_replies();
     void take_from_mailbox();
-    void examine(KeyedCall& call);
+    void examine(AcceptedKeyedCall& call);
+    AttemptVerdict request_attempt(AcceptedKeyedCall& call);
     Option<AskError> find_overload(Envelope& message) const;
 
     GrainActivation& grain_;
-    std::list<KeyedCall> calls_;
-    OwnedEnvelope message_; // of the first call, until its handler begins
-    Bytes fingerprint_;     // of that message
+    std::list<AcceptedKeyedCall> calls_;
+    std::list<AcceptedKeyedCall> parked_; // these wait for their Attempt, and hold up no others
+    OwnedEnvelope message_;               // of the first call, until its handler begins
+    Bytes fingerprint_;                   // of that message
     std::optional<InjectedAsk> turn_;
     Duration next_expiry_; // a time of `GrainContext::now`
     bool wants_call_ = false;
@@ -85,10 +94,10 @@ bool KeyedCalls::accept(Envelope& request, bool may_stay)
         return false;
     }
     KeyedCall call = std::move(*static_cast<KeyedCall*>(request.payload()));
-    if (calls_.size() >= max_waiting_keyed_calls) {
+    if (calls_.size() + parked_.size() >= max_waiting_keyed_calls) {
         call.reply.fail(AskError{AskError::MailboxFull{}});
     } else if (call.reply) {
-        calls_.push_back(std::move(call));
+        calls_.push_back({std::move(call)});
     }
     return true;
 }
@@ -119,20 +128,26 @@ void KeyedCalls::before_commit(Moment)
         !grain_.incarnation().scheduler().is_between_handlers()) {
         return;
     }
+    for (auto next = parked_.begin(); next != parked_.end();) {
+        if (auto const call = next++; !call->attempt.is_waiting()) {
+            calls_.splice(calls_.end(), parked_, call);
+        }
+    }
     take_from_mailbox();
     if (!calls_.empty() && grain_.now() >= next_expiry_) {
         expire_replies();
     }
     while (!has_turn() && !calls_.empty()) {
+        std::size_t const parked_before = parked_.size();
         examine(calls_.front());
-        if (!has_turn()) {
+        if (!has_turn() && parked_.size() == parked_before) {
             calls_.pop_front();
         }
     }
 }
 
-// Either replies to the call, or chooses it for the next turn.
-void KeyedCalls::examine(KeyedCall& call)
+// Replies to the first call, parks it, or chooses it for the next turn.
+void KeyedCalls::examine(AcceptedKeyedCall& call)
 {
     if (grain_.type().persist != Persist::turn) {
         return call.reply.send(rejection("KeyNotSupported"));
@@ -164,8 +179,30 @@ void KeyedCalls::examine(KeyedCall& call)
     if (Option<AskError> const error = find_overload(*loaded.envelope)) {
         return call.reply.fail(*error);
     }
+    if (AttemptVerdict const verdict = request_attempt(call); verdict < AttemptVerdict::run) {
+        return parked_.splice(parked_.end(), calls_, calls_.begin());
+    } else if (verdict != AttemptVerdict::run) {
+        return call.reply.fail(AskError{AskError::ActorCrashed{}});
+    }
     fingerprint_ = fingerprint_of(*loaded.envelope);
     message_ = std::move(loaded.envelope);
+}
+
+// A client may repeat a call whose first caller has ended together with the grain's process. The
+// calls of a post's handler are covered by the attempt of that post.
+AttemptVerdict KeyedCalls::request_attempt(AcceptedKeyedCall& call)
+{
+    auto const listed = listed_state(grain_, WorkKind::keyed_call, call.key.view());
+    if (listed == LedgerEntry::quarantined) {
+        return AttemptVerdict::quarantined;
+    }
+    if (call.attempt.is_empty() &&
+        (call.has_lost_node || (listed && post_served_by(&request()) == nullptr))) {
+        call.attempt =
+            Attempt(grain_, {WorkKind::keyed_call, call.key.to_std(),
+                             fmt::format("the keyed call {} to", text_of_message(call.message))});
+    }
+    return call.attempt.verdict();
 }
 
 // A grain without space refuses new keys, because forgetting an old one could repeat its call.
@@ -185,6 +222,7 @@ Option<AskError> KeyedCalls::find_overload(Envelope& message) const
 
 Behaviour KeyedCalls::begin_turn()
 {
+    calls_.front().attempt.begin();
     committer().begin_atomic_turn();
     turn_.emplace(grain_.cell(), std::move(message_), &request());
     return {};
@@ -205,6 +243,7 @@ void KeyedCalls::end_turn()
                                      std::move(fingerprint_)});
     }
     call.reply.send(std::move(reply));
+    end_with_turn(grain_, calls_.front().attempt);
     calls_.pop_front();
     turn_.reset();
 }
@@ -212,6 +251,7 @@ void KeyedCalls::end_turn()
 // `Restarting` tells the callers whose handlers have not begun to repeat their calls.
 std::optional<Duration> KeyedCalls::on_end(IncarnationEnd const& end)
 {
+    calls_.splice(calls_.end(), parked_);
     for (KeyedCall& call : std::exchange(calls_, {})) {
         call.reply.fail(turn_ ? end.error : AskError{AskError::Restarting{}});
         turn_.reset();
@@ -235,6 +275,11 @@ public:
     {
         return request.operations == &payload_operations<KeyedCall> ? RequestRole::call
                                                                     : RequestRole::none;
+    }
+    std::optional<Duration> repeated_since(Envelope& request) const override
+    {
+        bool const is_repeated = static_cast<KeyedCall*>(request.payload())->has_lost_node;
+        return is_repeated ? std::optional(Duration()) : std::nullopt;
     }
     std::string name_of_call(Envelope& request) const override
     {

@@ -10,6 +10,8 @@
 #include "message/runtime.hpp"
 #include "parts/posts/crashed_posts.hpp"
 #include "parts/posts/early_effects.hpp"
+#include "parts/posts/grain_ids.hpp"
+#include "quarantine/quarantine_part.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::detail {
@@ -19,19 +21,42 @@ namespace {
 // After this time the rest of a delivery is left for the next one, so that the slow posts of one
 // sender do not hold up other senders and callers.
 constexpr Duration max_time_per_delivery = milliseconds(100);
+// Recovered posts share a record, and all of them become suspects if the process ends.
+constexpr std::int64_t max_posts_per_attempt = 32;
 
 } // namespace
 
+// A sender repeats a delivery that takes long, and the repetition keeps the place in the queue.
+void PostReceiver::accept(PostDelivery delivery)
+{
+    auto const earlier = std::ranges::find(parked_, delivery.origin, &PostDelivery::origin);
+    deliveries_.push_back({std::move(delivery)});
+    if (earlier != parked_.end()) {
+        deliveries_.back().attempt = std::move(earlier->attempt);
+        parked_.erase(earlier);
+    }
+}
+
 void PostReceiver::prepare_turn()
 {
+    for (auto next = parked_.begin(); next != parked_.end();) {
+        if (auto const delivery = next++; !delivery->attempt.is_waiting()) {
+            deliveries_.push_back(std::move(*delivery));
+            parked_.erase(delivery);
+        }
+    }
     while (!has_turn() && !deliveries_.empty()) {
         if (std::optional<PostReceipt> receipt = examine(deliveries_.front())) {
             send_receipt(*std::move(receipt));
+        } else if (!has_turn()) {
+            parked_.push_back(std::move(deliveries_.front()));
+            remove_first_delivery();
         }
     }
 }
 
-// Returns the receipt, or nothing if a post of the delivery has been chosen for the next turn.
+// Returns the receipt, or nothing if a post has been chosen for the next turn or must wait for its
+// Attempt.
 std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
 {
     Runtime& runtime = grain_.runtime();
@@ -72,9 +97,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     // The receiver decides to give up, because the sender cannot know whether a late copy of the
     // post will still be handled.
     if (post.crashes >= grain_.type().max_post_attempts) {
-        AskError const error{AskError::ActorCrashed{}};
-        finish_turn(error);
-        return PostReceipt{PostReceipt::returned, post.number, error};
+        return give_up();
     }
     // The oldest post of the whole cluster passes this check everywhere, so a cycle of full
     // outboxes cannot deadlock.
@@ -88,9 +111,47 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     if (loaded.envelope == nullptr) {
         return PostReceipt{PostReceipt::blocked, mark, {}, String(loaded.reason)};
     }
+    if (AttemptVerdict const verdict = request_attempt(); verdict != AttemptVerdict::run) {
+        return verdict < AttemptVerdict::run ? std::nullopt : std::optional(give_up());
+    }
     message_ = std::move(loaded.envelope);
     busy_since_ = busy_since_.value_or(grain_.now());
     return std::nullopt;
+}
+
+AttemptVerdict PostReceiver::request_attempt()
+{
+    Accepted& delivery = deliveries_.front();
+    if (delivery.attempt.covers(chosen_->number)) {
+        return delivery.attempt.verdict();
+    }
+    end_with_turn(grain_, delivery.attempt);
+    if (is_recovered(grain_, wall_time_of(chosen_->number))) {
+        auto const& posts = delivery.posts;
+        auto const first =
+            std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
+        auto const end = std::ranges::next(first, max_posts_per_attempt, posts.end());
+        GrainId const& sender = delivery.origin.sender;
+        delivery.attempt = Attempt(
+            grain_, {WorkKind::post, fmt::format("{} {}", sender.type.view(), sender.key.view()),
+                     fmt::format("the post {} from {} to", text_of_message(chosen_->message),
+                                 text_of_id(grain_.host(), sender)),
+                     chosen_->number, std::prev(end)->number});
+    }
+    return delivery.attempt.verdict();
+}
+
+PostReceipt PostReceiver::give_up()
+{
+    AskError const error{AskError::ActorCrashed{}};
+    finish_turn(error);
+    return PostReceipt{PostReceipt::returned, chosen_->number, error};
+}
+
+OwnedEnvelope PostReceiver::begin_turn()
+{
+    deliveries_.front().attempt.begin();
+    return std::move(message_);
 }
 
 void PostReceiver::send_receipt(PostReceipt receipt)
@@ -99,6 +160,12 @@ void PostReceiver::send_receipt(PostReceipt receipt)
         EarlyEffects const planted(grain_.runtime(), bugs::acknowledges_post_early);
         deliveries_.front().reply.send(std::move(receipt));
     }
+    end_with_turn(grain_, deliveries_.front().attempt);
+    remove_first_delivery();
+}
+
+void PostReceiver::remove_first_delivery()
+{
     deliveries_.pop_front();
     busy_since_.reset();
     chosen_ = nullptr;
@@ -132,6 +199,7 @@ void PostReceiver::report_crash()
 {
     grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
     crashed_.add(deliveries_.front().origin, *chosen_);
+    deliveries_.front().attempt = {}; // no commit follows
     send_receipt(crash_receipt());
 }
 

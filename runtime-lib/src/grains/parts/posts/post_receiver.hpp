@@ -3,6 +3,7 @@
 // sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
 
 #include <deque>
+#include <list>
 #include <memory>
 #include <optional>
 
@@ -10,6 +11,7 @@
 #include "delivery/post_state.hpp"
 #include "message/owned_envelope.hpp"
 #include "parts/posts/post_messages.hpp"
+#include "quarantine/attempt.hpp"
 
 namespace janus::detail {
 
@@ -22,14 +24,16 @@ public:
         : grain_(grain), state_(state), crashed_(crashed)
     {}
 
-    void accept(PostDelivery delivery) { deliveries_.push_back(std::move(delivery)); }
+    void accept(PostDelivery delivery);
     /// Replies to deliveries until it finds a post that the grain must handle. Call it just before
     /// a commit, which releases the receipts.
     void prepare_turn();
     bool is_idle() const { return deliveries_.empty(); }
+    /// Returns true if a recovered delivery waits for its Attempt. It holds up no other request.
+    bool has_parked() const { return !parked_.empty(); }
     bool has_turn() const { return message_ != nullptr; }
     /// Returns the message of the post that was found.
-    OwnedEnvelope begin_turn() { return std::move(message_); }
+    OwnedEnvelope begin_turn();
     /// Returns a string that identifies that post among all posts.
     String id_of_turn() const;
     /// Returns `PostDelivery::is_sender_stalled` for that post.
@@ -40,15 +44,23 @@ public:
     void report_crash();
 
 private:
+    struct Accepted : PostDelivery {
+        Attempt attempt = {};
+    };
+
     std::optional<PostReceipt> examine(PostDelivery const& delivery);
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
+    AttemptVerdict request_attempt();
+    PostReceipt give_up();
+    void remove_first_delivery();
     PostReceipt crash_receipt() const;
     void send_receipt(PostReceipt receipt);
 
     GrainContext const& grain_;
     PostState& state_;
     CrashedPosts& crashed_;
-    std::deque<PostDelivery> deliveries_;
+    std::deque<Accepted> deliveries_;
+    std::list<Accepted> parked_;
     std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
     DeliveredPost const* chosen_ = nullptr; // a post of the first delivery
     OwnedEnvelope message_;                 // of the chosen post, until its handler begins

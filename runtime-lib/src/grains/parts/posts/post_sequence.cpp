@@ -134,9 +134,6 @@ String PostSequence::on_failure(AskError const& error)
     case AskError::Case::Timeout:
         timeout_ = exponential_delay(timeout_, max_delivery_timeout, 1);
         break;
-    case AskError::Case::NodeLost:
-        count_crash(pending_.front()); // the post may be what has killed that node
-        break;
     case AskError::Case::ActorDead:
         return String("this program has no such grain type");
     default:

@@ -45,7 +45,7 @@ private:
     Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
     String on_failure(AskError const& error);
     void report_delay();
-    void count_crash(PostNumber number, bool was_last_attempt = false);
+    void count_crash(PostNumber number, bool was_last_attempt);
     Duration next_backoff(String const& reason, Duration max_backoff);
 
     GrainContext const& grain_;

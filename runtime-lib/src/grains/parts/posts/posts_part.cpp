@@ -107,17 +107,19 @@ public:
         return active_ && (!active_->queries.empty() || !active_->repairs.empty() ||
                            !active_->receiver.is_idle());
     }
-    bool keeps_active() const override
-    {
-        return active_ && active_->state.has_pending_work() &&
-               grain_.type().persist == Persist::turn;
-    }
+    bool keeps_active() const override { return has_pending_posts() || has_parked_delivery(); }
     bool needs_code() const override { return active_ && active_->returned.needs_hook(); }
     bool needs_cell() const override;
 
 private:
     PostProtocol& protocol();
     Committer& committer() const { return grain_.incarnation().committer(); }
+    bool has_pending_posts() const
+    {
+        return active_ && active_->state.has_pending_work() &&
+               grain_.type().persist == Persist::turn;
+    }
+    bool has_parked_delivery() const { return active_ && active_->receiver.has_parked(); }
     bool is_in_post() const
     {
         return active_ && std::holds_alternative<InjectedAsk>(active_->turn);
@@ -256,7 +258,7 @@ void PostsPart::end_turn()
 // `recover_at` is 0 only once the outbox is empty and has been cleaned.
 bool PostsPart::needs_cell() const
 {
-    return !crashed_.is_empty() || repeats_turn() || has_requests() ||
+    return !crashed_.is_empty() || repeats_turn() || has_requests() || has_parked_delivery() ||
            (active_ && (active_->state.stored().recover_at != 0 || active_->state.is_changed() ||
                         needs_pruning(active_->state)));
 }
@@ -267,9 +269,9 @@ std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
     if (is_in_post() && failure != nullptr && failure->item0.view() == repeated_turn_failed) {
         active_->receiver.report_crash();
     }
-    bool const has_pending_posts = keeps_active();
+    bool const is_needed_again = has_pending_posts();
     active_.reset();
-    if (!has_pending_posts) {
+    if (!is_needed_again) {
         return std::nullopt;
     }
     return end.reason.is_abnormal() ? recovery_delay_after_crash : Duration();
@@ -298,6 +300,14 @@ public:
     ScanNeed scan_need(GrainType const& type) const override
     {
         return type.posts ? ScanNeed::recovery : ScanNeed::none;
+    }
+    std::optional<Duration> repeated_since(Envelope& request) const override
+    {
+        if (request.operations != &payload_operations<PostDelivery>) {
+            return std::nullopt;
+        }
+        auto const& posts = static_cast<PostDelivery*>(request.payload())->posts;
+        return posts.is_empty() ? std::nullopt : std::optional(wall_time_of(posts.begin()->number));
     }
     RequestRole role_of(Envelope const& request) const override
     {

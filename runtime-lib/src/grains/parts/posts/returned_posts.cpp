@@ -8,6 +8,7 @@
 #include "message/request_trace.hpp"
 #include "observe/recent_events.hpp"
 #include "parts/posts/grain_ids.hpp"
+#include "quarantine/quarantine_part.hpp"
 
 namespace janus::detail {
 
@@ -32,12 +33,30 @@ void ReturnedPosts::prepare_turn()
             shortest_wait = std::min(wait, shortest_wait.value_or(wait));
             ++next;
         } else {
+            request_attempt(number);
+            if (attempt_.is_waiting()) {
+                break;
+            }
             next = waiting_.erase(next);
             try_to_choose(number);
         }
     }
     if (shortest_wait) {
         retry_.emplace(grain_.cell(), *shortest_wait);
+    }
+}
+
+void ReturnedPosts::request_attempt(PostNumber number)
+{
+    if (attempt_.covers(number)) {
+        return;
+    }
+    attempt_ = {};
+    if (needs_hook() && is_recovered(grain_, wall_time_of(number))) {
+        std::string const message = text_of_message(state_.stored().outbox.at(number).message);
+        attempt_ = Attempt(grain_, {WorkKind::returned_post, std::to_string(number),
+                                    fmt::format("`on_returned` for the post {} of", message),
+                                    number, number});
     }
 }
 
@@ -48,6 +67,8 @@ void ReturnedPosts::try_to_choose(PostNumber number)
     LoadedMessage loaded;
     if (type.returned_protocols == nullptr) {
         loaded.reason = "the grain has no such hook";
+    } else if (attempt_.verdict() != AttemptVerdict::run) {
+        loaded.reason = "it is quarantined";
     } else if (post.crashes >= type.max_post_attempts) {
         loaded.reason = "it keeps crashing";
     } else {
@@ -64,6 +85,7 @@ void ReturnedPosts::try_to_choose(PostNumber number)
             StoreKey const sender{std::string(type.name), grain_.key()};
             events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
         }
+        attempt_ = {};
         state_.move_to_dead_letters(number);
         discard_oldest_dead_letters();
         return;
@@ -91,8 +113,15 @@ void ReturnedPosts::discard_oldest_dead_letters()
     }
 }
 
+void ReturnedPosts::finish_turn()
+{
+    state_.remove(chosen_);
+    end_with_turn(grain_, attempt_);
+}
+
 Behaviour ReturnedPosts::begin_turn(Grain& object)
 {
+    attempt_.begin();
     StoredPost const& post = state_.stored().outbox.at(chosen_);
     auto const describe = [&] {
         return fmt::format("gets a returned post from {} with {}",

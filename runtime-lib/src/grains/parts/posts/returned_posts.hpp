@@ -11,6 +11,7 @@
 #include "delivery/post_state.hpp"
 #include "message/owned_envelope.hpp"
 #include "parts/posts/post_timing.hpp"
+#include "quarantine/attempt.hpp"
 
 namespace janus::detail {
 
@@ -37,9 +38,10 @@ public:
     /// Returns the hook for the chosen post.
     Behaviour begin_turn(Grain& object);
     /// Removes the post whose hook has returned.
-    void finish_turn() { state_.remove(chosen_); }
+    void finish_turn();
 
 private:
+    void request_attempt(PostNumber number);
     void try_to_choose(PostNumber number);
     void discard_oldest_dead_letters();
 
@@ -47,6 +49,7 @@ private:
     PostState& state_;
     std::set<PostNumber> waiting_;
     std::optional<Countdown> retry_;
+    Attempt attempt_; // for the post that is chosen, or will be next
     PostNumber chosen_ = 0;
     OwnedEnvelope message_; // of the chosen post, until its hook begins
 };

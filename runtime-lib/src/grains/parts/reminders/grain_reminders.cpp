@@ -16,6 +16,7 @@
 #include "message/runtime.hpp"
 #include "message/simulation_observer.hpp"
 #include "parts/reminders/reminder_timer.hpp"
+#include "quarantine/quarantine_part.hpp"
 
 namespace janus::detail {
 
@@ -26,6 +27,8 @@ constexpr Duration min_reminder_time = seconds(1);
 // A row has no reminder if its due time is 0. The upper limit is the end of the year 9999.
 constexpr std::int64_t min_due_time = 1;
 constexpr std::int64_t max_due_time = 253'402'300'799'999;
+// A quarantined reminder fires within this time after an operator has released it.
+constexpr Duration quarantined_reminder_pause = seconds(10);
 
 std::int64_t period_of(Duration every)
 {
@@ -105,8 +108,12 @@ public:
             timer_.stored = commit.row->erase ? Reminders() : reminders();
         }
     }
+    bool keeps_active() const override { return attempt_.is_waiting(); }
     bool needs_code() const override { return has_hook() && is_due(reminders()); }
-    bool needs_cell() const override { return !timer_.stored.is_empty() || timer_.is_firing(); }
+    bool needs_cell() const override
+    {
+        return !timer_.stored.is_empty() || timer_.is_firing() || !attempt_.is_empty();
+    }
     bool is_backing_off() const override
     {
         return has_hook() ? timer_.is_backing_off() : is_due(timer_.stored);
@@ -119,9 +126,17 @@ private:
     {
         return !any.is_empty() && *timer_.time_until_first(any) <= Duration();
     }
+    Step step_to_fire(Reminder due);
+    Behaviour skip_hook()
+    {
+        complete();
+        co_return;
+    }
 
     GrainActivation& grain_;
     ReminderTimer timer_;
+    Attempt attempt_;
+    String attempted_name_;
 };
 
 // An inactive grain that stores nothing has its reminders only in the timer.
@@ -157,19 +172,47 @@ GrainPart::Step RemindersPart::next_step(bool is_committing)
         return Step::proceed;
     }
     if (std::optional<Reminder> due = timer_.next_to_fire(reminders()); due && grain_.is_in_use()) {
-        if (is_committing) {
-            return Step::wait;
-        }
-        timer_.begin_firing(*std::move(due));
-        return Step::begin_turn;
+        return is_committing ? Step::wait : step_to_fire(*std::move(due));
+    }
+    if (!timer_.is_firing()) {
+        attempt_ = {};
     }
     timer_.set_for(reminders());
     return Step::proceed;
 }
 
+// The quarantine goes by the name, because `on_activate` may set the reminder again.
+GrainPart::Step RemindersPart::step_to_fire(Reminder due)
+{
+    if (std::exchange(attempted_name_, due.name) != due.name) {
+        attempt_ = {};
+    }
+    if (attempt_.is_empty() && (is_recovered(grain_, milliseconds(due.due)) ||
+                                listed_state(grain_, WorkKind::reminder, due.name.view()))) {
+        attempt_ = Attempt(grain_, {WorkKind::reminder, due.name.to_std(),
+                                    fmt::format("the reminder '{}' of", due.name.view())});
+    }
+    switch (attempt_.verdict()) {
+    case AttemptVerdict::recording:
+        return Step::wait;
+    case AttemptVerdict::queued:
+        return Step::proceed;
+    case AttemptVerdict::quarantined:
+        attempt_ = {};
+        timer_.hold(due, quarantined_reminder_pause);
+        return Step::yield;
+    case AttemptVerdict::run:
+    case AttemptVerdict::skip:
+        break;
+    }
+    timer_.begin_firing(std::move(due));
+    return Step::begin_turn;
+}
+
 Behaviour RemindersPart::begin_turn()
 {
     JANUS_ASSERT(timer_.is_firing());
+    attempt_.begin();
     Reminder const& reminder = timer_.firing();
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
         sim_observer->reminds(grain_, reminder.due);
@@ -185,6 +228,9 @@ Behaviour RemindersPart::begin_turn()
             return fail_to_fire(reminder.name, schedule.error());
         }
     }
+    if (attempt_.verdict() == AttemptVerdict::skip) {
+        return skip_hook();
+    }
     return state().object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
 }
 
@@ -199,11 +245,13 @@ void RemindersPart::complete()
     }
     state().must_write |= reminders().complete(timer_.firing(), now());
     timer_.complete_firing();
+    end_with_turn(grain_, attempt_);
 }
 
 std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
 {
     using State = IncarnationEnd::State;
+    attempt_ = {};
     if (end.state != State::activation_failed && grain_.type().persist == Persist::never) {
         timer_.stored = reminders();
     }

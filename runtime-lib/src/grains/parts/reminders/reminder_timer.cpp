@@ -59,6 +59,13 @@ std::optional<Reminder> ReminderTimer::next_to_fire(Reminders const& reminders)
     return reminder;
 }
 
+void ReminderTimer::hold(Reminder const& reminder, Duration time)
+{
+    Failure& failure = failures_[reminder.name];
+    failure.reminder = reminder;
+    failure.pause.until = wall_milliseconds(cell_) + time.millis();
+}
+
 void ReminderTimer::begin_firing(Reminder reminder)
 {
     firing_ = Firing{std::move(reminder)};

@@ -23,6 +23,8 @@ public:
     /// fire one at a time, and in rounds: one waiting message is handled between two rounds, so
     /// that slow or failing hooks cannot starve the mailbox.
     std::optional<Reminder> next_to_fire(Reminders const& reminders);
+    /// Keeps the reminders of this name from firing for a while.
+    void hold(Reminder const& reminder, Duration time);
     void begin_firing(Reminder reminder);
     void complete_firing() { firing_->is_complete = true; }
     /// Returns true from `begin_firing` until the completion is confirmed.

@@ -1,0 +1,97 @@
+#include "quarantine/attempt_ledger.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/codec.hpp>
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/list.hpp>
+
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+std::string LedgerEntry::id() const
+{
+    return fmt::format("{:016x}", subject ^ static_cast<std::uint64_t>(first));
+}
+
+std::string LedgerEntry::advice() const
+{
+    auto const command = [this](std::string_view action) {
+        return fmt::format("`janusc state quarantine {} {}`", action, id());
+    };
+    switch (static_cast<WorkKind>(kind)) {
+    case WorkKind::post:
+    case WorkKind::returned_post:
+        return fmt::format("It is returned to its sender, and `janusc state dead` can retry it "
+                           "unless `on_returned` takes it; {} clears this report",
+                           command("drop"));
+    case WorkKind::reminder:
+        return fmt::format("It stays stored; {} lets it fire, and `drop` skips this occurrence",
+                           command("release"));
+    case WorkKind::keyed_call:
+        return fmt::format("Calls with its key fail until {}", command("release"));
+    case WorkKind::activation:
+        break;
+    }
+    return fmt::format("The grain stays inactive until {}", command("release"));
+}
+
+// This is FNV-1a. The 32 bits of `checksum_of` would let one of many grains pass for another.
+std::uint64_t subject_of(StoreKey const& grain, WorkKind kind, std::string_view name)
+{
+    std::uint64_t hash = 0xcbf2'9ce4'8422'2325;
+    for (char const byte : fmt::format("{} {} {} {}{}", static_cast<int>(kind), grain.type,
+                                       grain.key.size(), grain.key, name)) {
+        hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100'0000'01b3;
+    }
+    return hash;
+}
+
+StoreKey ledger_key()
+{
+    return {"@quarantine", "ledger"};
+}
+
+AttemptLedger ledger_in(StoreRow const& row)
+{
+    List<LedgerEntry> entries;
+    if (row.has_state && row.checksum == checksum_of(row.bytes)) {
+        OldState(row.bytes).read("entries", entries);
+    }
+    return {entries.begin(), entries.end()};
+}
+
+void replace_ledger(Store& store, StoreRow const& read, AttemptLedger const& ledger,
+                    std::int64_t now, Store::Committed done)
+{
+    StoreWrite write{.key = ledger_key(),
+                     .expect_etag = read.etag,
+                     .epoch = read.epoch,
+                     .write_id = store.owner() ^ static_cast<std::uint64_t>(now),
+                     .stored_at = now,
+                     .erase = ledger.empty()};
+    if (!write.erase) {
+        List<LedgerEntry> entries;
+        for (LedgerEntry const& entry : ledger) {
+            entries.push(entry);
+        }
+        StateWriter writer;
+        writer.write_field(field_tag("entries"), entries);
+        write.bytes = writer.take();
+        write.checksum = checksum_of(write.bytes);
+    }
+    if (read.owner == store.owner()) {
+        return store.commit(std::move(write), std::move(done));
+    }
+    store.claim({write.key, read.owner, read.epoch},
+                [&store, write, done](LoadResult const& claimed) mutable {
+                    if (claimed.status != StoreStatus::done) {
+                        return done({claimed.status, 0, claimed.failure});
+                    }
+                    write.epoch = claimed.row.epoch;
+                    store.commit(std::move(write), std::move(done));
+                });
+}
+
+} // namespace janus::detail

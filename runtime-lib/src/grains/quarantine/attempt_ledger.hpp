@@ -1,0 +1,71 @@
+#pragma once
+// AttemptLedger is the content of the one row in which all processes of a store record their
+// attempts at recovered work, and keep the quarantined work. See docs/internals/quarantine.md.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <janus/detail/codec/stored_field.hpp>
+#include <janus/store.hpp>
+#include <janus/string.hpp>
+
+namespace janus::detail {
+
+/// The kinds of work that the runtime repeats by itself. The values are stored.
+enum class WorkKind : std::uint8_t { post, returned_post, reminder, keyed_call, activation };
+
+struct LedgerEntry {
+    /// If several entries cover the same work, the highest state counts.
+    enum State : std::uint8_t {
+        recorded,   ///< The process may be running the work, together with other recovered work.
+        isolated,   ///< The work is a suspect, and the process runs no other.
+        dropped,    ///< An operator wants the quarantined work to be skipped.
+        quarantined ///< A process has ended while it ran the isolated work.
+    };
+
+    std::uint64_t subject = 0; ///< See `subject_of`.
+    std::int64_t first = 0;    ///< With `last`, a range of post numbers. Other work has 0.
+    std::int64_t last = 0;
+    std::uint8_t kind = 0; ///< A WorkKind.
+    std::uint8_t state = recorded;
+    std::uint64_t process = 0; ///< The random number of the process that makes the attempt, or 0.
+    std::int64_t at = 0;       ///< When it got its state, in milliseconds since 1970.
+    std::uint64_t marker = 0;  ///< The idle marker of a suspect, or 0.
+    String text = {};          ///< Describes quarantined work, without secrets.
+
+    /// Returns the name by which operators refer to the entry.
+    std::string id() const;
+    /// Returns what has become of quarantined work, and what an operator can do.
+    std::string advice() const;
+
+    friend bool operator==(LedgerEntry const&, LedgerEntry const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("subject", subject, "#1");
+        archive& stored_field("first", first, "#2");
+        archive& stored_field("last", last, "#3");
+        archive& stored_field("kind", kind, "#4");
+        archive& stored_field("state", state, "#5");
+        archive& stored_field("process", process, "#6");
+        archive& stored_field("at", at, "#7");
+        archive& stored_field("marker", marker, "#8");
+        archive& stored_field("text", text, "#9");
+    }
+};
+
+using AttemptLedger = std::vector<LedgerEntry>;
+
+/// Returns a hash that identifies a piece of work, or a sequence of posts, in all processes.
+std::uint64_t subject_of(StoreKey const& grain, WorkKind kind, std::string_view name);
+
+StoreKey ledger_key();
+/// Returns an empty ledger if the row is absent or damaged.
+AttemptLedger ledger_in(StoreRow const& row);
+/// Takes the row from its last writer and stores the ledger in it. That fails with `conflict` if
+/// the row has changed since it was `read`. `now` is in milliseconds since 1970.
+void replace_ledger(Store& store, StoreRow const& read, AttemptLedger const& ledger,
+                    std::int64_t now, Store::Committed done);
+
+} // namespace janus::detail

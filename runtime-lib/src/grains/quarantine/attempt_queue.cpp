@@ -1,0 +1,201 @@
+#include "quarantine/attempt_queue.hpp"
+
+#include <algorithm>
+
+#include "message/runtime.hpp"
+#include "quarantine/idle_marker.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// All recorded work becomes suspect if the process ends, so its amount is limited. Slow handlers
+// stop counting after a while, because they would otherwise set the pace of the whole recovery.
+constexpr std::size_t max_recent_attempts = 256;
+constexpr Duration recent_attempt_time = milliseconds(250);
+// The time of a node's loss is a little in the future. Recovered work waits for it, so that two
+// nodes do not end at once. Further losses do not extend the wait beyond this.
+constexpr Duration max_takeover_backoff = seconds(1);
+// The service works for this time before it risks a suspect. A former host that is still alive has
+// removed its entries by then.
+constexpr Duration suspect_backoff = seconds(2);
+// A handler may wait for work that is queued behind it, so it holds that up for only this long.
+constexpr Duration max_isolation_time = minutes(1);
+// Work that was committed just before its process ended never comes back to remove its entry.
+constexpr Duration stale_entry_time = minutes(60);
+constexpr std::size_t max_stale_entries = 4'096;
+
+// Removes the suspicion from the first work of `done`, and from the earlier posts of its sequence.
+void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done)
+{
+    for (LedgerEntry& entry : ledger) {
+        if (entry.subject == done.subject && entry.state != LedgerEntry::quarantined) {
+            entry.first = std::max(entry.first, done.first + 1);
+        }
+    }
+    std::erase_if(ledger, [](LedgerEntry const& entry) { return entry.first > entry.last; });
+}
+
+// The time for which no process ran does not count, because the work could not come back in it.
+void remove_stale_entries(AttemptLedger& ledger, AttemptQueue::Times const& now)
+{
+    bool const is_large = ledger.size() > max_stale_entries;
+    std::erase_if(ledger, [&](LedgerEntry const& entry) {
+        Duration const age = now.wall - milliseconds(entry.at);
+        return entry.state != LedgerEntry::quarantined && age > stale_entry_time &&
+               (is_large || now.elapsed > stale_entry_time);
+    });
+}
+
+// Returns the entry that counts for the first of `work`. Shortens `work` to what that applies to.
+std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry& work)
+{
+    std::optional<LedgerEntry> found;
+    for (LedgerEntry const& entry : ledger) {
+        if (entry.subject != work.subject || entry.last < work.first) {
+            continue;
+        }
+        work.last = std::clamp(entry.first - 1, work.first, work.last);
+        if (entry.first <= work.first && (!found || entry.state >= found->state)) {
+            found = entry;
+            if (entry.state == LedgerEntry::isolated && has_idle_marker(entry.marker)) {
+                found->state = LedgerEntry::recorded;
+            }
+        }
+    }
+    return found;
+}
+
+void announce_verdict(AttemptTicket& ticket, AttemptVerdict verdict)
+{
+    if (ticket.verdict.exchange(verdict) != verdict && ticket.cell != nullptr) {
+        wake(*ticket.cell);
+    }
+}
+
+} // namespace
+
+AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
+{
+    std::erase_if(ledger, [this](LedgerEntry const& entry) { return is_own(entry); });
+    if (tickets_.empty()) {
+        remove_stale_entries(ledger, now);
+    }
+    remove_ended(ledger);
+    Load load = load_at(now.elapsed);
+    for (AttemptTicket& ticket : tickets_) {
+        if (ticket.verdict < AttemptVerdict::run) {
+            bool const must_wait = load.is_blocked || load.recent >= max_recent_attempts;
+            ticket.planned = must_wait ? AttemptVerdict::queued : judge(ticket, ledger, load, now);
+        }
+    }
+    add_own_entries(ledger);
+    return ledger;
+}
+
+void AttemptQueue::remove_ended(AttemptLedger& ledger)
+{
+    for (auto next = tickets_.begin(); next != tickets_.end();) {
+        if (auto const ticket = next++; ticket->cell == nullptr) {
+            ended_.splice(ended_.end(), tickets_, ticket);
+        }
+    }
+    for (AttemptTicket const& ticket : ended_) {
+        if (ticket.has_begun) {
+            clear_suspicion(ledger, ticket.entry);
+        }
+    }
+}
+
+AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
+{
+    Load load;
+    for (AttemptTicket const& ticket : tickets_) {
+        Duration const age = elapsed - ticket.granted_at;
+        if (ticket.verdict == AttemptVerdict::run && age < max_isolation_time) {
+            ++load.running;
+            load.recent += age < recent_attempt_time ? 1 : 0;
+            load.is_blocked |= ticket.entry.marker != 0;
+        }
+    }
+    return load;
+}
+
+// This process hosts the grain, so another process that still lists the work has not survived it.
+AttemptVerdict AttemptQueue::judge(AttemptTicket& ticket, AttemptLedger& ledger, Load& load,
+                                   Times const& now)
+{
+    LedgerEntry& work = ticket.entry;
+    if (std::optional<LedgerEntry> const found = match_entry(ledger, work)) {
+        if (found->state >= LedgerEntry::dropped) {
+            return found->state == LedgerEntry::dropped ? AttemptVerdict::skip
+                                                        : AttemptVerdict::quarantined;
+        }
+        Duration const lost_at = std::max(now.last_loss, milliseconds(found->at));
+        if (now.wall < std::min(lost_at, milliseconds(work.at)) + suspect_backoff) {
+            return AttemptVerdict::queued;
+        }
+        if (found->state == LedgerEntry::isolated) {
+            clear_suspicion(ledger, work);
+            ledger.emplace_back(work).state = LedgerEntry::quarantined;
+            return AttemptVerdict::quarantined;
+        }
+        load.is_blocked = true;
+        if (load.running != 0) {
+            return AttemptVerdict::queued;
+        }
+        if (work.marker == 0) {
+            work.marker = random_.next() | 1;
+            set_idle_marker(work.marker);
+        }
+    } else if (now.wall < std::min(now.last_loss, milliseconds(work.at) + max_takeover_backoff)) {
+        return AttemptVerdict::queued;
+    }
+    ++load.running;
+    ++load.recent;
+    ticket.granted_at = now.elapsed;
+    return AttemptVerdict::run;
+}
+
+// Several suspects run only if all but the latest have lasted for `max_isolation_time`.
+void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
+{
+    std::optional<std::size_t> latest_suspect;
+    Duration latest_grant;
+    for (AttemptTicket const& ticket : tickets_) {
+        if (ticket.planned != AttemptVerdict::run) {
+            continue;
+        }
+        if (ticket.entry.marker != 0 && ticket.granted_at >= latest_grant) {
+            latest_suspect = ledger.size();
+            latest_grant = ticket.granted_at;
+        }
+        LedgerEntry& entry = ledger.emplace_back(ticket.entry);
+        entry.process = process_;
+        entry.text = String();
+    }
+    if (latest_suspect) {
+        ledger[*latest_suspect].state = LedgerEntry::isolated;
+    }
+}
+
+void AttemptQueue::confirm()
+{
+    for (AttemptTicket const& ticket : std::exchange(ended_, {})) {
+        remove_idle_marker(ticket.entry.marker);
+    }
+    for (AttemptTicket& ticket : tickets_) {
+        announce_verdict(ticket, ticket.planned);
+    }
+}
+
+void AttemptQueue::postpone()
+{
+    for (AttemptTicket& ticket : tickets_) {
+        if (ticket.verdict == AttemptVerdict::recording) {
+            announce_verdict(ticket, AttemptVerdict::queued);
+        }
+    }
+}
+
+} // namespace janus::detail

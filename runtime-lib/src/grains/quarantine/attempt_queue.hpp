@@ -1,0 +1,71 @@
+#pragma once
+// AttemptQueue decides which recovered work of one process may run, and what the ledger must say
+// before it does. It works in rounds: `plan`, a write of the ledger, and `confirm`. A round whose
+// write has failed is planned again. It is not thread-safe.
+
+#include <atomic>
+#include <list>
+
+#include <janus/seams.hpp>
+
+#include "quarantine/attempt.hpp"
+
+namespace janus::detail {
+
+/// What an Attempt shares with the queue. The entry no longer changes once the verdict is final.
+struct AttemptTicket {
+    AttemptTicket(Cell& grain, LedgerEntry work) : cell(&grain), entry(std::move(work)) {}
+
+    Cell* cell; ///< Is null once the Attempt has ended.
+    LedgerEntry entry;
+    std::atomic<AttemptVerdict> verdict{AttemptVerdict::recording};
+    AttemptVerdict planned = AttemptVerdict::recording;
+    Duration granted_at;    ///< A time of `AttemptQueue::Times::elapsed`.
+    bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
+};
+
+class AttemptQueue {
+public:
+    struct Times {
+        Duration elapsed;   ///< Since the start of this process.
+        Duration wall;      ///< Since 1970.
+        Duration last_loss; ///< The wall time at which a process may last have ended.
+    };
+
+    explicit AttemptQueue(Random& random) : random_(random), process_(random.next() | 1) {}
+
+    AttemptTicket& add(Cell& grain, LedgerEntry work)
+    {
+        return tickets_.emplace_back(grain, std::move(work));
+    }
+    /// Returns what must replace the stored ledger.
+    AttemptLedger plan(AttemptLedger ledger, Times const& now);
+    /// Gives the planned verdicts to the grains.
+    void confirm();
+    /// Tells the grains that wait for a write that it will take longer.
+    void postpone();
+
+    bool is_empty() const { return tickets_.empty() && ended_.empty(); }
+    bool is_own(LedgerEntry const& entry) const { return entry.process == process_; }
+
+private:
+    // Counts the running attempts that hold others up.
+    struct Load {
+        std::size_t recent = 0;
+        std::size_t running = 0;
+        bool is_blocked = false; // a suspect is running, or is the next to run
+    };
+
+    void remove_ended(AttemptLedger& ledger);
+    Load load_at(Duration elapsed) const;
+    AttemptVerdict judge(AttemptTicket& ticket, AttemptLedger& ledger, Load& load,
+                         Times const& now);
+    void add_own_entries(AttemptLedger& ledger) const;
+
+    Random& random_;
+    std::uint64_t const process_;
+    std::list<AttemptTicket> tickets_; // in the order of their arrival
+    std::list<AttemptTicket> ended_;   // the stored ledger may still list these
+};
+
+} // namespace janus::detail
