@@ -27,6 +27,9 @@ void carry_over_posts(StoreRow const& replaced, StoreRow& restored);
 // Reduces an intact row to its posts and marks, which `rm` must keep. Returns false if it has none.
 bool keep_only_posts(StoreRow& row);
 
+// Takes `ls`, `release ID` or `drop ID`.
+int manage_quarantine(Command const& command);
+
 int verify(Command const& command);
 int dump(Command const& command);
 int restore(Command const& command);

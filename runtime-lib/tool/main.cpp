@@ -62,6 +62,7 @@ constexpr Action actions[] = {
     {"rm TYPE KEY...", 1, SIZE_MAX, &remove},
     {"outbox ls [TYPE] | outbox return TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_outbox},
     {"dead ls [TYPE] | dead retry|drop TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_dead_letters},
+    {"quarantine ls | quarantine release|drop ID", 1, 2, &manage_quarantine},
     {"verify", 0, 0, &verify},
     {"dump > FILE", 0, 0, &dump},
     {"restore FILE", 1, 1, &restore},

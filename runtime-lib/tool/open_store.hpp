@@ -36,6 +36,9 @@ public:
     // Makes all later reads see the store as it was at one moment. Nothing may be written then.
     void read_from_snapshot();
 
+    // Returns the store itself, for a row that is not owned in the way of a grain.
+    Store& engine() { return *store_; }
+
     detail::TableResult exchange(detail::TableRequest request);
     // Describes the other clients that keep a part of the store locked.
     std::vector<std::string> find_lock_holders();

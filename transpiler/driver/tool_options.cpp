@@ -52,7 +52,8 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
 {
     CLI::App& command = add_tool(
         app, "state", "Inspect or change the stored state of grains",
-        {"ls", "get", "set", "rm", "outbox", "dead", "verify", "dump", "restore"}, line, format);
+        {"ls", "get", "set", "rm", "outbox", "dead", "quarantine", "verify", "dump", "restore"},
+        line, format);
     add_store(command, line);
     command.add_flag("--reveal", line.reveals, "Show the values of @secret fields");
     command.footer(
@@ -64,6 +65,8 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
         "  outbox return TYPE KEY... NUMBER     makes the receiver return a post\n"
         "  dead ls [TYPE]              lists the returned posts that no hook has taken\n"
         "  dead retry|drop TYPE KEY... NUMBER   posts such a dead letter again, or deletes it\n"
+        "  quarantine ls               lists the work that has kept ending processes\n"
+        "  quarantine release|drop ID  lets such work run again, or gives it up\n"
         "  verify                      checks the checksums and columns of all states\n"
         "  dump > FILE                 writes a backup, even while programs run\n"
         "  restore FILE                adds the states that the store lacks\n\n"
