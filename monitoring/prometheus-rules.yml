@@ -166,6 +166,12 @@ groups:
         annotations:
           summary: "A post from {{ $labels.instance }} has been retried for {{ $value | humanizeDuration }}."
           description: "Its receiver crashes or cannot be reached. The log names both grains."
+      - alert: JanusWorkQuarantined
+        expr: max by (job) (janus_quarantined) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Work that kept ending the processes of {{ $labels.job }} is quarantined."
+          description: "`janusc state quarantine ls` lists it; see reference/grain-guarantees.md."
       - alert: JanusPostsDead
         expr: sum by (job) (increase(janus_post_events_total{event="dead"}[1h])) > 0
         labels: { severity: critical }

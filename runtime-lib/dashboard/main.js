@@ -5,7 +5,7 @@ import * as format from "./format.js";
 import { Cluster } from "./cluster.js";
 import { askForToken, forgetToken } from "./dialogs.js";
 import { badge, empty, nodeColour } from "./parts.js";
-import { beginSearch, deadLetters, knownDeadLetters } from "./pages/dead_letters.js";
+import { beginSearch, deadLetterAlerts, deadLetters } from "./pages/dead_letters.js";
 import { grain, loadGrain } from "./pages/grain.js";
 import { grains } from "./pages/grains.js";
 import { groups } from "./pages/groups.js";
@@ -25,7 +25,7 @@ const pages = {
     cluster.all("crashes", "at_ms").filter((crash) => cluster.response.now_ms - crash.at_ms < recentCrashMs) },
   "migrations": { title: "Migrations", view: migrations },
   "groups": { title: "Groups", view: groups },
-  "dead-letters": { title: "Dead letters", view: deadLetters, load: beginSearch, alerts: knownDeadLetters },
+  "dead-letters": { title: "Dead letters", view: deadLetters, load: beginSearch, alerts: deadLetterAlerts },
 };
 
 const cluster = new Cluster();

@@ -10,11 +10,16 @@ const repaired = new Set();
 let search = null; // the `letters` that the store has, how many rows were `searched`, and the `cursor`
 
 // Nodes remember only the latest dead letters since their start. The others are found in the store.
-export function knownDeadLetters(cluster) {
+function knownDeadLetters(cluster) {
   const letters = [...cluster.all("dead_letters", "at_ms"), ...(search?.letters ?? [])];
   return [...new Map(letters.map((letter) => [keyOf(letter), letter])).values()]
     .filter((letter) => !repaired.has(keyOf(letter)));
 }
+
+// Several nodes may report the same entry.
+const quarantined = (cluster) => [...new Map(cluster.all("quarantined", "at_ms").map((one) => [one.id, one])).values()];
+
+export const deadLetterAlerts = (cluster) => [...knownDeadLetters(cluster), ...quarantined(cluster)];
 
 async function searchStore() {
   const before = search?.cursor ? search : { letters: [], searched: 0 };
@@ -71,6 +76,12 @@ export const deadLetters = (cluster) => [
     deadLetterTable(knownDeadLetters(cluster)),
     h("div", { class: "card-foot" }, h("span", null, searchStatus()),
       h("button", { disabled: search?.isRunning, onclick: searchStore }, search?.cursor ? "Search further" : "Search again"))),
+  card("Quarantine", "Processes have kept ending while this work ran, so it no longer runs.",
+    table(quarantined(cluster), (one) => one.id, [
+      { title: "Work", class: "wide widest", cell: (one) => [
+        h("span", { class: "name" }, one.work), h("span", { class: "line" }, one.advice)] },
+      { title: "Since", class: "number minor", cell: (one) => ago(cluster, one.at_ms) },
+    ], "Nothing is quarantined.")),
   card("Undelivered messages", "These were not durable, so they cannot be retried.",
     table(cluster.all("dropped_messages", "at_ms"), (one) => one.node + one.text, [
       { title: "Message", class: "wide widest", cell: (one) => one.text },

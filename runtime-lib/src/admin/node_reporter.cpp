@@ -13,6 +13,7 @@
 #include "group/groups.hpp"
 #include "observe/metric_values.hpp"
 #include "platform/platform.hpp"
+#include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
 #include "seams/cpu_time.hpp"
 
@@ -21,6 +22,20 @@ namespace janus::detail {
 namespace {
 
 namespace json = schema::json;
+
+json::array quarantined_json(Runtime& runtime)
+{
+    json::array all;
+    if (Quarantine* const quarantine = runtime.find<Quarantine>()) {
+        for (LedgerEntry const& entry : quarantine->quarantined()) {
+            all.push_back({{"id", entry.id()},
+                           {"work", entry.text.to_std()},
+                           {"advice", entry.advice()},
+                           {"at_ms", entry.at}});
+        }
+    }
+    return all;
+}
 
 double with_four_decimals(double value)
 {
@@ -181,6 +196,7 @@ void NodeReporter::add_events(json::object& details)
     details["dead_letters"] = events_json(events_.dead_posts, [this](DeadPostEvent const& post) {
         return dead_letter_json(node_.grains, post);
     });
+    details["quarantined"] = quarantined_json(node_.grains.runtime());
     details["dropped_messages"] =
         events_json(events_.dropped_messages, [](DroppedMessageEvent const& dropped) {
             return json::object{{"text", dropped.text}};

@@ -157,6 +157,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="JanusSessionsLost",job="shop"}', value: 1 }
 
+  - name: JanusWorkQuarantined fires until the work is released
+    interval: 1m
+    input_series:
+      - series: 'janus_quarantined{job="shop",instance="a"}'
+        values: 1x5 0x5
+    promql_expr_test:
+      - eval_time: 1m
+        expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="JanusWorkQuarantined",job="shop"}', value: 1 }
+      - { eval_time: 7m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+
   - name: JanusStoreUnreachable reports a store that stays away
     interval: 1m
     input_series:
