@@ -1,0 +1,186 @@
+"""Restarts processes that their own work keeps ending, until that work is quarantined.
+
+The first argument is `single`, `cluster` or `postgresql`, which is a cluster too. Any further
+arguments choose among the checks.
+"""
+
+import json
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+
+from nodes import ANY_PORT, Node, fetch, request
+from postgresql import Server
+from processes import expect, expect_equal, expect_refusal, run, wait_until
+
+MODE = sys.argv[1]
+TOKEN = "0123456789abcdef"
+program = run("janusc", "run", "--no-run", Path(__file__).with_name("quarantine.jan"))
+
+
+class Service:
+    """Keeps the hosts of the grains running. In a cluster, another node takes the requests."""
+
+    def __init__(self, name, store):
+        self.name, self.store = name, store
+        self.deaths = 0
+        self.started = 0
+        self.arguments = []
+        self.gateway = None if MODE == "single" else self.start("storage_nvme")
+        self.hosts = [self.start() for _ in range(1 if MODE == "single" else 2)]
+        for host in self.hosts:
+            host.await_log(r"^port \d+")
+
+    def start(self, offers="network_infiniband"):
+        self.started += 1
+        options = ["--store", self.store, "--admin", ANY_PORT, "--admin-token", TOKEN]
+        if MODE != "single":
+            options += ["--cluster", self.name, "--listen", ANY_PORT, "--offers", offers]
+        env = {"TMPDIR": str(Path.cwd()), **({"JANUS_NODE": None} if MODE == "single" else {})}
+        return Node(f"{self.name}{self.started}", program, *options, *self.arguments, env=env)
+
+    def url(self, path):
+        port = (self.gateway or self.hosts[0]).await_log(r"^port (\d+)")
+        return f"http://127.0.0.1:{port}/{path}"
+
+    def state(self, *words):
+        return "janusc", "state", "--store", self.store, *words
+
+    def quarantined(self):
+        lines = run(*self.state("--json", "quarantine", "ls")).splitlines()
+        return [json.loads(line) for line in lines]
+
+    def await_count(self, name, count):
+        url = self.url(f"count/{name}")
+        wait_until(lambda: request(url)[1] == str(count), f"{self.name}: {name} has {count}")
+
+    def poison(self, path, work):
+        """Requires that only this work is quarantined, after three deaths. Returns its id."""
+
+        # The runtime gives a call up while no host is left.
+        def send(url):
+            with suppress(OSError):
+                wait_until(lambda: request(url) and (path != "key" or self.deaths == 3), path)
+
+        def reporters():
+            for index, host in enumerate(self.hosts):
+                if not host.is_running():
+                    host.expect_exit(70)
+                    self.deaths += 1
+                    expect(self.deaths <= 3, f"{work} has ended a fourth process")
+                    self.hosts[index] = self.start()
+            return [host for host in self.hosts if host.logged("is quarantined, because")]
+
+        threading.Thread(target=send, args=[self.url(path)], daemon=True).start()
+        wait_until(reporters, f"{work} is quarantined")
+        expect_equal(self.deaths, 3)
+        [entry] = self.quarantined()
+        expect_equal(entry["work"], work)
+        admin = reporters()[0].admin_url()
+        wait_until(lambda: "\njanus_quarantined 1" in fetch(admin + "/metrics"), "the metric is 1")
+        login = {"Authorization": "Bearer " + TOKEN}
+        report = admin + "/api/cluster"
+        wait_until(lambda: entry["id"] in request(report, headers=login)[1], "the dashboard has it")
+        return entry["id"]
+
+    def restart(self, *arguments):
+        self.arguments = arguments
+        for host in self.hosts:
+            host.await_log(r"^port \d+")
+        for host in self.hosts:
+            host.crash()
+        self.hosts = [self.start() for _ in self.hosts]
+
+    def stop(self):
+        expect_equal(self.quarantined(), [])
+        for node in filter(None, [*self.hosts, self.gateway]):
+            node.crash()
+
+
+def post(service):
+    """The neighbours of the poison are slower than it is, and ask one of themselves."""
+    found = service.poison("post", 'the post Msg.Poison from Box("post") to Box("target")')
+    for name, count in {"post": 100, "target": 2, "v0": 1, "v1": 1, "v2": 1, "v3": 4}.items():
+        service.await_count(name, count)
+    expect_refusal("returned to its sender", *service.state("quarantine", "release", found))
+    run(*service.state("quarantine", "drop", found))
+    expect_refusal("nothing is quarantined", *service.state("quarantine", "drop", found))
+
+
+def returned(service):
+    found = service.poison("returned", '`on_returned` for the post Msg.Refuse of Box("returned")')
+    wait_until(lambda: "Msg.Refuse" in run(*service.state("dead", "ls")), "it is a dead letter")
+    run(*service.state("quarantine", "drop", found))
+
+
+def reminder(service):
+    found = service.poison("reminder", """the reminder 'tick' of Box("reminder")""")
+    service.restart("fixed")
+    service.await_count("reminder", 0)
+    run(*service.state("quarantine", "release", found))
+    service.await_count("reminder", 1)
+
+
+def dropped(service):
+    found = service.poison("dropped", """the reminder 'tick' of Box("dropped")""")
+    show = service.state("get", "quarantine.Box", "dropped")
+    expect("tick" in run(*show), "the reminder is not stored")
+    run(*service.state("quarantine", "drop", found))
+    wait_until(lambda: "tick" not in run(*show), "the reminder is skipped")
+    service.await_count("dropped", 0)
+
+
+def activation(service):
+    found = service.poison("activation", 'the activation or expiry of Box("cursed")')
+    expect(request(service.url("count/cursed"))[0] != "200 OK", "the grain is active")
+    service.restart("fixed")
+    run(*service.state("quarantine", "release", found))
+    service.await_count("cursed", 1)
+
+
+def expiry(service):
+    found = service.poison("expiry", 'the activation or expiry of Lease("lease")')
+    service.restart("fixed")
+    run(*service.state("quarantine", "release", found))
+    wait_until(lambda: "Lease" not in run(*service.state("ls")), "the grain has expired")
+
+
+def key(service):
+    found = service.poison("key", 'the keyed call Msg.Poison to Box("keyed")')
+    expect(request(service.url("key"))[0] != "200 OK", "the call has run")
+    service.restart("fixed")
+    run(*service.state("quarantine", "release", found))
+    wait_until(lambda: request(service.url("key"))[0] == "200 OK", "the call succeeds")
+    service.await_count("keyed", 1)
+
+
+def backlog(service):
+    """Kills the hosts while they recover posts, none of which may be blamed."""
+    fetch(service.url("backlog"))
+    for _ in range(2):
+        service.restart()
+        url = service.url("count/b0")
+        before = request(url)[1]
+        wait_until(lambda: request(url)[1] != before or before == "200", "progress", interval=0.01)
+    service.restart()
+    for number in range(10):
+        service.await_count(f"b{number}", 200)
+
+
+def check(scenario):
+    name = scenario.__name__
+    if MODE == "postgresql":
+        server.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+    service = Service(name, server.url() if MODE == "postgresql" else name + ".db")
+    scenario(service)
+    service.stop()
+
+
+scenarios = [post, returned, reminder, dropped, activation, expiry, backlog]
+scenarios += [] if MODE == "single" else [key]
+chosen = [one for one in scenarios if one.__name__ in sys.argv[2:]]
+server = Server().create().start() if MODE == "postgresql" else None
+with ThreadPoolExecutor({"single": len(scenarios), "cluster": 3, "postgresql": 1}[MODE]) as pool:
+    list(pool.map(check, chosen or scenarios))
