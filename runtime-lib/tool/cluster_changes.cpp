@@ -10,20 +10,6 @@ namespace janus::tool {
 
 namespace {
 
-int change_membership(Command const& command, std::function<void(ClusterView&)> const& change)
-{
-    for (bool is_done = false; !is_done;) {
-        ClusterView view(command.store);
-        change(view);
-        ++view.membership.view;
-        is_done =
-            command.store
-                .exchange({.document = view.membership.document(), .version = view.table.version})
-                .was_replaced;
-    }
-    return 0;
-}
-
 int wait_for(int seconds, std::function<bool()> const& holds, std::string const& otherwise)
 {
     for (int looks = seconds * 20; !holds(); detail::EventCount().sleep_for(0, 50'000)) {
@@ -57,6 +43,19 @@ void require_no_heartbeats(OpenStore& store)
 
 } // namespace
 
+int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change)
+{
+    for (bool is_done = false; !is_done;) {
+        ClusterView view(store);
+        change(view);
+        ++view.membership.view;
+        is_done =
+            store.exchange({.document = view.membership.document(), .version = view.table.version})
+                .was_replaced;
+    }
+    return 0;
+}
+
 int migrate_grain(Command const& command)
 {
     std::string const& type = command.words[0];
@@ -64,7 +63,7 @@ int migrate_grain(Command const& command)
     StoreKey const key =
         key_of(command.store.schema_of(type), command.words.first(command.words.size() - 1));
     detail::Member target;
-    change_membership(command, [&](ClusterView& view) {
+    change_membership(command.store, [&](ClusterView& view) {
         if (target = view.named(command.words.back()); target.revision_of(type) == 0) {
             throw Problem(fmt::format("node '{}' does not offer what {} requires",
                                       command.words.back(), type));
@@ -80,7 +79,7 @@ int migrate_grain(Command const& command)
 int drain_node(Command const& command)
 {
     detail::NodeId id = 0;
-    change_membership(command, [&](ClusterView& view) {
+    change_membership(command.store, [&](ClusterView& view) {
         view.membership.find(id = view.named(command.words[0]).id)->is_draining = true;
     });
     return wait_for(
@@ -91,7 +90,7 @@ int drain_node(Command const& command)
 // The operator's assurance replaces a proof that the node is dead.
 int evict_node(Command const& command)
 {
-    return change_membership(command, [&](ClusterView& view) {
+    return change_membership(command.store, [&](ClusterView& view) {
         detail::NodeId const id = view.named(command.words[0]).id;
         if (!view.is_silent(id)) {
             throw Problem(fmt::format(
@@ -125,14 +124,16 @@ int reset_cluster(Command const& command)
 
 int pause_rebalancing(Command const& command)
 {
-    return change_membership(
-        command, [](ClusterView& view) { view.membership.settings.is_rebalancing_paused = true; });
+    return change_membership(command.store, [](ClusterView& view) {
+        view.membership.settings.is_rebalancing_paused = true;
+    });
 }
 
 int resume_rebalancing(Command const& command)
 {
-    return change_membership(
-        command, [](ClusterView& view) { view.membership.settings.is_rebalancing_paused = false; });
+    return change_membership(command.store, [](ClusterView& view) {
+        view.membership.settings.is_rebalancing_paused = false;
+    });
 }
 
 } // namespace janus::tool

@@ -69,4 +69,7 @@ struct ClusterView {
     std::vector<detail::Member> living;
 };
 
+// Applies `change` to the newest view until the result has been stored. Returns the exit code 0.
+int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change);
+
 } // namespace janus::tool

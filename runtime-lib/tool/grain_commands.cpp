@@ -185,9 +185,13 @@ int set(Command const& command)
 int remove(Command const& command)
 {
     StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
-    StoreRow row = command.store.own({&key, 1})[0];
+    if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
+        found.status == StoreStatus::done) {
+        with_state(found.row); // a grain without stored state is not disturbed
+    }
+    StoreRow row = command.store.own({&key, 1}, OpenStore::Purpose::replace)[0];
     // The posts of a damaged row cannot be trusted. A wrong mark would swallow later posts.
-    bool const is_damaged = row.has_state && !detail::StoredState().load(row);
+    bool const is_damaged = !detail::StoredState().load(row);
     if (!is_damaged) {
         row = with_state(std::move(row));
     }

@@ -65,7 +65,7 @@ constexpr Action actions[] = {
     {"quarantine ls | quarantine release|drop ID", 1, 2, &manage_quarantine},
     {"verify", 0, 0, &verify},
     {"dump > FILE", 0, 0, &dump},
-    {"restore FILE", 1, 1, &restore},
+    {"restore FILE [TYPE KEY...]", 1, SIZE_MAX, &restore},
     {"status", 0, 0, &show_status, "cluster"},
     {"nodes", 0, 0, &show_nodes, "cluster"},
     {"grains [TYPE]", 0, 1, &show_grains, "cluster"},

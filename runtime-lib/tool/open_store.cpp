@@ -10,6 +10,7 @@
 #include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
+#include "handover_requests.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
@@ -48,6 +49,11 @@ bool fold_and_verify(StoreKey const& key, StoreRow& row)
 {
     return key.type == detail::schema_type ? row.checksum == detail::checksum_of(row.bytes)
                                            : detail::StoredState().load(row);
+}
+
+bool is_any_elsewhere(std::vector<LoadResult> const& results)
+{
+    return std::ranges::count(results, StoreStatus::elsewhere, &LoadResult::status) != 0;
 }
 
 } // namespace
@@ -176,7 +182,7 @@ std::vector<LoadResult> OpenStore::read(Keys keys)
             all[i] = {StoreStatus::unavailable,
                       {},
                       0,
-                      {"the state is damaged; remove it with `rm`, then `restore` a dump", true}};
+                      {"the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`", true}};
         }
     }
     return all;
@@ -187,14 +193,48 @@ StoreRow OpenStore::read(StoreKey const& key)
     return succeeded(read(Keys(&key, 1))[0]).row;
 }
 
-std::vector<StoreRow> OpenStore::own(Keys keys)
+std::vector<LoadResult> OpenStore::try_to_own(Keys keys)
 {
+    return all_at_once<LoadResult>(keys.size(),
+                                   [&](std::size_t i, auto done) { store_->load(keys[i], done); });
+}
+
+// A program without a cluster reads no requests. It cannot activate a grain whose row is damaged,
+// so such a row is claimed without its consent, which also fences an earlier activation.
+void OpenStore::take_from_owners(Keys keys, Purpose purpose)
+{
+    HandoverRequests requests(*this, store_->owner());
+    auto found = all_at_once<LoadResult>(
+        keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        StoreRow& row = succeeded(found[i]).row;
+        if (requests.is_member(row.owner)) {
+            requests.add({.type = String(keys[i].type),
+                          .key = Bytes(keys[i].key),
+                          .owner = row.owner,
+                          .deactivates = purpose == Purpose::replace && !row.has_fields()});
+        } else if (purpose == Purpose::replace && !fold_and_verify(keys[i], row)) {
+            all_at_once<LoadResult>(
+                1, [&](auto, auto done) { store_->claim({keys[i], row.owner, row.epoch}, done); });
+        }
+    }
+    requests.publish_until([&] { return !is_any_elsewhere(try_to_own(keys)); });
+}
+
+std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)
+{
+    constexpr int max_rounds = 3; // a grain may migrate, and another tool may replace the requests
+    std::vector<LoadResult> results = try_to_own(keys);
+    for (int round = 0; round < max_rounds && is_any_elsewhere(results); ++round) {
+        take_from_owners(keys, purpose);
+        results = try_to_own(keys);
+    }
     std::vector<StoreRow> rows;
-    for (LoadResult& one : all_at_once<LoadResult>(
-             keys.size(), [&](std::size_t i, auto done) { store_->load(keys[i], done); })) {
+    for (LoadResult& one : results) {
         if (one.status == StoreStatus::elsewhere) {
             throw Problem(fmt::format(
-                "the grain belongs to process {}; stop that program, or send the grain a message",
+                "the grain belongs to process {}; stop that program, or send the grain a message. "
+                "A node of a cluster gives a grain up only while it is not active",
                 one.owner_process));
         }
         rows.push_back(std::move(succeeded(one).row));

@@ -28,8 +28,11 @@ public:
     // Reads each row as one snapshot. A damaged row yields a result with a row-specific failure.
     std::vector<LoadResult> read(Keys keys);
     StoreRow read(StoreKey const& key);
-    // Makes this process the owner of the rows until it ends. Throws if a running program owns one.
-    std::vector<StoreRow> own(Keys keys);
+    // Says whether a command changes a part of a row, or discards what the row holds.
+    enum class Purpose : std::uint8_t { edit, replace };
+    // Makes this process the owner of the rows until it ends, and returns them without verifying
+    // them. Throws if a running program does not give one of them up.
+    std::vector<StoreRow> own(Keys keys, Purpose purpose = Purpose::edit);
     // Writes changed copies of rows that `own` has returned.
     void write(Keys keys, std::span<StoreRow const> rows);
 
@@ -51,6 +54,9 @@ public:
     bool is_erased_later(StoreKey const& key, StoreRow const& older);
 
 private:
+    std::vector<LoadResult> try_to_own(Keys keys);
+    void take_from_owners(Keys keys, Purpose purpose);
+
     std::unique_ptr<Store> store_;
     std::unique_ptr<detail::MemberTable> members_; // opened on first use
     std::vector<Schema> schemas_;                  // the newest first

@@ -12,6 +12,7 @@
 
 #include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
+#include "commit/stored_state.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
@@ -115,6 +116,61 @@ void print_counts(Command const& command, json::object const& counts)
     std::cout << (command.as_json ? text_of(counts) : line) << '\n';
 }
 
+bool lacks_state(StoreRow const& present, StoreRow const& dumped)
+{
+    return !present.has_state || (!present.has_fields() && dumped.has_fields());
+}
+
+enum class IntactState : std::uint8_t { keep, replace };
+
+// Returns the number of grains that it has written. It judges each row only when it owns the row,
+// because a running program may write until then.
+std::size_t write_dumped(OpenStore& store, DumpPage const& page, IntactState intact)
+{
+    std::vector<StoreRow> owned = store.own(page.keys, OpenStore::Purpose::replace);
+    DumpPage written;
+    std::size_t grains = 0;
+    for (std::size_t i = 0; i < owned.size(); ++i) {
+        bool const is_grain = !detail::is_runtime_row_type(page.keys[i].type);
+        bool const is_intact = !is_grain || detail::StoredState().load(owned[i]);
+        if (is_intact && intact == IntactState::keep && !lacks_state(owned[i], page.rows[i])) {
+            continue;
+        }
+        grains += is_grain ? 1 : 0;
+        written.keys.push_back(page.keys[i]);
+        StoreRow& row = written.rows.emplace_back(page.rows[i]);
+        row.etag = owned[i].etag;
+        row.epoch = owned[i].epoch;
+        if (is_intact) {
+            carry_over_posts(owned[i], row);
+        }
+    }
+    store.write(written.keys, written.rows);
+    return grains;
+}
+
+// One write replaces the row, so that no caller finds the grain in its initial state meanwhile.
+int restore_grain(Command const& command)
+{
+    auto const grain = command.words.subspan(1);
+    StoreKey const key = key_of(command.store.schema_of(grain[0]), grain);
+    DumpPage wanted;
+    read_dump(command.words[0], [&](DumpPage const& page) {
+        for (std::size_t i = 0; i < page.keys.size(); ++i) {
+            if (page.keys[i] == key) {
+                wanted = {{key}, {page.rows[i]}};
+            }
+        }
+    });
+    if (wanted.keys.empty()) {
+        throw Problem(fmt::format("'{}' has no such grain; use another dump, or `rm` to reset it",
+                                  command.words[0]));
+    }
+    print_counts(command, {{"restored", write_dumped(command.store, wanted, IntactState::replace)},
+                           {"already there", 0}});
+    return 0;
+}
+
 } // namespace
 
 int verify(Command const& command)
@@ -172,9 +228,13 @@ int dump(Command const& command)
     return damaged == 0 ? 0 : 1;
 }
 
-// A restore never overwrites existing state, so it can be repeated after an interruption.
+// The restore of a whole dump never overwrites intact state, so it can be repeated after an
+// interruption.
 int restore(Command const& command)
 {
+    if (command.words.size() > 1) {
+        return restore_grain(command);
+    }
     read_dump(command.words[0], [](DumpPage const&) {}); // validates the dump before any write
     std::size_t grains = 0;
     std::size_t restored = 0;
@@ -182,24 +242,15 @@ int restore(Command const& command)
         DumpPage missing;
         std::vector<LoadResult> const present = command.store.read(page.keys);
         for (std::size_t i = 0; i < present.size(); ++i) {
-            std::size_t const is_grain = detail::is_runtime_row_type(page.keys[i].type) ? 0 : 1;
-            grains += is_grain;
-            StoreRow const& row = present[i].row;
-            bool const is_missing =
-                !row.has_state || (!row.has_fields() && page.rows[i].has_fields());
-            if (present[i].status == StoreStatus::done && is_missing) {
-                restored += is_grain;
+            bool const is_grain = !detail::is_runtime_row_type(page.keys[i].type);
+            grains += is_grain ? 1 : 0;
+            if (present[i].status == StoreStatus::done ? lacks_state(present[i].row, page.rows[i])
+                                                       : is_grain) {
                 missing.keys.push_back(page.keys[i]);
                 missing.rows.push_back(page.rows[i]);
-                missing.rows.back().etag = row.etag;
-                carry_over_posts(row, missing.rows.back());
             }
         }
-        auto row = missing.rows.begin();
-        for (StoreRow const& owned : command.store.own(missing.keys)) {
-            (row++)->epoch = owned.epoch;
-        }
-        command.store.write(missing.keys, missing.rows);
+        restored += write_dumped(command.store, missing, IntactState::keep);
     });
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     return 0;

@@ -59,8 +59,8 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
     command.footer(
         "  ls [TYPE]                   lists the grain types, or the keys of one type\n"
         "  get TYPE KEY...             prints the state of a grain\n"
-        "  set TYPE KEY... FIELD JSON  changes one field, unless a program owns the grain\n"
-        "  rm TYPE KEY...              erases a state, unless a program owns the grain\n"
+        "  set TYPE KEY... FIELD JSON  changes one field, unless a program uses the grain\n"
+        "  rm TYPE KEY...              erases a state, unless a program uses the grain\n"
         "  outbox ls [TYPE]            lists the posts that wait for their receivers\n"
         "  outbox return TYPE KEY... NUMBER     makes the receiver return a post\n"
         "  dead ls [TYPE]              lists the returned posts that no hook has taken\n"
@@ -69,7 +69,8 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
         "  quarantine release|drop ID  lets such work run again, or gives it up\n"
         "  verify                      checks the checksums and columns of all states\n"
         "  dump > FILE                 writes a backup, even while programs run\n"
-        "  restore FILE                adds the states that the store lacks\n\n"
+        "  restore FILE                writes the states that are missing or damaged\n"
+        "  restore FILE TYPE KEY...    replaces the state of one grain\n\n"
         "Exit codes: 0 success, 1 some states are damaged, 2 the command failed.");
 }
 

@@ -73,6 +73,7 @@ struct ClusterSettings {
     std::uint64_t timeline = 1;
     bool is_rebalancing_paused = false;
     // The last migration that an operator requested: its number, type, key and target.
+    // It also carries HandoverRequests, because an older node cannot read a view with a new field.
     std::tuple<std::uint64_t, String, Bytes, NodeId> move;
 
     friend bool operator==(ClusterSettings const&, ClusterSettings const&) = default;

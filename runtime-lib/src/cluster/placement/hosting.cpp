@@ -243,4 +243,24 @@ void Hosting::postpone_rebalancing()
     ownership_->rebalanced_from = context_.now() + RouteContext::retention_time;
 }
 
+void Hosting::request_handover(std::uint64_t tool)
+{
+    if (!handover_ || !handover_->has_begun()) {
+        handover_ = std::make_unique<RowHandover>(context_, epoch(), tool);
+    }
+}
+
+// A grain that migrates, or has just done so, may have changes that are not in its row.
+bool Hosting::advance_handover()
+{
+    if (handover_ && !handover_->has_begun() &&
+        (handover_->is_late() || migration_ || context_.state)) {
+        handover_.reset();
+    }
+    if (handover_ && handover_->poll()) {
+        is_lost_->store(true, std::memory_order_release);
+    }
+    return handover_ != nullptr;
+}
+
 } // namespace janus::detail

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "placement/ownership.hpp"
+#include "placement/row_handover.hpp"
 
 namespace janus::detail {
 
@@ -76,6 +77,14 @@ public:
     /// Exempts the grain from rebalancing for a minute, because it was put here on purpose.
     void postpone_rebalancing();
 
+    // -- Handover to a tool
+
+    /// Records a request, which replaces an earlier one that has not begun.
+    void request_handover(std::uint64_t tool);
+    /// Begins or continues a requested handover, and returns true if there is one. When it has
+    /// ended, `is_lost` is true. The grain must be inactive.
+    bool advance_handover();
+
 private:
     using Subscriber = Ownership::Subscriber;
 
@@ -88,6 +97,7 @@ private:
     std::unique_ptr<LoadResult> row_; // kept until the first activation
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
     std::unique_ptr<Migration> migration_;
+    std::unique_ptr<RowHandover> handover_;
     Duration paused_until_; // for automatic migrations
 };
 

@@ -1,7 +1,8 @@
 #pragma once
-// OperatorCommands carries out `janusc cluster migrate`, which writes its request into the
-// cluster's settings. It runs on the network thread.
+// OperatorCommands carries out the requests that `janusc cluster migrate` and `janusc state` write
+// into the cluster's settings. It runs on the network thread.
 
+#include "membership/handover_request.hpp"
 #include "placement/placement.hpp"
 
 namespace janus::detail {
@@ -10,10 +11,12 @@ class OperatorCommands {
 public:
     explicit OperatorCommands(Placement& placement) : placement_(placement) {}
 
-    /// Starts the requested migration if it is new and this node is its target.
+    /// Starts the migration and the handovers that are new and are meant for this node.
     void on_settings(ClusterSettings const& settings);
 
 private:
+    void hand_over(HandoverRequest const& request, std::uint64_t tool);
+
     Placement& placement_;
     std::uint64_t last_request_ = 0;
 };

@@ -110,6 +110,9 @@ std::optional<GrainRoute::Place> Route::advance(Subscription& subscription)
 std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hosting)
 {
     serve(*hosting);
+    if (hosting->advance_handover()) {
+        return hosting->is_lost() ? std::nullopt : std::optional(Place::unknown);
+    }
     bool const has_work = has_message(context_.cell()) || context_.is_activation_wanted;
     if (context_.placement.is_draining) {
         hosting->request_migration(PlacementReason::drain);
@@ -261,6 +264,14 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         return request_stop(address_of(context_.cell()), {});
     case GrainControl::kill:
         return request_kill(address_of(context_.cell()));
+    case GrainControl::hand_over:
+        if (!grain().is_active() || grain().phase() == Phase::starting) {
+            hosting.request_handover(command.node);
+        }
+        return;
+    case GrainControl::deactivate_and_hand_over:
+        grain().request_deactivation(DeactivationReason::requested);
+        return hosting.request_handover(command.node);
     case GrainControl::migrate:
         context_.retain_until = context_.now() + RouteContext::retention_time;
         if (hosting.migration() != nullptr) {

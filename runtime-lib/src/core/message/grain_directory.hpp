@@ -42,7 +42,10 @@ struct GrainControl {
         migrate, // to `node`
         overdue, // from the reminder scan: the row shows a reminder that should have fired
         // This carries a piece of a TransferredState to the target, before `transferred`.
-        state
+        state,
+        // These commands make the host give the row to the tool `node`; see RowHandover.
+        hand_over, // is ignored by a grain that works
+        deactivate_and_hand_over
     };
 
     std::uint8_t kind = 0;

@@ -31,4 +31,18 @@ std::string type_name_clash()
     return {};
 }
 
+GrainType const* type_known_as(GrainHost const& host, std::string_view name)
+{
+    GrainType const* renamed = nullptr;
+    for (GrainType const* const type : host.types()) {
+        if (type->name == name) {
+            return type;
+        }
+        if (std::ranges::count(type->former_names, name) != 0) {
+            renamed = type;
+        }
+    }
+    return renamed;
+}
+
 } // namespace janus::detail

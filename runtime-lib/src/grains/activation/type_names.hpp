@@ -3,8 +3,15 @@
 // those that it sees, but not C++ classes, separately compiled modules or generic instances.
 
 #include <string>
+#include <string_view>
 
 namespace janus::detail {
+
+class GrainHost;
+struct GrainType;
+
+// Returns the type that has this stored name, or else one that had it before, or else null.
+GrainType const* type_known_as(GrainHost const& host, std::string_view name);
 
 // Returns an error message about two such types, or an empty string if all names differ. Any thread
 // may call it once `main` has begun.

@@ -1,34 +1,14 @@
 #include "parts/posts/grain_ids.hpp"
 
-#include <algorithm>
-
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/process.hpp>
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/type_names.hpp"
 
 namespace janus::detail {
-
-namespace {
-
-// A type that has the name now takes precedence over one that had it before.
-GrainType const* type_known_as(GrainHost const& host, std::string_view name)
-{
-    GrainType const* renamed = nullptr;
-    for (GrainType const* const type : host.types()) {
-        if (type->name == name) {
-            return type;
-        }
-        if (std::ranges::count(type->former_names, name) != 0) {
-            renamed = type;
-        }
-    }
-    return renamed;
-}
-
-} // namespace
 
 GrainId id_of(GrainContext const& grain)
 {
