@@ -72,6 +72,23 @@ detail::DescriptionFrame describe(NodeSession& session, std::string const& type)
     return *std::move(description);
 }
 
+// Returns the schema for the key in a `GrainRef`. The key counts as secret unless the node denies
+// that, which a node with an older Janus never does. A node that has gone must not hide its reply.
+Schema describe_target(NodeSession& session, std::string const& type)
+try {
+    String const description = describe(session, type).schema;
+    if (description.is_empty()) {
+        return Schema::with_secret_key();
+    }
+    Schema target{parse(description.view())};
+    if (json::object& facts = target.facts.as_object(); facts["has_secret_key"] != false) {
+        facts["secret_key"] = json::array(1, 0);
+    }
+    return target;
+} catch (ClusterError const&) {
+    return Schema::with_secret_key();
+}
+
 void call_once(Options const& options, Duration timeout, Secrets secrets)
 {
     std::vector<std::string> words;
@@ -85,7 +102,8 @@ void call_once(Options const& options, Duration timeout, Secrets secrets)
         throw Problem(fmt::format(
             "the node cannot describe {}, because the default value of a field panics", words[0]));
     }
-    Schema const grain{parse(description.view())};
+    Schema const grain{parse(description.view()),
+                       [&](std::string const& type) { return describe_target(session, type); }};
     CallMessage const message = encode_call(grain, words, timeout);
     auto const reply = session.exchange<detail::ReplyFrame>(message.frame, timeout);
     if (reply.is_error()) {

@@ -57,5 +57,7 @@ int call_grain(std::span<std::string const> words, Secrets secrets);
 
 // Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
 json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets);
+// Works like `json_of_key`, but also for the row of a session, whose first part is a grain type.
+json::value json_of_row_key(Command const& command, Schema const& schema, StoreKey const& key);
 
 } // namespace janus::tool

@@ -41,13 +41,30 @@ std::string words_of(json::value const& key)
 
 json::value json_of_unreadable_key(Schema const& schema, std::string const& key, Secrets secrets)
 {
-    Type const type = schema.key();
-    for (std::size_t at = 0; secrets == Secrets::masked && at < type.members().size(); ++at) {
-        if (schema.is_secret_in_key(at)) {
-            return json::value(secret_mask);
-        }
-    }
-    return json::value(hexadecimal(key));
+    // A part of the key may also be a struct with a secret field.
+    bool const may_be_secret =
+        schema.has_secret_key_part() ||
+        (!schema.facts.is_null() &&
+         text_of(schema.facts.at("types")).find("\"secret\"") != std::string::npos);
+    return secrets == Secrets::masked && may_be_secret ? json::value(secret_mask)
+                                                       : json::value(hexadecimal(key));
+}
+
+// The key of a session's row is the type of its grain, a space, and the grain's key. A grain that
+// has only a session stores no schema, so nothing says whether its key is secret.
+json::value json_of_session_key(Command const& command, std::string const& key)
+{
+    // The name of a generic type may contain spaces, but an encoded key begins with this byte.
+    constexpr char key_start = 1 << 3 | static_cast<char>(detail::WireKind::bytes);
+    std::size_t const space = key.find(std::string{' ', key_start});
+    std::string const type = space != key.npos ? key.substr(0, space) : "";
+    Schema const schema = command.store.schema_of(type);
+    json::value const parts = schema.facts.is_null() && command.secrets == Secrets::masked
+                                  ? json::value(secret_mask)
+                                  : json_of_key(schema, key.substr(space + 1), command.secrets);
+    json::array all = parts.is_array() ? parts.get_array() : json::array(1, parts);
+    all.insert(all.begin(), json::value(type));
+    return all;
 }
 
 } // namespace
@@ -74,6 +91,12 @@ try {
     return json_of_unreadable_key(schema, key, secrets);
 }
 
+json::value json_of_row_key(Command const& command, Schema const& schema, StoreKey const& key)
+{
+    return key.type == detail::session_row_type ? json_of_session_key(command, key.key)
+                                                : json_of_key(schema, key.key, command.secrets);
+}
+
 int list(Command const& command)
 {
     std::string const type = command.words.empty() ? "" : command.words[0];
@@ -85,7 +108,7 @@ int list(Command const& command)
             for (StoreKey const& key : keys) {
                 ++counts[key.type];
                 if (!type.empty()) {
-                    json::value const parts = json_of_key(schema, key.key, command.secrets);
+                    json::value const parts = json_of_row_key(command, schema, key);
                     std::cout << (command.as_json ? text_of(parts) : words_of(parts)) << '\n';
                 }
             }

@@ -125,6 +125,7 @@ Schema OpenStore::schema_of(std::string const& type, std::string_view layout)
     });
     // After a rollback, the running program is not the one with the newest schema.
     Schema newest = fitting != schemas_.end() ? *fitting : *found;
+    newest.lookup = [this](std::string const& target) { return schema_of(target); };
     for (Schema const& version : schemas_) {
         if (version.name() == type || version.was_called(type)) {
             newest.add_secrets_of(version);

@@ -26,8 +26,7 @@ using Keys = OpenStore::Keys;
 void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
                    std::string const& problem)
 {
-    json::value const parts =
-        json_of_key(command.store.schema_of(key.type), key.key, command.secrets);
+    json::value const parts = json_of_row_key(command, command.store.schema_of(key.type), key);
     report << (command.as_json ? text_of({{"type", key.type}, {"key", parts}, {"problem", problem}})
                                : fmt::format("{} {}: {}", key.type, text_of(parts), problem))
            << '\n';

@@ -24,8 +24,8 @@ namespace json = schema::json;
 constexpr std::size_t max_shown_state_bytes = 256 * 1024;
 
 // Adds `state` to the description, or else a `note` that says why it cannot be shown.
-void add_state(json::object& described, GrainType const& type, std::string_view bytes,
-               std::string_view layout = {})
+void add_state(json::object& described, GrainHost const& host, GrainType const& type,
+               std::string_view bytes, std::string_view layout = {})
 try {
     if (bytes.size() > max_shown_state_bytes) {
         described["note"] = fmt::format("The state has {} bytes, which is too much to show here. "
@@ -33,7 +33,7 @@ try {
                                         bytes.size());
         return;
     }
-    schema::Schema known = schema_in_program(type);
+    schema::Schema known{schema_in_program(type).facts, lookup_in_program(host)};
     remove_conflicting_fields(known, layout);
     json::value state = schema::json_of_record(known.state(), bytes);
     for (char const* const hidden : {"@posts", "@reminders", "@schedules", "@delays"}) {
@@ -67,7 +67,7 @@ json::value describe_activation(Cell& cell, StoreKey const& grain)
     StateWriter writer;
     state.object->encode(writer);
     described["source"] = "memory";
-    add_state(described, activation.type(), writer.take());
+    add_state(described, activation.host(), activation.type(), writer.take());
     if (auto const* const posts = state.hidden.find<PostState>()) {
         add_posts(described, activation.host(), grain, posts->stored());
     }
@@ -87,7 +87,8 @@ void add_row(json::object& described, GrainHost const& host, FoundRow const& fou
     }
     described["source"] = "store";
     described["stored_at_ms"] = found.row.stored_at;
-    add_state(described, *find_grain_type(host, found.key.type), found.row.bytes, found.row.layout);
+    add_state(described, host, *find_grain_type(host, found.key.type), found.row.bytes,
+              found.row.layout);
 }
 
 } // namespace

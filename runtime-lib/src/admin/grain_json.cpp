@@ -1,6 +1,7 @@
 #include "admin/grain_json.hpp"
 
 #include "activation/schemas.hpp"
+#include "activation/type_names.hpp"
 #include "parts/posts/grain_ids.hpp"
 #include "parts/posts/returned_posts.hpp"
 #include "schema/state_json.hpp"
@@ -20,13 +21,31 @@ schema::Schema schema_in_program(GrainType const& type)
     return {text.empty() ? schema::json::value() : schema::parse(text)};
 }
 
+schema::SchemaLookup lookup_in_program(GrainHost const& host)
+{
+    return [&host](std::string const& name) {
+        GrainType const* const type = type_known_as(host, name);
+        return type == nullptr || type->has_secret_key ? schema::Schema::with_secret_key()
+                                                       : schema_in_program(*type);
+    };
+}
+
 schema::json::object grain_json(GrainHost const& host, StoreKey const& grain)
 {
     constexpr std::size_t max_id_bytes = 1'024; // an id must fit into the head of a request
     GrainId const id{String(grain.type), Bytes(std::string_view(grain.key))};
     schema::json::object described{{"name", text_of_id(host, id)}, {"type", grain.type}};
     GrainType const* const type = find_grain_type(host, grain.type);
-    if (type != nullptr && !type->has_secret_key && grain.key.size() <= max_id_bytes) {
+    // A part of the key may be a `GrainRef`, which holds the name of its type and its own key.
+    bool const refers_to_secret = std::ranges::any_of(host.types(), [&](GrainType const* other) {
+        auto const is_in_key = [&](std::string_view name) {
+            return grain.key.find(name) != std::string::npos;
+        };
+        return other->has_secret_key &&
+               (is_in_key(other->name) || std::ranges::any_of(other->former_names, is_in_key));
+    });
+    if (type != nullptr && !type->has_secret_key && !refers_to_secret &&
+        grain.key.size() <= max_id_bytes) {
         described["id"] = schema::hexadecimal(grain.key);
     }
     return described;

@@ -13,6 +13,8 @@ namespace janus::detail {
 GrainType const* find_grain_type(GrainHost const& host, std::string_view name);
 /// Returns the schema that the program has for the type. A grain that stores nothing has none.
 schema::Schema schema_in_program(GrainType const& type);
+/// Returns the lookup with which a schema shows the keys of `GrainRef`s.
+schema::SchemaLookup lookup_in_program(GrainHost const& host);
 
 /// Returns the grain's `name` and `type`, and the `id` by which the API finds it. A key that is
 /// secret or very long has no id.

@@ -8,6 +8,7 @@
 #include <janus/values/text.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/type_names.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 
@@ -67,7 +68,18 @@ public:
 
     void field(std::string_view name, void* value, WireType const& type) override
     {
-        if (begin_field(name, type)) {
+        if (!begin_field(name, type)) {
+            return;
+        }
+        // These are the two fields of a `GrainRef`, whose key may be secret.
+        if (name == "type" && type.form == WireForm::string &&
+            current_cell().runtime->grains != nullptr) {
+            target_ = type_known_as(host_of(*current_cell().runtime),
+                                    static_cast<String const*>(value)->view());
+        }
+        if (name == "key" && type.form == WireForm::bytes && target_ != nullptr) {
+            out_ += target_->key_text(std::string(static_cast<Bytes const*>(value)->view()));
+        } else {
             write_any_value(out_, value, type);
         }
     }
@@ -128,6 +140,7 @@ private:
     std::string& out_;
     std::string_view closer_;
     bool has_parts_ = false;
+    GrainType const* target_ = nullptr; // the grain type that the field `type` has named
 };
 
 void write_any_value(std::string& out, void const* value, WireType const& type)

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/wire/wire_message.hpp>
 
 #include "schema/schema.hpp"
 #include "wire/missing_fields.hpp"
@@ -241,6 +242,7 @@ try {
     json::object facts;
     facts["name"] = std::string(type.name);
     facts["key"] = describer.type_shown_by([&] { type.show_key(describer); });
+    facts["has_secret_key"] = type.has_secret_key;
     facts["messages"] = std::move(messages);
     facts["revisions"] = std::move(revisions);
     facts["types"] = std::move(describer.named_types);

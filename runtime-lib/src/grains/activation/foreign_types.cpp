@@ -1,7 +1,5 @@
 #include "activation/foreign_types.hpp"
 
-#include <janus/codec.hpp>
-
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -16,14 +14,10 @@ constexpr std::size_t max_foreign_name_bytes = 4'096;
 constexpr ActorKind foreign_kind{.name = "a grain of another version",
                                  .limits = MailboxLimits(MailboxOptions{})};
 
-// Only a key that is a single string or integer can be shown without its type.
-std::string foreign_key_text(std::string const& key)
+// Only the version that has the type knows whether its key is secret.
+std::string foreign_key_text(std::string const&)
 {
-    if (auto const text = decode<std::tuple<String>>(key)) {
-        return shorten_key_text(to_text(*text).to_std());
-    }
-    auto const number = decode<std::tuple<std::int64_t>>(key);
-    return number ? to_text(*number).to_std() : "(…)";
+    return "(…)";
 }
 
 Body* refuse_to_make_body(Cell&, GrainActivation&, std::string const&)

@@ -29,4 +29,14 @@ StoreKey key_of(Schema const& schema, std::span<std::string const> words)
     return {words[0], field_of_json(1, key, parts)};
 }
 
+std::string key_of_parts(Schema const& schema, json::array const& parts)
+{
+    json::object const no_types;
+    json::value guessed = json::array(1, "tuple");
+    for (json::value const& part : parts) {
+        guessed.as_array().push_back(part.is_string() ? "String" : "i64");
+    }
+    return field_of_json(1, schema.facts.is_null() ? Type(guessed, no_types) : schema.key(), parts);
+}
+
 } // namespace janus::schema

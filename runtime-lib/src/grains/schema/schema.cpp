@@ -70,8 +70,10 @@ std::string text_of(json::value const& value)
     return again.is_ok() ? again->to_text().to_std() : text;
 }
 
-Type::Type(json::value const& written, json::object const& types, bool is_in_key)
-    : written_(&written), definition_(&written), types_(&types), is_in_key_(is_in_key)
+Type::Type(json::value const& written, json::object const& types, bool is_in_key,
+           SchemaLookup const* lookup)
+    : written_(&written), definition_(&written), types_(&types), is_in_key_(is_in_key),
+      lookup_(lookup)
 {
     if (written.is_string() && types.contains(written.as_string())) {
         definition_ = &types.at(written.as_string());
@@ -171,8 +173,9 @@ std::vector<Member> const& Type::members() const
     for (std::size_t i = members_.size() + 1; i < size; ++i) {
         json::value const& one = definition_->at(i);
         if (form() == "tuple") {
-            members_.push_back(
-                {std::to_string(i - 1), static_cast<std::int64_t>(i), {one, *types_, is_in_key_}});
+            members_.push_back({std::to_string(i - 1),
+                                static_cast<std::int64_t>(i),
+                                {one, *types_, is_in_key_, lookup_}});
             continue;
         }
         static json::value const no_fields = json::array(1, "struct");
@@ -180,7 +183,7 @@ std::vector<Member> const& Type::members() const
         std::string const stored_name = string_of(stored_name_of(one));
         members_.push_back({string_of(one.at(0)),
                             detail::field_tag(stored_name),
-                            {is_value ? no_fields : one.at(1), *types_, is_in_key_},
+                            {is_value ? no_fields : one.at(1), *types_, is_in_key_, lookup_},
                             is_value ? one.at(1).as_int64() : 0,
                             has_flag(one, "default"),
                             stored_name,
@@ -194,10 +197,34 @@ std::vector<Protocol> Type::protocols() const
     std::vector<Protocol> all;
     for (std::size_t i = 1; i < definition_->as_array().size(); ++i) {
         json::array const& one = definition_->at(i).as_array();
-        all.push_back({{}, {one.at(0), *types_}});
+        all.push_back({{}, {one.at(0), *types_, false, lookup_}});
         std::transform(one.begin() + 1, one.end(), std::back_inserter(all.back().names), string_of);
     }
     return all;
+}
+
+bool Type::is_grain_ref() const
+{
+    return lookup_ != nullptr && *lookup_ && !has_name() && form() == "struct" &&
+           members().size() == 2 && members()[0].name == "type" &&
+           members()[0].type.form() == "String" && members()[1].name == "key" &&
+           members()[1].type.form() == "Bytes";
+}
+
+Schema Type::schema_of_target(std::string const& type) const
+{
+    return {(*lookup_)(type).facts, *lookup_};
+}
+
+Schema Schema::with_secret_key()
+{
+    return {parse(R"({"key": ["tuple"], "types": {}, "secret_key": [0]})")};
+}
+
+bool Schema::has_secret_key_part() const
+{
+    return facts.is_object() && facts.get_object().contains("secret_key") &&
+           !facts.at("secret_key").as_array().empty();
 }
 
 bool Schema::is_secret_in_key(std::size_t position) const

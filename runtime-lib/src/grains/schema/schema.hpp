@@ -3,6 +3,7 @@
 // the JSON that `janusc` writes, which transpiler/semantics/program/schema.hpp specifies. Methods
 // throw if that JSON is malformed.
 
+#include <functional>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -31,13 +32,18 @@ inline std::string string_of(json::value const& value)
 
 struct Member;
 struct Protocol;
+struct Schema;
+
+// Returns the schema of the grain type with this stored name. Only its key need be described.
+using SchemaLookup = std::function<Schema(std::string const& type)>;
 
 class Type {
 public:
     // Creates an unknown type.
     Type() = default;
-    // `types` holds the definitions of named types. Both arguments must outlive this object.
-    Type(json::value const& written, json::object const& types, bool is_in_key = false);
+    // `types` holds the definitions of named types. All arguments must outlive this object.
+    Type(json::value const& written, json::object const& types, bool is_in_key = false,
+         SchemaLookup const* lookup = nullptr);
 
     // Returns the kind of type, such as "i64", "String", "list", "struct" or "unknown".
     std::string form() const;
@@ -61,13 +67,17 @@ public:
 
     // Returns the element type of an option, a sequence or a reply. For a map, that is the tuple of
     // key and value.
-    Type element() const { return {definition_->at(1), *types_, is_in_key_}; }
+    Type element() const { return {definition_->at(1), *types_, is_in_key_, lookup_}; }
     std::size_t length() const { return definition_->at(2).to_number<std::size_t>(); }
     // Returns the fields of a struct or tuple, the cases of a union, or the values of an enum or
     // flags.
     std::vector<Member> const& members() const;
     // Returns the message types that an actor reference accepts.
     std::vector<Protocol> protocols() const;
+    // Returns whether this struct has the fields of a `GrainRef`, and its target can be looked up.
+    bool is_grain_ref() const;
+    // Returns the schema of the grain type that a value of a `GrainRef` names.
+    Schema schema_of_target(std::string const& type) const;
 
 private:
     std::string text(bool lists_members) const;
@@ -76,6 +86,7 @@ private:
     json::value const* definition_ = nullptr;
     json::object const* types_ = nullptr;
     bool is_in_key_ = false;
+    SchemaLookup const* lookup_ = nullptr;
     mutable std::vector<Member> members_;
 };
 
@@ -109,7 +120,11 @@ struct MigrationStep {
 };
 
 struct Schema {
-    json::value facts; // null if the store has no schema for the type
+    json::value facts;        // null if the store has no schema for the type
+    SchemaLookup lookup = {}; // without it, the key in a `GrainRef` is only bytes
+
+    // Returns a substitute for the missing schema of a type whose key may be secret.
+    static Schema with_secret_key();
 
     std::string name() const { return string_of(facts.at("name")); }
     bool was_called(std::string_view older) const
@@ -120,6 +135,7 @@ struct Schema {
     Type key() const { return part("key"); }
     // Returns whether the part of the key at this position is marked `@secret`.
     bool is_secret_in_key(std::size_t position) const;
+    bool has_secret_key_part() const;
     // Also treats as secret what `other`, another version of this schema, marks as secret.
     void add_secrets_of(Schema const& other);
     Type state() const { return part("state"); }
@@ -143,7 +159,7 @@ private:
     {
         return facts.is_null()
                    ? Type()
-                   : Type(facts.at(which), facts.at("types").as_object(), which == "key");
+                   : Type(facts.at(which), facts.at("types").as_object(), which == "key", &lookup);
     }
 };
 

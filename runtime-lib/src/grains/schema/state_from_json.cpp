@@ -10,6 +10,8 @@
 #include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 
+#include "schema/grain_key.hpp"
+
 namespace janus::schema {
 
 namespace {
@@ -172,12 +174,30 @@ std::string flags_of(Type const& type, json::value const& value)
     return std::string(detail::ByteCursor(counted).counted());
 }
 
+// Replaces the parts of the key in a `GrainRef` with their bytes.
+json::value with_encoded_key(Type const& type, json::value reference)
+{
+    json::object* const fields = reference.if_object();
+    if (fields != nullptr && fields->contains("key") && fields->contains("type")) {
+        json::value& key = fields->at("key");
+        refuse_mask("key", key);
+        if (key.is_array() && fields->at("type").is_string()) {
+            Schema const target = type.schema_of_target(string_of(fields->at("type")));
+            key = hexadecimal(key_of_parts(target, key.get_array()));
+        }
+    }
+    return reference;
+}
+
 std::string body_of(Type const& type, json::value const& value, Required required)
 {
     std::string const form = type.form();
     if (form == "String" || form == "Bytes") {
         expect(value.is_string(), type, value);
         return form == "Bytes" ? from_hexadecimal(string_of(value)) : string_of(value);
+    }
+    if (type.is_grain_ref()) {
+        return record_of(type, with_encoded_key(type, value), required);
     }
     if (form == "struct" || form == "tuple") {
         return record_of(type, value, required);

@@ -2,8 +2,8 @@
 // Converts stored values to JSON and back, guided by their schema. The JSON is that of
 // `json.stringify`, with these additions. A map whose keys are not strings is an array of pairs.
 // Bytes are hexadecimal, durations are nanoseconds, and numbers that JSON cannot represent are
-// strings. Fields that the schema lacks are named "#TAG". All functions throw Problem on invalid
-// input.
+// strings. Fields that the schema lacks are named "#TAG". The `key` of a `GrainRef` is the array of
+// its parts, or else bytes. All functions throw Problem on invalid input.
 
 #include "schema/schema.hpp"
 

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <map>
 
 #include <boost/algorithm/hex.hpp>
 #include <janus/values/checked.hpp>
 #include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
+
+#include "schema/grain_key.hpp"
 
 namespace janus::schema {
 
@@ -112,9 +115,62 @@ private:
         return nullptr;
     }
 
+    json::value grain_ref(Type const& type, std::string_view bytes)
+    {
+        static json::value const stored =
+            parse(R"(["struct", ["type", "String"], ["key", "Bytes"]])");
+        json::object const no_types;
+        json::value reference = record(Type(stored, no_types), bytes);
+        json::value const* const name = reference.as_object().if_contains("type");
+        json::value* const key = reference.as_object().if_contains("key");
+        if (name == nullptr || key == nullptr || !name->is_string() || !key->is_string()) {
+            return record(type, bytes);
+        }
+        auto const [known, is_new] = targets_.try_emplace(string_of(*name));
+        if (is_new) {
+            known->second = type.schema_of_target(known->first);
+        }
+        // The mark on the field says that some grain which accepts these messages has a secret key.
+        bool const is_marked = type.members()[1].is_secret;
+        Schema const& target = known->second;
+        std::optional<json::value> parts = parts_of_key(target, from_hexadecimal(string_of(*key)));
+        bool const may_be_secret =
+            target.facts.is_null() ? is_marked : target.has_secret_key_part() || !parts;
+        if (masks_ && may_be_secret && *name != "") {
+            *key = json::value(secret_mask);
+        } else if (parts) {
+            *key = *std::move(parts);
+        }
+        return reference;
+    }
+
+    // Returns nothing unless the parts encode to the same bytes, so that the output is valid input.
+    // That also excludes a key in which something has been masked.
+    std::optional<json::value> parts_of_key(Schema const& target, std::string const& key)
+    {
+        int const depth = depth_;
+        json::object const no_types;
+        json::value const any = json::array(1, "tuple");
+        ByteCursor field(key);
+        field.varint();
+        try {
+            json::value parts = record(target.facts.is_null() ? Type(any, no_types) : target.key(),
+                                       field.counted());
+            if (key_of_parts(target, parts.as_array()) == key) {
+                return parts;
+            }
+        } catch (Problem const&) {
+            depth_ = depth;
+        }
+        return std::nullopt;
+    }
+
     json::value body(Type const& type, std::string_view bytes)
     {
         std::string const form = type.form();
+        if (type.is_grain_ref()) {
+            return grain_ref(type, bytes);
+        }
         if (form == "struct" || form == "tuple") {
             return record(type, bytes);
         }
@@ -183,6 +239,7 @@ private:
 
     bool masks_;
     int depth_ = 0;
+    std::map<std::string, Schema> targets_; // of the references so far, by type
 };
 
 } // namespace
