@@ -3,6 +3,7 @@
 // else from the environment (`JANUS_WORKERS=2`), else from janus.toml (`workers = 2`). The runtime
 // reads arguments up to the first positional argument or `--`; the rest belong to the program.
 
+#include <optional>
 #include <stdexcept>
 #include <string>
 
@@ -71,6 +72,9 @@ struct Options {
     LogLevel log_level = LogLevel::info;
     /// Whether each log line is a JSON object instead of plain text.
     bool logs_json = false;
+    /// Whether each line of a text log begins with the time. By default, it does in a service,
+    /// which is a program with `admin`, `cluster.name` or `cluster.listen`.
+    std::optional<bool> logs_times = {};
     /// How long a worker may make no progress before it is replaced.
     Duration stuck_after = seconds(30);
     /// How long each actor may take to stop.

@@ -51,6 +51,8 @@ std::vector<detail::OptionSpec> core_options(Options& options)
     };
     detail::TextTarget const set_format = [&options](std::string const& text) {
         options.logs_json = text == "json";
+        options.logs_times =
+            text.ends_with("timed") ? std::optional(text == "timed") : std::nullopt;
     };
     return {
         {.position = 10,
@@ -67,9 +69,9 @@ std::vector<detail::OptionSpec> core_options(Options& options)
         {.position = 30,
          .name = "--log-format",
          .value_name = "FORM",
-         .help = "text or json",
+         .help = "text, timed, untimed or json",
          .target = set_format,
-         .choices = {"text", "json"},
+         .choices = {"text", "timed", "untimed", "json"},
          .default_text = "text"},
         {.position = 30,
          .name = "--observe",

@@ -41,7 +41,9 @@ void write(LogLevel level, std::string_view message, Fields fields)
     if (level == LogLevel::off || level < lowest_level().load(std::memory_order_relaxed)) {
         return;
     }
-    if (detail::Cell const* const cell = detail::current().cell; cell && cell->runtime->logs_json) {
+    detail::Cell const* const cell = detail::current().cell;
+    auto const format = cell != nullptr ? cell->runtime->log_format : detail::LogFormat::untimed;
+    if (format == detail::LogFormat::json) {
         std::string members;
         for (Field const& field : fields) {
             members +=
@@ -57,7 +59,7 @@ void write(LogLevel level, std::string_view message, Fields fields)
         line += '=';
         append_value(line, field.text.view());
     }
-    output().error(line + detail::span_fields() + '\n');
+    output().error(detail::text_log_line(format, line));
 }
 
 void set_level(LogLevel lowest)

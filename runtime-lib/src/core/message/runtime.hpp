@@ -25,6 +25,7 @@
 #include "message/node_variables.hpp"
 #include "message/overload_report.hpp"
 #include "message/slots.hpp"
+#include "observe/log_line.hpp"
 #include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
@@ -141,7 +142,7 @@ public:
     List<String> arguments;
     SettingValues settings;
     std::atomic<LogLevel> log_level{LogLevel::info}; // the minimum level of janus::log
-    bool logs_json = false;
+    LogFormat log_format = LogFormat::untimed;
     Metrics metrics{&warn_about_metric};
     std::shared_ptr<SpanRecorder> spans; // null unless the node is tracing
     // Receives the samples of turns for rebalancing. While it is null, no turn is sampled.

@@ -20,16 +20,29 @@ namespace janus::detail {
 
 namespace {
 
+// The real time would make the output of a simulation differ between runs of one seed.
+LogFormat log_format_for(Options const& options, Seams const& seams)
+{
+    if (options.logs_json) {
+        return LogFormat::json;
+    }
+    bool const is_service =
+        !options.admin.empty() || !options.cluster.name.empty() || !options.cluster.listen.empty();
+    return seams.clock == nullptr && options.logs_times.value_or(is_service) ? LogFormat::timed
+                                                                             : LogFormat::untimed;
+}
+
 std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
 {
     if (seams.log != nullptr) {
         return nullptr;
     }
-    if (seams.output == nullptr && options.logs_json) {
-        report_dropped_lines_as_json();
+    LogFormat const format = log_format_for(options, seams);
+    if (seams.output == nullptr && format != LogFormat::untimed) {
+        report_dropped_lines_as(format);
     }
     Output& output = seams.output != nullptr ? *seams.output : process_output();
-    return std::make_unique<OutputLog>(options.log_level, output, options.logs_json);
+    return std::make_unique<OutputLog>(options.log_level, output, format);
 }
 
 Runtime::Settings settings_from(Options const& options, Seams const& seams)
@@ -78,7 +91,7 @@ Node::Node(Options options, Seams seams, Environment environment,
     runtime_->arguments = options_.arguments;
     runtime_->settings = options_.settings;
     runtime_->log_level = options_.log_level;
-    runtime_->logs_json = options_.logs_json;
+    runtime_->log_format = log_format_for(options_, seams);
     runtime_->types = seams.types;
     runtime_->slots.emplace<TaskFailures>(*runtime_);
     runtime_->slots.set(names_.get());

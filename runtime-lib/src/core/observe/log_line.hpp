@@ -9,9 +9,10 @@
 
 namespace janus::detail {
 
-/// Returns the fields that name the current span, for the end of a line of plain text. Returns an
-/// empty string if there is no current span.
-std::string span_fields();
+enum class LogFormat : std::uint8_t { untimed, timed, json };
+
+/// Returns a line of plain text with its newline. With `timed`, the time in UTC precedes it.
+std::string text_log_line(LogFormat format, std::string_view text);
 // Returns a line for `--log-format json` with its newline. `fields` holds further JSON members,
 // each preceded by a comma.
 std::string json_log_line(LogLevel level, std::string_view message, std::string_view fields = {});

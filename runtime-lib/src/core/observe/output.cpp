@@ -24,7 +24,7 @@ namespace detail {
 namespace {
 
 std::atomic<bool> is_standard_output_a_log{false};
-std::atomic<bool> is_log_gap_json{false};
+std::atomic<LogFormat> log_gap_format{LogFormat::untimed};
 
 // Returns whether both streams have the same destination, as after `2>&1`.
 bool are_streams_merged()
@@ -50,7 +50,8 @@ std::string describe_log_gap(std::uint64_t lines)
 {
     std::string const line = fmt::format(
         "log: {} lines were dropped here, because this stream was not being read", lines);
-    return is_log_gap_json ? json_log_line(LogLevel::warning, line) : line + '\n';
+    return log_gap_format == LogFormat::json ? json_log_line(LogLevel::warning, line)
+                                             : text_log_line(log_gap_format, line);
 }
 
 // Standard output goes through stdio, so that it stays in order with what C++ code prints. The
@@ -148,9 +149,9 @@ void treat_standard_output_as_log() noexcept
     is_standard_output_a_log = true;
 }
 
-void report_dropped_lines_as_json() noexcept
+void report_dropped_lines_as(LogFormat format) noexcept
 {
-    is_log_gap_json = true;
+    log_gap_format = format;
 }
 
 std::uint64_t dropped_log_lines()

@@ -14,16 +14,16 @@ namespace janus::detail {
 class OutputLog final : public Log {
 public:
     // Writes lines of this level and above.
-    OutputLog(LogLevel lowest, Output& output, bool as_json)
-        : lowest_(lowest), output_(output), as_json_(as_json)
+    OutputLog(LogLevel lowest, Output& output, LogFormat format)
+        : lowest_(lowest), output_(output), format_(format)
     {}
 
     void write(LogLevel level, std::string_view line) noexcept override
     {
         try {
             if (level >= lowest_) {
-                output_.error(as_json_ ? json_log_line(level, line)
-                                       : std::string(line) + span_fields() + '\n');
+                output_.error(format_ == LogFormat::json ? json_log_line(level, line)
+                                                         : text_log_line(format_, line));
             }
         } catch (...) { // there is nowhere left to report it
         }
@@ -32,7 +32,7 @@ public:
 private:
     LogLevel const lowest_;
     Output& output_;
-    bool const as_json_;
+    LogFormat const format_;
 };
 
 } // namespace janus::detail

@@ -3,6 +3,8 @@
 
 #include <janus/values/print.hpp>
 
+#include "observe/log_line.hpp"
+
 namespace janus::detail {
 
 // The object is never destroyed, because actors may print during static destruction.
@@ -11,8 +13,8 @@ Output& process_output();
 /// Makes standard output drop lines when its reader stalls, as standard error always does. Until
 /// then a `print` waits for the reader, because its text may be the result of the program.
 void treat_standard_output_as_log() noexcept;
-/// Makes the line that reports dropped lines a line of JSON.
-void report_dropped_lines_as_json() noexcept;
+/// Sets the format of the line that reports dropped lines.
+void report_dropped_lines_as(LogFormat format) noexcept;
 /// Returns how many lines the process has dropped from both streams.
 std::uint64_t dropped_log_lines();
 /// Returns whether a stalled reader keeps `stdout` of stdio locked. Call it after `flush`.
