@@ -23,7 +23,7 @@ async function call(method, endpoint, parameters) {
     headers: hasToken() ? { authorization: `Bearer ${sessionStorage.getItem("token")}` } : {},
     signal: AbortSignal.timeout(endpoint === "cluster" ? 4000 : 30000),
   });
-  const result = JSON.parse(await response.text(), endpoint === "grain" ? keepLargeIntegers : null);
+  const result = JSON.parse(await response.text(), endpoint.startsWith("grain") ? keepLargeIntegers : null);
   if (!response.ok) throw Object.assign(new Error(result.error), { status: response.status });
   return result;
 }

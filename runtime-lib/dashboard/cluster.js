@@ -45,7 +45,12 @@ function activity(reports, windowMs) {
     return { ...group, rate: published * 1000 / (last.uptime_ms - earliest.uptime_ms) };
   });
   const cores = perSecond(last.cpu_ms, first.cpu_ms) / 1000;
-  return { types, groups, cores, calls: sum(types, (type) => type.calls) };
+  // A node with an older Janus reports neither histogram.
+  const [http, commits] = ["http_latency_counts", "commit_latency_counts"].map((field) => {
+    const latencies = (last[field] ?? []).map((count, index) => perSecond(count, first[field][index]));
+    return { latencies, calls: sum(latencies, (count) => count) };
+  });
+  return { types, groups, cores, http, commits, calls: sum(types, (type) => type.calls) };
 }
 
 function totalsOf(types, bounds) {
@@ -90,6 +95,8 @@ export class Cluster {
     this.history = [...this.history.slice(1 - maxHistoryPoints), {
       time: response.now_ms / 1000,
       nodes: new Map(this.nodes.map((node) => [node.name, node.now])),
+      http: totalsOf(this.nodes.flatMap((node) => node.now?.http ?? []), bounds),
+      commits: totalsOf(this.nodes.flatMap((node) => node.now?.commits ?? []), bounds),
       ...totalsOf(this.nodes.flatMap((node) => node.now?.types ?? []), bounds),
     }];
   }

@@ -11,6 +11,8 @@ import { grains } from "./pages/grains.js";
 import { groups } from "./pages/groups.js";
 import { migrations } from "./pages/migrations.js";
 import { overview, statusOf } from "./pages/overview.js";
+import { postList, posts } from "./pages/posts.js";
+import { grainList, storedGrains } from "./pages/stored_grains.js";
 import { supervision } from "./pages/supervision.js";
 
 const refreshMs = 1000;
@@ -21,10 +23,12 @@ const pages = {
   "": { title: "Overview", view: overview, isOpen: true },
   "grains": { title: "Grains", view: grains },
   "grain": { tab: "grains", view: grain, load: loadGrain },
+  "stored": { tab: "grains", view: storedGrains, load: grainList.load },
   "supervision": { title: "Supervision", view: supervision, alerts: (cluster) =>
     cluster.all("crashes", "at_ms").filter((crash) => cluster.response.now_ms - crash.at_ms < recentCrashMs) },
   "migrations": { title: "Migrations", view: migrations },
   "groups": { title: "Groups", view: groups },
+  "posts": { title: "Posts", view: posts, load: postList.load },
   "dead-letters": { title: "Dead letters", view: deadLetters, load: beginSearch, alerts: deadLetterAlerts },
 };
 

@@ -31,6 +31,8 @@ export const meter = (share, text, tone = "") =>
 export const ago = (cluster, atMs) =>
   h("time", { title: new Date(atMs).toLocaleString() }, `${format.span(cluster.response.now_ms - atMs)} ago`);
 
+export const listAddress = (parameters) => `#/stored?${new URLSearchParams(parameters)}`;
+
 export const grainParameters = ({ type, id }) => ({ type, id });
 
 // A grain whose key is secret has no id, and so no link.

@@ -1,10 +1,11 @@
-// The page of one grain: where it is, its state, and its dead letters.
+// The page of one grain: where it is, its state, its posts and its dead letters.
 import { h } from "../dom.js";
 import * as api from "../api.js";
 import * as format from "../format.js";
 import { act } from "../dialogs.js";
 import { ago, badge, card, empty, nodeName } from "../parts.js";
 import { deadLetterTable } from "./dead_letters.js";
+import { postTable } from "./posts.js";
 
 const maxShownElements = 200;
 let loaded = {}; // the `query` of the last request, and its `grain` or its `error`
@@ -35,6 +36,9 @@ function value(shown) {
   if (shown === null || typeof shown !== "object") return h("span", { class: "scalar" }, String(shown));
   const parts = Object.entries(shown);
   const size = parts.length;
+  if (size === 2 && typeof shown.type === "string" && Array.isArray(shown.key)) { // a GrainRef
+    return [shown.type, "(", shown.key.map((part, index) => [index > 0 && ", ", value(part)]), ")"];
+  }
   if (size === 0) return Array.isArray(shown) ? "[]" : "{}";
   if (size <= 6 && parts.every(([, part]) => part === null || typeof part !== "object")) {
     const inline = parts.map(([name, part], index) =>
@@ -74,6 +78,7 @@ export function grain(cluster, parameters) {
         fact("Mailbox", format.count(shown.mailbox)),
         fact("Pending posts", format.count(shown.outbox ?? (shown.source && 0))))),
     card("State", source, shown.state ? h("div", { class: "state" }, fields(shown.state)) : empty(shown.note)),
+    shown.pending_posts?.length > 0 && card("Pending posts", null, postTable(cluster, shown.pending_posts)),
     shown.dead_letters?.length > 0 && card("Dead letters", null, deadLetterTable(shown.dead_letters, parameters)),
   ];
 }

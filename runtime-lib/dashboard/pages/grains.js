@@ -2,7 +2,7 @@
 import { h } from "../dom.js";
 import * as format from "../format.js";
 import { requestRefresh } from "../dialogs.js";
-import { card, grainLink, meter, nodeName, table } from "../parts.js";
+import { card, grainLink, listAddress, meter, nodeName, table } from "../parts.js";
 
 const maxRows = 30;
 let chosenType = null;
@@ -50,7 +50,9 @@ function lookup(cluster) {
       h("option", { value: name, selected: name === type.name }, format.withoutModule(name))))),
     (type.key ?? [null]).map((part) => h("label", { class: "grow" }, part ? `Key (${part})` : "Key",
       h("input", { name: "key", autocomplete: "off", autocapitalize: "off", spellcheck: "false" }))),
-    h("button", { class: "primary" }, "Show state")));
+    h("button", { class: "primary" }, "Show state"),
+    h("button", { type: "button", onclick: () => { location.hash = listAddress({ type: type.name }); } },
+      type.indexes?.length > 0 ? "List or search" : "List all")));
 }
 
 export const grains = (cluster) => [

@@ -4,7 +4,7 @@ import * as format from "../format.js";
 import { chart } from "../chart.js";
 import { sum } from "../cluster.js";
 import { act } from "../dialogs.js";
-import { ago, badge, card, meter, nodeColour, nodeName, table } from "../parts.js";
+import { ago, badge, card, listAddress, meter, nodeColour, nodeName, table } from "../parts.js";
 import { busiestGrains, longMailboxes } from "./grains.js";
 
 function figure(cluster, title, value, unit, lines, formatValue) {
@@ -19,14 +19,20 @@ function figures(cluster) {
   const byNode = (field) => cluster.nodes.map(({ name }) =>
     ({ label: name, colour: nodeColour(name), value: (point) => point.nodes.get(name)?.[field] }));
   const total = (label, colour, field) => ({ label, colour, value: (point) => point[field] });
+  const latency = (title, field) => figure(cluster, title, format.latency(now[field].p99),
+    `p99 of ${format.rate(now[field].calls)} per second`,
+    [["p99", "accent"], ["median", "muted"]].map(([label, colour]) => ({ label, colour, value: (point) => point[field][label] })),
+    format.latency);
   const cores = now.calls === undefined ? null : sum(cluster.nodes, (node) => node.now?.cores);
   return h("div", { class: "figures", key: "figures" },
     figure(cluster, "Calls", format.rate(now.calls), "per second", byNode("calls"), (value) => format.short(value >= 10 ? Math.round(value) : value)),
     figure(cluster, "Errors", format.rate(now.errors), "per second",
       [total("crashed calls", "bad", "errors")], (value) => format.short(value && Number(value.toPrecision(2)))),
-    figure(cluster, "Latency", format.latency(now.p99), "99th percentile",
+    figure(cluster, "CPU", format.percent(cores), "of one core", byNode("cores"), format.percent),
+    figure(cluster, "Handler latency", format.latency(now.p99), "99th percentile",
       [total("p99", "accent", "p99"), total("median", "muted", "median")], format.latency),
-    figure(cluster, "CPU", format.percent(cores), "of one core", byNode("cores"), format.percent));
+    latency("HTTP latency", "http"),
+    latency("Commit latency", "commits"));
 }
 
 export function statusOf(node) {
@@ -44,6 +50,12 @@ const drain = ({ name }) => act("drain", { node: name }, {
   isDangerous: true,
 }, `Node ${name} is draining.`);
 
+function version({ report }) {
+  if (!report?.version) return "–";
+  const { build, janus } = report.version;
+  return [h("span", { class: "name", title: `Build id ${build}` }, build.slice(0, 8)), h("small", null, `Janus ${janus}`)];
+}
+
 function nodes(cluster) {
   const { response } = cluster;
   const mayDrain = (node) => response.has_token && response.cluster !== null && node.status === "active";
@@ -53,6 +65,7 @@ function nodes(cluster) {
     table(cluster.nodes, (node) => node.id, [
       { title: "Node", cell: (node) => [nodeName(node.name), h("small", { class: "minor" }, node.zone, " ", node.address)] },
       { title: "Status", cell: (node) => badge(...statusOf(node)) },
+      { title: "Version", class: "minor", cell: version },
       { title: "CPU", class: "number minor", cell: load },
       { title: "Memory", class: "number minor", cell: (node) => format.bytes(node.report?.memory_bytes || null) },
       { title: "Grains", class: "number", cell: (node) => format.count(node.grains) },
@@ -71,7 +84,7 @@ function grainTypes(cluster) {
     : format.rate(type.errors);
   return card("Grain types", "The last 10 seconds. Latency is the time in the handler.",
     table(types, (type) => type.name, [
-      { title: "Type", cell: (type) => h("span", { class: "name", title: type.name }, format.withoutModule(type.name)) },
+      { title: "Type", cell: (type) => h("a", { class: "name", title: type.name, href: listAddress({ type: type.name }) }, format.withoutModule(type.name)) },
       { title: "Active", class: "number", cell: (type) => format.count(type.active) },
       { title: "Calls/s", class: "number", cell: (type) => meter(type.calls / mostCalls, format.rate(type.calls)) },
       { title: "Errors/s", class: "number", cell: errors },

@@ -74,10 +74,14 @@ std::int64_t ApiParameters::number(char const* name) const
     return value;
 }
 
+GrainType const& ApiParameters::grain_type(GrainHost const& host) const
+{
+    return type_named_by_operator(host, text("type"));
+}
+
 StoreKey ApiParameters::grain(GrainHost const& host) const
 {
-    std::string const type_name = text("type");
-    GrainType const& type = type_named_by_operator(host, type_name);
+    GrainType const& type = grain_type(host);
     std::vector<std::string> words = values("key");
     words.insert(words.begin(), std::string(type.name));
     StoreKey const named = has("id") ? StoreKey{words.front(), schema::from_hexadecimal(text("id"))}

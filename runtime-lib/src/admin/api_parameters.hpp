@@ -11,6 +11,7 @@
 namespace janus::detail {
 
 class GrainHost;
+struct GrainType;
 
 class ApiParameters {
 public:
@@ -19,6 +20,8 @@ public:
     bool has(char const* name) const { return !values(name).empty(); }
     std::string text(char const* name) const;
     std::int64_t number(char const* name) const;
+    /// Returns the grain type that `type` names.
+    GrainType const& grain_type(GrainHost const& host) const;
     /// Returns the grain that `type` names together with either `id`, or one `key` for each part of
     /// the key. The program has the type of the result, and can read its key.
     StoreKey grain(GrainHost const& host) const;

@@ -41,6 +41,14 @@ json::array grain_types_json(GrainHost const& host)
                 parts.emplace_back(part.type.name());
             }
         }
+        if (type->exposed != nullptr) {
+            json::array& indexes = described["indexes"].emplace_array();
+            for (ViewColumn const& column : type->exposed->view.columns) {
+                if (column.role == ColumnRole::indexed) {
+                    indexes.emplace_back(column.name);
+                }
+            }
+        }
         types.push_back(std::move(described));
     }
     return types;

@@ -7,6 +7,7 @@
 #include "admin/api_parameters.hpp"
 #include "admin/dashboard_files.hpp"
 #include "admin/grain_inspection.hpp"
+#include "admin/pending_posts.hpp"
 #include "observe/log_line.hpp"
 #include "parts/posts/grain_ids.hpp"
 
@@ -56,22 +57,23 @@ char const* dashboard_content_type(std::string_view path)
 // Returns the one method that an endpoint accepts. Throws ApiError if there is no such endpoint.
 std::string_view method_of_endpoint(std::string_view path)
 {
-    if (path == "/api/cluster" || path == "/api/grain" || path == "/api/dead-letters") {
+    if (path == "/api/cluster" || path == "/api/grain" || path == "/api/grains" ||
+        path == "/api/posts" || path == "/api/dead-letters") {
         return "GET";
     }
     if (path == "/api/drain" || path == "/api/migrate" || path == "/api/retry" ||
         path == "/api/drop") {
         return "POST";
     }
-    throw ApiError(ApiError::not_found, "the endpoints below /api/ are cluster, grain, "
-                                        "dead-letters, drain, migrate, retry and drop");
+    throw ApiError(ApiError::not_found, "the endpoints below /api/ are cluster, grain, grains, "
+                                        "posts, dead-letters, drain, migrate, retry and drop");
 }
 
 } // namespace
 
 Dashboard::Dashboard(Inspector& inspector, std::string program, std::string token)
     : inspector_(inspector), token_(std::move(token)), report_(inspector, std::move(program)),
-      search_(inspector.node().grains)
+      search_(inspector.node().grains), listing_(inspector.node()), index_search_(inspector.node())
 {}
 
 std::optional<HttpResponse> Dashboard::file_at(std::string_view path)
@@ -121,8 +123,20 @@ Task<json::value> Dashboard::dispatch(HttpRequest const& request)
     if (request.path == "/api/grain") {
         return inspect_grain(inspector_, parameters.grain(inspector_.node().grains));
     }
+    std::int64_t const cursor = parameters.has("cursor") ? parameters.number("cursor") : 0;
+    if (request.path == "/api/grains") {
+        GrainType const& type = parameters.grain_type(inspector_.node().grains);
+        if (parameters.has("index") || parameters.has("equals") || parameters.has("from") ||
+            parameters.has("to")) {
+            return index_search_.search(type, parameters);
+        }
+        return listing_.list(type, cursor);
+    }
+    if (request.path == "/api/posts") {
+        return find_pending_posts(inspector_.node().grains);
+    }
     if (request.path == "/api/dead-letters") {
-        return search_.search(parameters.has("cursor") ? parameters.number("cursor") : 0);
+        return search_.search(cursor);
     }
     return act(request);
 }

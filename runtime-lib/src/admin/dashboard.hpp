@@ -8,6 +8,8 @@
 
 #include "admin/cluster_report.hpp"
 #include "admin/dead_letter_search.hpp"
+#include "admin/grain_listing.hpp"
+#include "admin/index_search.hpp"
 
 namespace janus::detail {
 
@@ -30,6 +32,8 @@ private:
     std::string const token_;
     ClusterReport report_;
     DeadLetterSearch search_;
+    GrainListing listing_;
+    IndexSearch index_search_;
 };
 
 } // namespace janus::detail

@@ -1,6 +1,5 @@
 #include "admin/dead_letter_search.hpp"
 
-#include "admin/api_error.hpp"
 #include "admin/grain_json.hpp"
 #include "admin/stored_rows.hpp"
 
@@ -11,9 +10,6 @@ Task<schema::json::value> DeadLetterSearch::search(std::int64_t cursor)
     constexpr std::size_t page_size = 64; // commits wait behind the reads of one page
     constexpr std::size_t max_rows = 4'096;
     constexpr std::size_t enough_letters = 100;
-    if (cursor != 0 && !cursors_.contains(cursor)) {
-        throw ApiError(ApiError::not_found, "this search has expired; start it again");
-    }
     std::optional<StoreKey> next = skip_to_sender(cursor != 0 ? cursors_.at(cursor) : StoreKey());
     schema::json::array letters;
     std::size_t searched = 0;
@@ -37,7 +33,7 @@ Task<schema::json::value> DeadLetterSearch::search(std::int64_t cursor)
     schema::json::object response;
     response["dead_letters"] = std::move(letters);
     response["searched"] = searched;
-    response["cursor"] = next ? schema::json::value(remember(*next)) : schema::json::value();
+    response["cursor"] = cursors_.remember(next);
     co_return schema::json::value(std::move(response));
 }
 
@@ -50,16 +46,6 @@ std::optional<StoreKey> DeadLetterSearch::skip_to_sender(StoreKey const& from) c
         }
     }
     return first;
-}
-
-std::int64_t DeadLetterSearch::remember(StoreKey next)
-{
-    constexpr std::size_t max_cursors = 64;
-    cursors_.emplace(++last_cursor_, std::move(next));
-    if (cursors_.size() > max_cursors) {
-        cursors_.erase(cursors_.begin());
-    }
-    return last_cursor_;
 }
 
 } // namespace janus::detail

@@ -3,12 +3,10 @@
 // index of them, so an operator starts the search, and each request continues it for a short time.
 // Only the handlers of the admin port use it.
 
-#include <map>
-
 #include <janus/http.hpp>
 #include <janus/store.hpp>
 
-#include "schema/schema.hpp"
+#include "admin/cursor_table.hpp"
 
 namespace janus::detail {
 
@@ -25,12 +23,9 @@ public:
 private:
     // Returns the first key from `from` on whose type posts, or nothing if there is none.
     std::optional<StoreKey> skip_to_sender(StoreKey const& from) const;
-    std::int64_t remember(StoreKey next);
 
     GrainHost& host_;
-    // The positions stay on this node, because a key may be secret.
-    std::map<std::int64_t, StoreKey> cursors_;
-    std::int64_t last_cursor_ = 0;
+    CursorTable<StoreKey> cursors_;
 };
 
 } // namespace janus::detail

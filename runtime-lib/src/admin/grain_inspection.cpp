@@ -7,6 +7,7 @@
 #include "activation/incarnation.hpp"
 #include "admin/grain_json.hpp"
 #include "admin/inspector.hpp"
+#include "admin/pending_posts.hpp"
 #include "admin/stored_rows.hpp"
 #include "delivery/post_state.hpp"
 #include "message/inbox_level.hpp"
@@ -48,6 +49,7 @@ void add_posts(json::object& described, GrainHost const& host, StoreKey const& g
                StoredPosts const& posts)
 {
     described["outbox"] = posts.outbox.len();
+    described["pending_posts"] = pending_posts_json(host, grain, posts, max_shown_posts);
     described["dead_letters"] = dead_letters_json(host, grain, posts);
 }
 
@@ -127,8 +129,10 @@ Task<json::value> inspect_grain(Inspector& inspector, StoreKey grain)
     if (find_grain_type(node.grains, grain.type)->persist == Persist::never) {
         described["note"] = "Grains of this type store no fields, so there is no state to show.";
     } else if (!described.contains("source")) {
-        auto reading = read_stored_rows(node.grains, std::vector<StoreKey>(1, grain));
-        std::vector<FoundRow> const rows = co_await reading;
+        auto reading = read_effective_rows(node.grains, *find_grain_type(node.grains, grain.type),
+                                           std::vector<StoreKey>(1, grain));
+        std::vector<FoundRow> rows = co_await reading;
+        rows.front().key = grain;
         add_row(described, node.grains, rows.front());
     }
     co_return json::value(std::move(described));

@@ -5,16 +5,19 @@
 #include <fmt/format.h>
 
 #include <janus/detail/message/actor_traits.hpp>
+#include <janus/version.hpp>
 
 #include "admin/grain_json.hpp"
 #include "admin/tree_json.hpp"
 #include "commit/grain_metrics.hpp"
 #include "group/group_survey.hpp"
 #include "group/groups.hpp"
+#include "net/net_metrics.hpp"
 #include "observe/metric_values.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
+#include "schema/state_json.hpp"
 #include "seams/cpu_time.hpp"
 
 namespace janus::detail {
@@ -69,6 +72,18 @@ json::object counts_by_type(ObservedNode const& node)
     return {types.begin(), types.end()};
 }
 
+// Returns the observations in each bucket of a histogram, over all of its labels.
+json::value total_latency_counts(MetricFamily const& histogram)
+{
+    std::vector<std::int64_t> totals(duration_bounds.size() + 1);
+    for (SeriesValues const& series : histogram.values().series) {
+        for (std::size_t i = 0; i < totals.size(); ++i) {
+            totals[i] += std::llround(series.buckets.at(i));
+        }
+    }
+    return json::value_from(totals);
+}
+
 json::object groups_json(Groups& groups)
 {
     constexpr std::size_t max_name_bytes = 200;
@@ -103,7 +118,7 @@ json::array events_json(RecentList<Event>& events, Describe describe)
 } // namespace
 
 // A member without `--admin` records no metrics until a dashboard first asks for them.
-void NodeReporter::enable_turn_metrics()
+void NodeReporter::enable_shown_metrics()
 {
     std::vector<std::string_view> names;
     for (GrainType const* const type : node_.grains.types()) {
@@ -112,12 +127,17 @@ void NodeReporter::enable_turn_metrics()
     LockGuard const guard(lock_);
     node_.runtime.get<GrainMetrics>().grain_turns.enable(names);
     node_.runtime.get<GrainMetrics>().grain_turn_duration.enable(names);
+    node_.runtime.get<GrainMetrics>().commit_duration.enable(names);
+    NetMetrics& net = node_.runtime.get<NetMetrics>();
+    net.http_requests.enable(names);
+    net.http_duration.enable(names);
+    net.http_in_flight.enable(names); // RequestMetrics needs this one to be the last
 }
 
 json::object NodeReporter::counts()
 {
     Runtime& runtime = node_.runtime;
-    enable_turn_metrics();
+    enable_shown_metrics();
     return {{"uptime_ms", runtime.elapsed_milliseconds()},
             {"cpu_ms", process_cpu_time().millis()},
             {"workers", runtime.workers().size()},
@@ -125,6 +145,9 @@ json::object NodeReporter::counts()
             {"is_store_away", node_.grains.outage().is_away(StoreAccess::write)},
             {"latency_bounds_seconds",
              json::value_from(runtime.get<GrainMetrics>().grain_turn_duration.values().bounds)},
+            {"http_latency_counts", total_latency_counts(runtime.get<NetMetrics>().http_duration)},
+            {"commit_latency_counts",
+             total_latency_counts(runtime.get<GrainMetrics>().commit_duration)},
             {"types", counts_by_type(node_)}};
 }
 
@@ -136,6 +159,7 @@ json::object NodeReporter::everything()
     details["supervisors"] = supervisors_json(node_.runtime);
     details["groups"] = groups_json(node_.runtime.get<Groups>());
     json::object report = counts();
+    report["version"] = {{"janus", version}, {"build", schema::hexadecimal(platform::build_id())}};
     report["details"] = std::move(details);
     return report;
 }

@@ -22,7 +22,7 @@ public:
     schema::json::object everything();
 
 private:
-    void enable_turn_metrics();
+    void enable_shown_metrics();
     void add_actors(schema::json::object& details);
     void add_events(schema::json::object& details);
 

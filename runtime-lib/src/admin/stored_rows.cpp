@@ -19,6 +19,16 @@ ApiError store_is_unavailable()
     return {ApiError::unavailable, "the store cannot be read at the moment; see the node's log"};
 }
 
+Task<std::vector<StoreKey>> await_listed_keys(Completion<ListResult> listed)
+{
+    auto waiting = listed.wait(deadline_in(admin_store_timeout.millis()));
+    bool const is_done = co_await waiting;
+    if (!is_done || listed.result().status != StoreStatus::done) {
+        throw store_is_unavailable();
+    }
+    co_return std::move(listed.result().keys);
+}
+
 } // namespace
 
 StoredPosts FoundRow::posts() const
@@ -35,12 +45,37 @@ Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std
 {
     Completion<ListResult> const listed;
     host.store().list(std::move(from), limit, listed.callback());
-    auto waiting = listed.wait(deadline_in(admin_store_timeout.millis()));
-    bool const is_done = co_await waiting;
-    if (!is_done || listed.result().status != StoreStatus::done) {
-        throw store_is_unavailable();
+    return await_listed_keys(listed);
+}
+
+Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit)
+{
+    Completion<ListResult> const listed;
+    host.store().due(1, until.millis(), limit, listed.callback());
+    return await_listed_keys(listed);
+}
+
+Task<std::vector<FoundRow>> read_effective_rows(GrainHost& host, GrainType const& type,
+                                                std::vector<StoreKey> grains)
+{
+    auto const read_under = [&](std::string_view name) {
+        for (StoreKey& grain : grains) {
+            grain.type = name;
+        }
+        return read_stored_rows(host, grains);
+    };
+    auto reading = read_under(type.name);
+    std::vector<FoundRow> rows = co_await reading;
+    for (std::string_view const name : type.former_names) {
+        auto reading_former = read_under(name);
+        std::vector<FoundRow> former = co_await reading_former;
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            if (rows[i].row.etag == 0 && !rows[i].is_damaged) {
+                rows[i] = std::move(former[i]);
+            }
+        }
     }
-    co_return std::move(listed.result().keys);
+    co_return rows;
 }
 
 Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys)

@@ -203,7 +203,7 @@ node: values platform seams observe scheduler message actor task wire supervisio
 roles: values platform seams message actor wire supervision node grain transport peer membership
 roles: placement rebalancing group session client store net
 admin: values platform codec seams observe message actor task encoding json store schema grain
-admin: supervision transport http peer membership rebalancing group client node roles otlp
+admin: supervision transport net http peer membership rebalancing group client node roles otlp
 remote: values message actor wire supervision peer node roles
 program: values seams observe scheduler message actor task node'
 

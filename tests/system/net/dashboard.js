@@ -121,6 +121,17 @@ tests({
     assert.deepEqual((await api(a, "GET", "dead-letters")).json.dead_letters, []);
     await a.says(`asks to retry the dead letter ${letter.number}`);
   },
+  async "the overview has versions and latencies, and leads to the stored grains and the posts"() {
+    await activate("nav a", "Overview");
+    await sees("#nodes td", "Janus 0.");
+    await window.until(`/\\d [µm]?s/.test(${find(".figure", "Commit latency")}.querySelector(".value").innerText)`);
+    await activate("#grain-types a", "Cart");
+    await sees("#stored-grains a", "Cart(");
+    await look("stored");
+    await activate("nav a", "Posts");
+    await sees("#pending-posts .card-foot", "senders");
+  },
+
   async "crashes have their source lines, and the trees, groups and mailboxes of all nodes appear"() {
     await activate("nav a", "Supervision");
     await window.until(`/Product\\("gift box"\\) handling ProductMsg.PricePerPiece[^]*main.jan:\\d+/.test(page.innerText)`);

@@ -70,6 +70,8 @@ int open_process(pid_t child) noexcept;
 std::optional<std::size_t> resident_bytes();
 /// Returns how many file descriptors this process has open, or nothing if that is unknown.
 std::optional<std::size_t> open_descriptor_count();
+/// Returns the bytes with which the linker has identified the executable, or none if unknown.
+std::string_view build_id() noexcept;
 
 // Files
 

@@ -61,4 +61,9 @@ std::optional<std::set<std::string>> found_capabilities()
 
 void notify_service_manager(std::string_view) {}
 
+std::string_view build_id() noexcept
+{
+    return {};
+}
+
 } // namespace janus::detail::platform

@@ -1,0 +1,74 @@
+#include "admin/grain_listing.hpp"
+
+#include <set>
+
+#include "admin/grain_json.hpp"
+#include "admin/stored_rows.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Yields the first `limit` keys from `from` on that have a row under any name of the type.
+Task<std::vector<StoreKey>> list_under_all_names(GrainHost& host, GrainType const& type,
+                                                 std::string from, std::size_t limit)
+{
+    std::vector<std::string> names(type.former_names.begin(), type.former_names.end());
+    names.emplace_back(type.name);
+    std::set<StoreKey> merged;
+    for (std::string const& name : names) {
+        auto listing = list_stored_keys(host, {name, from}, limit);
+        std::vector<StoreKey> const listed = co_await listing;
+        for (StoreKey const& key : listed) {
+            if (key.type == name) {
+                merged.insert(StoreKey{std::string(type.name), key.key});
+            }
+        }
+    }
+    std::vector<StoreKey> keys(merged.begin(), merged.end());
+    keys.resize(std::min(keys.size(), limit));
+    co_return keys;
+}
+
+schema::json::object listed_grain_json(GrainHost const& host, StoreKey const& grain,
+                                       FoundRow const& found)
+{
+    return {{"grain", grain_json(host, grain)},
+            {"is_damaged", found.is_damaged},
+            {"bytes", found.row.bytes.size()},
+            {"stored_at_ms", found.row.stored_at},
+            {"outbox", found.posts().outbox.len()}};
+}
+
+} // namespace
+
+// The rows that erased grains have left behind are skipped, but only so many in one request.
+Task<schema::json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
+{
+    constexpr int max_rounds = 20;
+    std::optional<std::string> next = cursor != 0 ? cursors_.at(cursor) : std::string();
+    schema::json::array grains;
+    for (int round = 0; round < max_rounds && next && grains.size() < grains_per_page; ++round) {
+        std::size_t const wanted = grains_per_page - grains.size();
+        auto listing = list_under_all_names(node_.grains, type, *next, wanted + 1);
+        std::vector<StoreKey> keys = co_await listing;
+        next.reset();
+        if (keys.size() > wanted) {
+            next = keys.back().key;
+            keys.pop_back();
+        }
+        auto reading = read_effective_rows(node_.grains, type, keys);
+        std::vector<FoundRow> const rows = co_await reading;
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            if (rows[i].is_damaged || rows[i].row.has_fields()) {
+                grains.push_back(listed_grain_json(node_.grains, keys[i], rows[i]));
+            }
+        }
+    }
+    schema::json::object response;
+    response["grains"] = std::move(grains);
+    response["cursor"] = cursors_.remember(next);
+    co_return schema::json::value(std::move(response));
+}
+
+} // namespace janus::detail
