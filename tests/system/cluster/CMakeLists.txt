@@ -3,7 +3,7 @@
 
 foreach(name certificates managed_postgresql
     upgrade joint_stop failover refusals pooler deployment examples
-    rehearsed_store remote_actors posts queries
+    rehearsed_store remote_actors posts queries repair inspection
     replaced_store restore_drill former_primary
     clients)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")

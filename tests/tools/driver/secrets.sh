@@ -19,7 +19,12 @@ cat >vault.jan <<'TEXT'
 struct Login { user: String, @secret password: String, @secret @was("code") pin: ?i64 = null }
 enum Proof { Absent, Token(i64, @secret String) }
 error VaultError { Refused { user: String, @secret given: String } }
-message VaultMsg { Fill { login: Login, @secret word: String }, Show, Fail { how: i64 } }
+message VaultMsg {
+    Fill { login: Login, @secret word: String },
+    Show,
+    Fail { how: i64 },
+    Link { to: GrainRef[VaultMsg] }
+}
 
 let fills = metrics.counter("vault_fills_total", "Fills.", labels: ["area", "word"])
 
@@ -51,6 +56,7 @@ grain Vault(area: String, @secret token: String) implements VaultMsg do
             log.info("built", list: [word], pair: (area, word), either: if true do word else "" end)
             fills.increment([area, word])
         end
+        | Link { to } => itself = to
         | Show => println(token, " ", master, " ", login.user, " ", login.password, " ", login.pin)
         | Fail { how } => do
             refuse(master)? when how == 0
@@ -76,6 +82,7 @@ end
 
 test "reports" do
     fill()?
+    Vault("north", "hunter1").ask(.Link { to: Vault("south", "hunter4") })?
     for how in 0..6 do assert(Vault("north", "hunter1").ask(.Fail { how: how }).is_err()) end
     let login = Login { user: "ann", password: "hunter2" }
     assert(json.stringify(login).contains("hunter2"))
@@ -117,6 +124,7 @@ expect_masked 'filled <secret> in north' 'key=<secret> copy=<secret>' 'pin <secr
 run test vault.jan --sim --seed 1 --filter reports
 expect_code 1
 expect_masked 'Fill { login: { user: "ann", password: <secret>, pin: <secret> }, word: <secret> }'
+expect_masked 'key: ("south", <secret>)'
 
 rm -f vault.db*
 run test vault.jan --filter stored -- fill
