@@ -13,6 +13,7 @@
 #include <tuple>
 
 #include <boost/core/nvp.hpp>
+
 #include <janus/bytes.hpp>
 #include <janus/codec.hpp>
 #include <janus/list.hpp>
@@ -222,7 +223,6 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("is_requested", control.is_requested);
         archive& boost::serialization::make_nvp("revision", control.revision);
         archive& boost::serialization::make_nvp("bytes", control.bytes);
-        archive& boost::serialization::make_nvp("layout", control.layout);
     }
 };
 
