@@ -60,4 +60,16 @@ TEST_CASE("a deleted row is a loss unless it had been erased", "[cluster]")
     }
 }
 
+TEST_CASE("a row that a tool has erased may be deleted before the next check", "[cluster]")
+{
+    WatchedRow watched;
+    watched.commit();
+    watched.check_after(janus::seconds(1));
+    BatchingStore::Request read{.call = BatchingStore::Call::read, .write = {.key = {"t", "k"}}};
+    read.load_result.row.etag = 2;
+    watched.writes.note({&read, 1});
+    watched.row = {};
+    CHECK(watched.check_after(janus::seconds(1)) == Loss::none);
+}
+
 } // namespace known_writes_test

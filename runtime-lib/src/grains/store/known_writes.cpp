@@ -27,10 +27,15 @@ void KnownWrites::note(BatchingStore::Requests requests)
     for (BatchingStore::Request const& request : requests) {
         StoreWrite const& write = request.write;
         StoreRow const& row = request.load_result.row;
+        // A process reads a row before it deletes it, and claims a row in order to give it away.
+        if (row.etag != 0 && (!row.has_fields() || row.owner != owner_)) {
+            allow_deletion(write.key, row.etag);
+        }
         if (request.call == Kind::load || request.call == Kind::claim) {
             if (request.load_result.status == StoreStatus::done && row.etag != 0 &&
                 (writes_.empty() || row.stored_at > writes_.back().stored_at)) {
-                add({write.key, row.etag, row.write_id, row.stored_at, !row.has_fields()});
+                add({write.key, row.etag, row.write_id, row.stored_at,
+                     !row.has_fields() || row.owner != owner_});
             }
         } else if (request.call != Kind::commit ||
                    request.commit_result.status != StoreStatus::done) {
@@ -49,11 +54,18 @@ void KnownWrites::note(BatchingStore::Requests requests)
     }
 }
 
+void KnownWrites::allow_deletion(StoreKey const& key, std::uint64_t etag)
+{
+    for (Write& known : writes_) {
+        known.may_vanish = known.may_vanish || (known.etag <= etag && known.key == key);
+    }
+}
+
 // A write whose row may vanish proves less, so it does not replace a write whose row must stay.
 void KnownWrites::add(Write write)
 {
-    for (Write& known : writes_) {
-        known.may_vanish = known.may_vanish || (write.may_vanish && known.key == write.key);
+    if (write.may_vanish) {
+        allow_deletion(write.key, write.etag);
     }
     while (!writes_.empty() && !writes_.back().sampled_at &&
            (writes_.back().may_vanish || !write.may_vanish)) {
@@ -86,6 +98,7 @@ KnownWrites::Loss KnownWrites::check(std::span<StoreRow const> rows, std::uint64
             loss = std::max(loss, age > max_write_back_age ? Loss::old : Loss::recent);
         }
     }
+    owner_ = owner;
     checked_at_ = now;
     update_samples();
     return loss;

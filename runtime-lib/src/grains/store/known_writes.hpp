@@ -45,10 +45,12 @@ public:
     Loss check(std::span<StoreRow const> rows, std::uint64_t owner, Duration now);
 
 private:
+    void allow_deletion(StoreKey const& key, std::uint64_t etag);
     void add(Write write);
     void update_samples();
 
     std::vector<Write> writes_;
+    std::uint64_t owner_ = 0; // the number of this process at the last check
     Duration checked_at_;
     Duration next_sample_at_;
 };
