@@ -62,10 +62,10 @@ def check(store, execute):
     for name in names:
         fetch(f"{single.url}/{name}/7")
     fetch(f"{single.url}/{crashing}/1306")
+    single.drain()
     execute("DELETE FROM grains WHERE type = 'operated.Tally'")  # these rows are only claims
     change_row(renamed, "type = 'operated.Tally'")
     Path("dump").write_text(run(*STATE, "dump") + "\n")
-    single.drain()
     for name in one, whole, removed, renamed, alone:
         change_row(name, "bytes = substr(bytes, 2)")
 
