@@ -17,6 +17,7 @@ class Log;
 
 namespace detail {
 class MemberTable;
+class StorePurging;
 struct ViewRequest;
 struct ViewResult;
 } // namespace detail
@@ -48,7 +49,8 @@ struct StoreColumns {
 
 /// Holds the stored state of one grain and its metadata.
 struct StoreRow {
-    /// False if the grain was never stored, or was erased. An erased row keeps its `etag`.
+    /// False if the grain was never stored, or was erased. An erased row keeps its `etag` until it
+    /// is purged. Its `etag` and `epoch` then start again.
     bool has_state = false;
     std::string bytes;              ///< The snapshot and all changes that were appended to it.
     std::uint64_t etag = 0;         ///< Counts the writes to the row; 0 if there were none.
@@ -62,6 +64,7 @@ struct StoreRow {
     StoreColumns columns = {};      ///< The exposed fields. They are unspecified without a state.
     /// The types of the fields. A store leaves it empty, and the runtime takes it out of `bytes`.
     std::string layout = {};
+    std::int64_t purge_at = 0;      ///< See `StoreWrite::purge_at`. A read need not return it.
 
     /// Returns true if the row has state, and that state is more than a record of posts and keys.
     bool has_fields() const { return has_state && revision != no_fields_revision; }
@@ -114,6 +117,9 @@ struct StoreWrite {
     bool restores = false;
     /// Replaces the exposed fields of the row, also if the write appends. `erase` ignores it.
     StoreColumns columns = {};
+    /// Makes the purge examine the row at this time at the latest, in milliseconds since 1970,
+    /// because a part of the row is obsolete by then. 0 leaves the time as it is.
+    std::int64_t purge_at = 0;
 };
 
 /// Holds the result of `commit`.
@@ -133,6 +139,12 @@ struct StoreClaim {
     bool only_if_owner_dead = false;
 };
 
+/// Holds the times of a row that a listing or a query has found; see `StoreRow`.
+struct RowTimes {
+    std::int64_t stored_at = 0;     ///< The time of the last write.
+    std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
+};
+
 /// Holds the result of `list` or `due`.
 struct ListResult {
     StoreStatus status = StoreStatus::unavailable; ///< The outcome.
@@ -140,6 +152,7 @@ struct ListResult {
     StoreFailure failure = {};                     ///< Why the request failed.
     std::int64_t last_due = 0;                 ///< After `due`, the reminder time of the last key.
     std::vector<std::uint32_t> revisions = {}; ///< After `list`, the revision of each row.
+    std::vector<RowTimes> times = {};          ///< After `list`, the times of each row.
 };
 
 /// Describes the program that uses a store.
@@ -209,9 +222,10 @@ protected:
 /// Points to the optional interfaces of a store, and is null for those that the store lacks. They
 /// live as long as the store, and follow its rules for threads and callbacks.
 struct StoreFeatures {
-    StoreViews* views = nullptr;         ///< Required by a program that exposes fields.
-    StoreTimelines* timelines = nullptr; ///< Required if a standby can take over.
-    StoreDiagnosis* diagnosis = nullptr; ///< Required by `janusc state dump`.
+    StoreViews* views = nullptr;             ///< Required by a program that exposes fields.
+    StoreTimelines* timelines = nullptr;     ///< Required if a standby can take over.
+    StoreDiagnosis* diagnosis = nullptr;     ///< Required by `janusc state dump`.
+    detail::StorePurging* purging = nullptr; ///< Required for deleting the rows of erased grains.
 };
 
 /// Keeps the state of grains, one row for each.

@@ -92,14 +92,19 @@ void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> 
 
 void Batch::queue_gathered()
 {
-    Group claims, loads, reads, commits;
+    Group claims, loads, reads, commits, edits, scheduling;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
         if (request->loaded) {
             request->load_result = {StoreStatus::done, {}};
             reads.push_back(request);
         }
-        if (request->call == Call::claim || request->call == Call::load) {
+        if (write.purge_at != 0) {
+            scheduling.push_back(request);
+        }
+        if (request->call == Call::edit) {
+            edits.push_back(request);
+        } else if (request->call == Call::claim || request->call == Call::load) {
             (request->call == Call::claim ? claims : loads).push_back(request);
         } else if (request->committed && !write.appends && !write.restores &&
                    write.bytes.size() < large_value) {
@@ -112,6 +117,8 @@ void Batch::queue_gathered()
     queue_loads(loads);
     queue_reads(reads);
     queue_commits(commits);
+    queue_purge_times(scheduling);
+    queue_edits(std::move(edits));
 }
 
 void Batch::queue_claims(Group const& claims)
@@ -217,12 +224,17 @@ void Batch::queue_alone(Request& request)
               });
     } else if (request.call == Call::release) {
         queue("release", {type, key, owner_});
+    } else if (request.call == Call::candidates) {
+        queue_candidates(request);
     } else if (request.call == Call::list) {
         queue("list", {type, key, request.limit}, [&request](Rows const& found) {
             request.list_result = keys_in(found);
             for (int i = 0; i < found.count(); ++i) {
                 request.list_result.revisions.push_back(
                     static_cast<std::uint32_t>(found.number(2, i)));
+                request.list_result.times.push_back(
+                    {static_cast<std::int64_t>(found.number(3, i)),
+                     static_cast<std::int64_t>(found.number(4, i))});
             }
         });
     } else if (request.call == Call::due) {

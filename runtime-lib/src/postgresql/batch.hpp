@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "postgresql/pipeline.hpp"
+#include "postgresql/purge_schema.hpp"
 #include "postgresql/stored_keys.hpp"
 #include "store/batching_store.hpp"
 
@@ -15,8 +16,9 @@ namespace janus::detail {
 
 class Batch {
 public:
-    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys)
-        : server_(server), owner_(owner), keys_(keys)
+    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys,
+          PurgeSchema::Level purge_schema = PurgeSchema::Level::nothing)
+        : server_(server), owner_(owner), keys_(keys), purge_schema_(purge_schema)
     {}
 
     // Makes the transaction fail almost at once if it meets a lock. Call it before `run`.
@@ -44,9 +46,18 @@ private:
     void queue_alone(Request& request);
     void refuse_if_elsewhere(Request& request) const;
 
+    // -- These are in batch_purging.cpp.
+    void queue_unprepared(char const* sql, std::initializer_list<Pipeline::Value> values,
+                          std::function<void(Rows const&)> take = {});
+    void queue_candidates(Request& request);
+    void queue_edits(Group edits);
+    void queue_whole_key_removal(std::string_view stored_key);
+    void queue_purge_times(Group const& commits);
+
     Pipeline& server_;
     std::uint64_t const owner_;
     StoredKeys const& keys_;
+    PurgeSchema::Level const purge_schema_;
     std::map<StoredKey, Request*> gathered_;
     std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
 };

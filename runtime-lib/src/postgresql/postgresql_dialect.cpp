@@ -81,7 +81,8 @@ public:
 
     std::string select_rows(std::string_view columns) const override
     {
-        return fmt::format("SELECT {}, {}, $1::text IS NULL, $2::bytea IS NULL FROM janus_grains g",
+        return fmt::format("SELECT {}, {}, stored_at, next_reminder, $1::text IS NULL,"
+                           " $2::bytea IS NULL FROM janus_grains g",
                            whole_key_sql(), columns);
     }
 

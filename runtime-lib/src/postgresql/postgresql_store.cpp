@@ -122,8 +122,9 @@ public:
 
     StoreFeatures features() override
     {
-        return {.views = this, .timelines = this, .diagnosis = this};
+        return {.views = this, .timelines = this, .diagnosis = this, .purging = this};
     }
+    void prepare_purging() override { purge_schema_.begin_upgrade(); }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
         views_.submit(request, std::move(done));
@@ -228,6 +229,7 @@ private:
         prepare_statements(session_.server());
         DatabaseWatch::prepare(session_.server());
         session_.server().run();
+        purge_schema_.check(session_.server());
         group_->rows_wait_for_standby = session_.waits_for_standby();
     }
 
@@ -254,7 +256,7 @@ private:
         StoredKeys keys;
         try {
             keys.look_up(session_.server(), requests);
-            Batch batch(session_.server(), owner_, keys);
+            Batch batch(session_.server(), owner_, keys, purge_schema_.level());
             if (locks == Locks::expected) {
                 batch.expect_locks();
             }
@@ -356,6 +358,7 @@ private:
     SharedSession view_session_{group_};
     ViewThreads views_{
         [this] { return make_postgresql_views(group_, view_session_, wanted_timeline_); }};
+    PurgeSchema purge_schema_{group_};
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { on_alarm(); }};
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "postgresql/purge_schema.hpp"
 #include "postgresql/stored_keys.hpp"
 
 namespace janus::detail {
@@ -52,16 +53,16 @@ void prepare_listings(Pipeline& server)
 {
     std::string const list = fmt::format(R"(
         WITH later AS NOT MATERIALIZED (
-            SELECT type, key, {0} AS whole, revision FROM janus_grains g
+            SELECT type, key, {0} AS whole, revision, stored_at, next_reminder FROM janus_grains g
             WHERE bytes IS NOT NULL AND (type, {0}) >= ($1::text, $2::bytea)),
-        page AS (SELECT type, key, whole, revision FROM later
+        page AS (SELECT * FROM later
                  WHERE (type, key) >= ($1, substr($2, 1, {1}))
                  ORDER BY type, key LIMIT $3),
         edge AS (SELECT type, substr(key, 1, {1}) AS prefix FROM page
                  ORDER BY type DESC, key DESC LIMIT 1)
-        SELECT type, whole, revision FROM page
-        UNION SELECT l.type, l.whole, l.revision FROM edge, LATERAL (
-            SELECT type, whole, revision FROM later
+        SELECT type, whole, revision, stored_at, next_reminder FROM page
+        UNION SELECT l.* FROM edge, LATERAL (
+            SELECT type, whole, revision, stored_at, next_reminder FROM later
             WHERE length(prefix) = {1} AND type = edge.type
                 AND key BETWEEN prefix AND prefix || decode(repeat('ff', 32), 'hex') OFFSET 0) l
         ORDER BY 1, 2 LIMIT $3)",
@@ -180,6 +181,7 @@ std::uint64_t create_tables(Pipeline& server)
         server.queue(R"(
             CREATE INDEX IF NOT EXISTS janus_reminders ON janus_grains (next_reminder)
             WHERE next_reminder > 0)");
+        queue_purge_schema(server);
         server.queue(R"(
             CREATE TABLE IF NOT EXISTS janus_changes (
                 type text COLLATE "C", key bytea, etag bigint, bytes bytea NOT NULL,

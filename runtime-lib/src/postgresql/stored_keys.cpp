@@ -16,7 +16,7 @@ bool has_long_key(BatchingStore::Request const& request)
 } // namespace
 
 // Older versions stored a long key as it was, if the server could compress it enough. Such a row
-// keeps its key. A row that was written is never deleted, so all processes get the same result.
+// keeps its key. The purge never deletes that row, so all processes get the same result.
 void StoredKeys::look_up(Pipeline& server, BatchingStore::Requests requests)
 {
     std::vector<StoreKey const*> asked;
@@ -50,7 +50,8 @@ StoredKey StoredKeys::of(Request const& request) const
 bool StoredKeys::queue_whole_key(Pipeline& server, Request const& request) const
 {
     StoreWrite const& write = request.write;
-    bool const may_be_first = request.committed && (write.expect_etag == 0 || write.restores);
+    bool const may_be_first =
+        request.call == BatchingStore::Call::commit && (write.expect_etag == 0 || write.restores);
     if (!may_be_first || !shortened_.contains(write.key)) {
         return false;
     }

@@ -146,6 +146,9 @@ void ModelSession::commit(StoreWrite write, Committed done)
             } else if (!write.restores) {
                 model_.written(model_.server_of(node_), write, owner_);
             }
+            if (notify_ && leaves_candidate(write)) {
+                std::exchange(notify_, nullptr)();
+            }
             report(std::move(result));
         });
     });
@@ -176,6 +179,31 @@ void ModelSession::use_view(ViewRequest const& request, ViewUsed done)
     submit({}, false, std::move(done), [request](Store& rows, ViewUsed const& report) {
         rows.features().views->use_view(request, report);
     });
+}
+
+void ModelSession::list_candidates(CandidateQuery query, CandidatesListed done)
+{
+    submit({}, false, std::move(done), [query](Store& rows, CandidatesListed const& report) {
+        rows.features().purging->list_candidates(query, report);
+    });
+}
+
+void ModelSession::edit(RowEdit change, Committed done)
+{
+    submit(change.key, true, std::move(done), [this, change](Store& rows, Committed const& report) {
+        rows.features().purging->edit(change, [&](CommitResult result) {
+            if (result.status == StoreStatus::done && change.kind == RowEdit::Kind::remove) {
+                model_.check_.on_removal(change.key, change.row);
+            }
+            report(std::move(result));
+        });
+    });
+}
+
+bool ModelSession::try_notify_once(std::function<void()> notify)
+{
+    notify_ = std::move(notify);
+    return true;
 }
 
 // -- the queue

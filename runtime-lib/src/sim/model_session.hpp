@@ -6,10 +6,14 @@
 #include <deque>
 
 #include "sim/model_store.hpp"
+#include "store/purging.hpp"
 
 namespace janus::detail {
 
-class ModelSession final : public Store, public StoreViews, public StoreTimelines {
+class ModelSession final : public Store,
+                           public StoreViews,
+                           public StoreTimelines,
+                           public StorePurging {
 public:
     /// Names one of a node's two connections.
     enum class Connection : std::uint8_t { rows, members };
@@ -37,7 +41,13 @@ public:
     void list(StoreKey from, std::size_t limit, Listed done) override;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
     void use_view(ViewRequest const& request, ViewUsed done) override;
-    StoreFeatures features() override { return {.views = this, .timelines = this}; }
+    void list_candidates(CandidateQuery query, CandidatesListed done) override;
+    void edit(RowEdit change, Committed done) override;
+    bool try_notify_once(std::function<void()> notify) override;
+    StoreFeatures features() override
+    {
+        return {.views = this, .timelines = this, .purging = this};
+    }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
@@ -88,6 +98,7 @@ private:
     bool awaits_standby_ = false; // a commit was not replicated, so the next session must wait
     bool breaks_ = false;
     std::optional<Stall> stall_;
+    std::function<void()> notify_; // see `try_notify_once`
 };
 
 } // namespace janus::detail

@@ -45,6 +45,7 @@ ListResult keys_of(SqliteStatement& statement)
         found.keys.push_back({statement.bytes(0), statement.bytes(1)});
         found.last_due = statement.number(2);
         found.revisions.push_back(static_cast<std::uint32_t>(statement.number(3)));
+        found.times.push_back({statement.number(4), statement.number(2)});
     }
     statement.reset();
     return found;
@@ -86,10 +87,10 @@ GrainRows::GrainRows(StoreFile& file)
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
       list_(file.connection(),
-            "SELECT type, key, 0, revision FROM grains WHERE (type, key) >= (?1, ?2)"
-            " AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
+            "SELECT type, key, next_reminder, revision, stored_at FROM grains"
+            " WHERE (type, key) >= (?1, ?2) AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
       due_(file.connection(),
-           "SELECT type, key, next_reminder, 0 FROM grains WHERE next_reminder > 0"
+           "SELECT type, key, next_reminder, 0, 0 FROM grains WHERE next_reminder > 0"
            " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3")
 {}
 

@@ -71,7 +71,7 @@ public:
 
     std::string select_rows(std::string_view columns) const override
     {
-        return fmt::format("SELECT key, {}, ?1, ?2 FROM grains", columns);
+        return fmt::format("SELECT key, {}, stored_at, next_reminder, ?1, ?2 FROM grains", columns);
     }
 
     std::string select_any(std::string_view condition, std::string_view) const override

@@ -210,6 +210,16 @@ void SqliteStore::run_one(Request& request)
         break;
     case Call::commit:
         request.commit_result = rows_.write(write);
+        if (write.purge_at != 0 && request.commit_result.status == StoreStatus::done) {
+            ensure_purging().schedule(write);
+        }
+        break;
+    case Call::candidates:
+        request.purge->found = ensure_purging().list(request.purge->query);
+        request.list_result = {StoreStatus::done};
+        break;
+    case Call::edit:
+        request.commit_result = ensure_purging().edit(request.purge->edit);
         break;
     case Call::release:
         rows_.release(write.key);
@@ -227,6 +237,9 @@ void SqliteStore::run_one(Request& request)
 void SqliteStore::roll_back()
 {
     rows_.reset();
+    if (purging_) {
+        purging_->reset();
+    }
     if (file_.connection().in_transaction()) {
         file_.connection().try_run("ROLLBACK");
     }

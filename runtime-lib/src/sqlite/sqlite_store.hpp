@@ -4,6 +4,7 @@
 #include "seams/threads.hpp"
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/restore_watch.hpp"
+#include "sqlite/row_purging.hpp"
 #include "sqlite/sqlite_views.hpp"
 #include "sqlite/store_file.hpp"
 #include "store/batching_store.hpp"
@@ -15,7 +16,10 @@ public:
     explicit SqliteStore(std::string const& path);
     ~SqliteStore() override;
 
-    StoreFeatures features() override { return {.views = this, .diagnosis = this}; }
+    StoreFeatures features() override
+    {
+        return {.views = this, .diagnosis = this, .purging = this};
+    }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
         views_.submit(request, std::move(done));
@@ -38,9 +42,11 @@ private:
     void commit_transaction();
     void roll_back();
     void wake_watch();
+    RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_); }
 
     StoreFile file_;
     GrainRows rows_;
+    std::optional<RowPurging> purging_;
     SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};

@@ -63,7 +63,9 @@ private:
         SqliteStatement statement(*connection_, query.sql.c_str());
         statement.bind(1, std::string_view(query.values)).bind_blob(2, query.key);
         while (result.rows.size() < limit && statement.step()) {
-            result.rows.push_back({statement.bytes(0), {statement.bytes(1), statement.bytes(2)}});
+            result.rows.push_back({statement.bytes(0),
+                                   {statement.bytes(1), statement.bytes(2)},
+                                   {statement.number(3), statement.number(4)}});
         }
     }
 

@@ -14,6 +14,7 @@
 
 #include "platform/platform.hpp"
 #include "sqlite/error_text.hpp"
+#include "sqlite/row_purging.hpp"
 
 namespace janus::detail {
 
@@ -111,6 +112,7 @@ void StoreFile::prepare(std::string const& path)
             upgrade_to_pieces(path);
         }
         add_field_columns();
+        add_purge_index(connection_);
         connection_.run("COMMIT");
     } catch (...) {
         connection_.try_run("ROLLBACK");

@@ -97,6 +97,9 @@ void Failover::start_recovery()
 
 void Failover::on_heartbeat()
 {
+    if (table_.state().replication != Replication::none) {
+        context_.store.note_standby();
+    }
     if (table_.state().timeline == 0 || !is_recovered()) {
         return;
     }

@@ -70,6 +70,26 @@ void BatchingStore::release(StoreKey key)
     enqueue({.call = Call::release, .write = {std::move(key)}});
 }
 
+void BatchingStore::list_candidates(CandidateQuery query, CandidatesListed done)
+{
+    auto const call = std::make_shared<PurgeCall>();
+    call->query = std::move(query);
+    auto listed = [call, done = std::move(done)](ListResult result) {
+        done({result.status, std::move(call->found), std::move(result.failure)});
+    };
+    enqueue({.call = Call::candidates, .write = {}, .listed = std::move(listed), .purge = call});
+}
+
+void BatchingStore::edit(RowEdit change, Committed done)
+{
+    auto const call = std::make_shared<PurgeCall>();
+    call->edit = std::move(change);
+    enqueue({.call = Call::edit,
+             .write = {call->edit.key},
+             .committed = std::move(done),
+             .purge = call});
+}
+
 void BatchingStore::enqueue(Request&& request)
 {
     {

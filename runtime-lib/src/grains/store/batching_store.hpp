@@ -12,10 +12,11 @@
 #include "seams/busy_poll.hpp"
 #include "seams/lock.hpp"
 #include "seams/work_thread.hpp"
+#include "store/purging.hpp"
 
 namespace janus::detail {
 
-class BatchingStore : public Store {
+class BatchingStore : public Store, public StorePurging {
 public:
     void read(StoreKey key, Loaded done) final;
     void locate(StoreKey key, Loaded done) final;
@@ -25,10 +26,30 @@ public:
     void load(StoreKey key, Loaded done) final;
     void commit(StoreWrite write, Committed done) final;
     void release(StoreKey key) final;
+    void list_candidates(CandidateQuery query, CandidatesListed done) final;
+    void edit(RowEdit change, Committed done) final;
     bool is_shared() const final { return true; }
     std::size_t max_value() const { return max_value_; }
 
-    enum class Call : std::uint8_t { read, locate, claim, load, commit, release, list, due };
+    enum class Call : std::uint8_t {
+        read,
+        locate,
+        claim,
+        load,
+        commit,
+        release,
+        list,
+        due,
+        candidates,
+        edit
+    };
+    // Holds the large arguments and results of `candidates` and `edit`, so that requests stay
+    // small.
+    struct PurgeCall {
+        RowEdit edit = {};
+        CandidateQuery query = {};
+        std::vector<PurgeCandidate> found = {};
+    };
     // Holds the arguments of a call, and later its result.
     struct Request {
         Call call;
@@ -44,6 +65,7 @@ public:
         LoadResult load_result = {};
         CommitResult commit_result = {};
         ListResult list_result = {};
+        std::shared_ptr<PurgeCall> purge = {};
 
         bool only_reads() const { return call == Call::read || call == Call::locate || listed; }
     };

@@ -37,6 +37,10 @@ void KnownWrites::note(BatchingStore::Requests requests)
                 add({write.key, row.etag, row.write_id, row.stored_at,
                      !row.has_fields() || row.owner != owner_});
             }
+        } else if (request.call == Kind::edit) {
+            if (request.purge->edit.kind == RowEdit::Kind::remove) {
+                std::erase_if(writes_, [&](Write const& known) { return known.key == write.key; });
+            }
         } else if (request.call != Kind::commit ||
                    request.commit_result.status != StoreStatus::done) {
             continue;

@@ -1,21 +1,87 @@
 #include "store/memory_store.hpp"
 
 #include <map>
+#include <set>
 #include <utility>
 
 #include "seams/lock.hpp"
 #include "store/member_table.hpp"
 #include "store/memory_row.hpp"
+#include "store/purging.hpp"
 #include "store/view/memory_view.hpp"
 
 namespace janus::detail {
 
 struct MemoryRows::Table {
+    static bool is_candidate(StoreRow const& row) { return !row.has_fields() || row.purge_at != 0; }
+    void index(StoreKey const& key, StoreRow const& row)
+    {
+        if (is_candidate(row) && !is_index_stale) {
+            candidates.insert({row.purge_at, key});
+        }
+    }
+    CandidatePage list_candidates(CandidateQuery const& query);
+    CommitResult edit(RowEdit const& change);
+
     Lock lock;
     std::map<StoreKey, StoreRow> rows;
+    // A listing removes the entries that no longer match their rows. A row that `load` has claimed
+    // needs no entry, because its grain releases it.
+    std::set<PurgePosition> candidates;
+    bool is_index_stale = false;
 };
 
-class MemoryRows::View final : public Store, public StoreViews {
+CandidatePage MemoryRows::Table::list_candidates(CandidateQuery const& query)
+{
+    if (std::exchange(is_index_stale, false)) {
+        for (auto const& [key, row] : rows) {
+            index(key, row);
+        }
+    }
+    CandidatePage page{StoreStatus::done};
+    auto next = candidates.upper_bound(query.after);
+    while (next != candidates.end() && next->purge_at <= query.until &&
+           page.rows.size() < query.limit) {
+        auto const found = rows.find(next->stored_key);
+        if (found == rows.end() || !is_candidate(found->second) ||
+            found->second.purge_at != next->purge_at) {
+            next = candidates.erase(next);
+        } else {
+            page.rows.push_back(
+                {found->first, *next++, found->second.stored_at, found->second.owner});
+        }
+    }
+    return page;
+}
+
+CommitResult MemoryRows::Table::edit(RowEdit const& change)
+{
+    auto const version = [](StoreRow const& row) {
+        return std::tie(row.owner, row.epoch, row.etag, row.write_id);
+    };
+    auto const found = rows.find(change.key);
+    if (found == rows.end() || version(found->second) != version(change.row)) {
+        return {StoreStatus::conflict};
+    }
+    StoreRow& row = found->second;
+    candidates.erase({row.purge_at, change.key});
+    if (change.kind == RowEdit::Kind::remove) {
+        rows.erase(found);
+        return {StoreStatus::done};
+    }
+    if (change.kind == RowEdit::Kind::rewrite) {
+        row.bytes = change.row.bytes;
+        row.checksum = change.row.checksum;
+        row.revision = change.row.revision;
+        row.stored_at = change.row.stored_at;
+        ++row.etag;
+    }
+    row.purge_at = change.row.purge_at;
+    index(change.key, row);
+    return {StoreStatus::done};
+}
+
+class MemoryRows::View final : public Store, public StoreViews, public StorePurging {
 public:
     View(std::shared_ptr<Table> table, std::uint64_t owner)
         : table_(std::move(table)), rows_(table_->rows), owner_(owner)
@@ -33,6 +99,7 @@ public:
     {
         done(locked([&] {
             StoreRow& row = rows_[claim.key];
+            table_->index(claim.key, row);
             bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
             return is_as_read ? take_over(row, claim.to != 0 ? claim.to : owner_)
                               : LoadResult{StoreStatus::conflict, {}};
@@ -48,12 +115,35 @@ public:
     }
     void commit(StoreWrite write, Committed done) override
     {
-        done(locked([&] {
+        std::function<void()> notify;
+        CommitResult result = locked([&] {
             StoreRow& row = rows_[write.key];
-            return row.owner == owner_ || write.restores
-                       ? commit_to(row, write)
-                       : CommitResult{StoreStatus::conflict, row.etag};
-        }));
+            CommitResult outcome = row.owner == owner_ || write.restores
+                                       ? commit_to(row, write)
+                                       : CommitResult{StoreStatus::conflict, row.etag};
+            if (leaves_candidate(write) || row.etag == 0) {
+                table_->index(write.key, row);
+                notify.swap(notify_);
+            }
+            return outcome;
+        });
+        if (notify) {
+            notify();
+        }
+        done(std::move(result));
+    }
+    void list_candidates(CandidateQuery query, CandidatesListed done) override
+    {
+        done(locked([&] { return table_->list_candidates(query); }));
+    }
+    void edit(RowEdit change, Committed done) override
+    {
+        done(locked([&] { return table_->edit(change); }));
+    }
+    bool try_notify_once(std::function<void()> notify) override
+    {
+        locked([&] { notify_.swap(notify); });
+        return true;
     }
     void release(StoreKey key) override
     {
@@ -72,6 +162,7 @@ public:
                 if (row->second.has_state) {
                     found.keys.push_back(row->first);
                     found.revisions.push_back(row->second.revision);
+                    found.times.push_back({row->second.stored_at, row->second.next_reminder});
                 }
             }
             return found;
@@ -99,7 +190,7 @@ public:
     {
         done(locked([&] { return use_view_in_memory(rows_, request); }));
     }
-    StoreFeatures features() override { return {.views = this}; }
+    StoreFeatures features() override { return {.views = this, .purging = this}; }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
@@ -126,12 +217,14 @@ private:
     std::shared_ptr<Table> const table_;
     std::map<StoreKey, StoreRow>& rows_;
     std::uint64_t owner_;
+    std::function<void()> notify_;
 };
 
 MemoryRows::MemoryRows() : table_(std::make_shared<Table>()) {}
 
 std::map<StoreKey, StoreRow>& MemoryRows::all()
 {
+    table_->is_index_stale = true;
     return table_->rows;
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/memory_row.hpp"
+#include "store/purging.hpp"
 
 namespace janus::detail {
 
@@ -21,7 +22,8 @@ StoreWrite write_leading_to(StoreKey key, StoreRow row)
             .checksum = row.checksum,
             .bytes = std::move(row.bytes),
             .restores = true,
-            .columns = std::move(row.columns)};
+            .columns = std::move(row.columns),
+            .purge_at = purge_at_once};
 }
 
 std::size_t payload_size(StoreWrite const& write)
@@ -33,6 +35,9 @@ std::size_t payload_size(StoreWrite const& write)
 
 std::optional<StoreWrite> RecentWrites::Row::missing_in(StoreRow now) const
 {
+    if (is_old_remains) {
+        return std::nullopt;
+    }
     std::uint64_t const before = now.etag;
     for (StoreWrite write : writes) {
         now.epoch = write.epoch;
@@ -70,6 +75,7 @@ void RecentWrites::written(StoreWrite write, std::uint64_t owner)
     bool const is_kept = write.bytes.size() <= max_write_bytes;
     Row& row = touch(write.key, is_kept ? payload_size(write) : 0);
     row.owner = owner;
+    row.is_old_remains = false;
     row.epoch = write.epoch;
     row.etag = write.expect_etag + 1;
     if (is_kept && !write.appends) {
@@ -83,12 +89,27 @@ void RecentWrites::written(StoreWrite write, std::uint64_t owner)
 void RecentWrites::found(StoreKey const& key, StoreRow const& row)
 {
     Row& known = touch(key, 0);
+    if (known.is_old_remains) {
+        known = {}; // the etag may have started again
+    }
     known.owner = row.owner;
     known.epoch = row.epoch;
     if (row.etag > known.etag && row.bytes.size() <= max_write_bytes) {
         return written(write_leading_to(key, row), row.owner);
     }
     known.etag = std::max(known.etag, row.etag);
+}
+
+void RecentWrites::found_old_remains(StoreKey const& key, StoreRow const& row)
+{
+    found(key, row);
+    young_[key].is_old_remains = true;
+}
+
+void RecentWrites::forget(StoreKey const& key)
+{
+    young_.erase(key);
+    old_.erase(key);
 }
 
 void RecentWrites::mark_released(StoreKey const& key)

@@ -22,6 +22,8 @@ public:
         std::uint64_t owner = 0; // 0 if this node no longer owns the row
         std::uint64_t epoch = 0;
         std::uint64_t etag = 0;
+        // The row was only read, and another node may soon delete it. It must then stay deleted.
+        bool is_old_remains = false;
 
         // Returns a write that brings the stored row `now` as far up to date as `writes` allows, or
         // nothing if none of them applies.
@@ -33,6 +35,9 @@ public:
 
     void written(StoreWrite write, std::uint64_t owner);
     void found(StoreKey const& key, StoreRow const& row);
+    // Like `found`, for a row without fields that is so old that every standby has it.
+    void found_old_remains(StoreKey const& key, StoreRow const& row);
+    void forget(StoreKey const& key);
     void mark_released(StoreKey const& key);
     // Forgets the rows that were not used since the previous call. Call it every `aging_period`.
     void age();

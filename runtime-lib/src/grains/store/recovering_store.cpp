@@ -51,7 +51,13 @@ Store::Loaded RecoveringStore::with_recording(StoreKey const& key, Loaded done)
     return [this, key, done = std::move(done)](LoadResult found) {
         if (found.status == StoreStatus::done) {
             LockGuard const guard(lock_);
-            found.row.owner == owner() ? recent_.found(key, found.row) : recent_.mark_released(key);
+            if (found.row.owner != owner()) {
+                recent_.mark_released(key);
+            } else if (period_ != nullptr && is_old_remains(found.row, period_->now().millis())) {
+                recent_.found_old_remains(key, found.row);
+            } else {
+                recent_.found(key, found.row);
+            }
         }
         done(std::move(found));
     };
@@ -128,10 +134,56 @@ void RecoveringStore::list(StoreKey from, std::size_t limit, Listed done)
     store_->list(std::move(from), limit, std::move(done));
 }
 
+void RecoveringStore::list_candidates(CandidateQuery query, CandidatesListed done)
+{
+    store_->features().purging->list_candidates(std::move(query), std::move(done));
+}
+
+// An edit is not written back, because the purge repeats what a failover has undone.
+void RecoveringStore::edit(RowEdit change, Committed done)
+{
+    if (access_ != Access::all || may_be_former_primary()) {
+        return done({.failure = {recovering}});
+    }
+    if (change.kind == RowEdit::Kind::remove) {
+        done = [this, key = change.key, done = std::move(done)](CommitResult result) {
+            if (result.status == StoreStatus::done) {
+                LockGuard const guard(lock_);
+                recent_.forget(key);
+            }
+            done(std::move(result));
+        };
+    }
+    store_->features().purging->edit(std::move(change), std::move(done));
+}
+
+void RecoveringStore::note_standby()
+{
+    if (period_ != nullptr) {
+        period_->note_standby();
+    }
+}
+
+bool RecoveringStore::is_old_remains(StoreRow const& row, std::int64_t time_ms) const
+{
+    return row.etag != 0 && !row.has_fields() &&
+           time_ms - row.stored_at > period_->length_with_standby().millis() / 2;
+}
+
+// A row that is ahead of a much later write was deleted before that write.
+bool RecoveringStore::is_deletion_lost(RecentWrites::Row const& known, StoreRow const& found) const
+{
+    return period_ != nullptr && store_->features().purging != nullptr && !known.writes.empty() &&
+           found.write_id != known.writes.back().write_id &&
+           (found.etag >= known.etag || found.epoch > known.epoch) &&
+           is_old_remains(found, known.writes.back().stored_at);
+}
+
 StoreFeatures RecoveringStore::features()
 {
     StoreFeatures offered = store_->features();
     offered.views = offered.views != nullptr ? this : nullptr;
+    offered.purging = offered.purging != nullptr ? this : nullptr;
     offered.timelines = this;
     return offered;
 }
@@ -200,10 +252,21 @@ void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recover
 void RecoveringStore::recover_row(StoreKey const& key, RecentWrites::Row row,
                                   std::shared_ptr<Progress> const& progress)
 {
-    store_->read(key, [this, row = std::move(row), progress](LoadResult found) {
+    store_->read(key, [this, key, row = std::move(row), progress](LoadResult found) {
         if (found.status != StoreStatus::done) {
             progress->has_failed |= !found.failure.is_row_specific;
             return;
+        }
+        if (is_deletion_lost(row, found.row)) {
+            auto const resume = [this, key, row, progress](CommitResult const& result) {
+                if (result.status == StoreStatus::done) {
+                    recover_row(key, row, progress);
+                } else {
+                    progress->has_failed = true;
+                }
+            };
+            return store_->features().purging->edit({RowEdit::Kind::remove, key, found.row},
+                                                    resume);
         }
         std::optional<StoreWrite> missing = row.missing_in(found.row);
         if (row.owner == owner()) {

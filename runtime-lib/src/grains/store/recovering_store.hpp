@@ -8,11 +8,16 @@
 
 #include "seams/lock.hpp"
 #include "store/forwarding_store.hpp"
+#include "store/purge_period.hpp"
+#include "store/purging.hpp"
 #include "store/recent_writes.hpp"
 
 namespace janus::detail {
 
-class RecoveringStore final : public ForwardingStore, public StoreViews, public StoreTimelines {
+class RecoveringStore final : public ForwardingStore,
+                              public StoreViews,
+                              public StoreTimelines,
+                              public StorePurging {
 public:
     struct Recovery {
         bool has_failed = false; // the recovery must be retried
@@ -22,7 +27,10 @@ public:
     // Each level includes the levels before it.
     enum class Access : std::uint8_t { none, own_rows, all };
 
-    using ForwardingStore::ForwardingStore;
+    // `period` must outlive the store. It may be null if no row is ever purged.
+    explicit RecoveringStore(std::unique_ptr<Store> store, PurgePeriod* period = nullptr)
+        : ForwardingStore(std::move(store)), period_(period)
+    {}
     ~RecoveringStore() override;
 
     void read(StoreKey key, Loaded done) override;
@@ -34,6 +42,10 @@ public:
     StoreFeatures features() override;
     // Fails until all members have written back, because the rows may lack commits until then.
     void use_view(ViewRequest const& request, ViewUsed done) override;
+    void prepare_purging() override { store_->features().purging->prepare_purging(); }
+    void list_candidates(CandidateQuery query, CandidatesListed done) override;
+    // Fails until all members have written back.
+    void edit(RowEdit change, Committed done) override;
     // Also starts to remember writes, unless the timeline is 0, because such a store has no
     // standby.
     void stay_on(std::uint64_t timeline) override;
@@ -45,6 +57,8 @@ public:
     // Makes queries and listings fail from the given time on `clock`, because other nodes may then
     // be writing to a new primary. `clock` must outlive this object.
     void trust_server_until(Clock& clock, Duration time_since_boot) noexcept;
+    // See `PurgePeriod::note_standby`.
+    void note_standby();
     // See `RecentWrites::age`.
     void age();
     // Forgets all remembered writes, because other nodes may have written those rows since.
@@ -57,9 +71,12 @@ private:
     bool may_be_former_primary() const;
     bool refuses(Access needed, Loaded const& done) const;
     Loaded with_recording(StoreKey const& key, Loaded done);
+    bool is_old_remains(StoreRow const& row, std::int64_t time_ms) const;
+    bool is_deletion_lost(RecentWrites::Row const& known, StoreRow const& found) const;
     void recover_row(StoreKey const& key, RecentWrites::Row row,
                      std::shared_ptr<Progress> const& progress);
 
+    PurgePeriod* const period_;
     std::atomic<Access> access_{Access::all};
     std::atomic<bool> is_recording_{false};
     std::atomic<std::uint64_t> recoveries_{0}; // how many have begun

@@ -42,6 +42,15 @@ void StoreCheck::on_claim(ModelServer const& server, StoreClaim const& claim, No
     }
 }
 
+// The etag and the epoch start again.
+void StoreCheck::on_removal(StoreKey const& key, StoreRow const& row)
+{
+    if (!row.has_fields() && row.next_reminder != 0) {
+        violated_("a row with pending work is deleted");
+    }
+    last_writes_.erase(key);
+}
+
 void StoreCheck::on_view_replaced(MembershipView const& before, MembershipView const& after) const
 {
     if (!after.follows(before)) {

@@ -18,6 +18,7 @@ public:
     void on_write(ModelServer const& server, StoreWrite const& write, NodeId writer,
                   Replication replication);
     void on_claim(ModelServer const& server, StoreClaim const& claim, NodeId claimant) const;
+    void on_removal(StoreKey const& key, StoreRow const& row);
     void on_view_replaced(MembershipView const& before, MembershipView const& after) const;
 
 private:

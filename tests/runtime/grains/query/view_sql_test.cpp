@@ -251,6 +251,7 @@ TEMPLATE_TEST_CASE("a store without the columns is upgraded when it is opened", 
 {
     TestType client;
     put(*client.open(), "ann", {});
+    client.sql("DROP INDEX IF EXISTS purge"); // SQLite refuses to drop a column of an index
     for (char const* const column : {"indexed_fields", "plain_fields"}) {
         client.sql(fmt::format("ALTER TABLE {} DROP COLUMN {}", client.table, column));
     }

@@ -48,7 +48,7 @@ struct MemoryView {
         auto const precedes = [&](Position const& a, Position const& b) {
             return page.descending ? b < a : a < b;
         };
-        std::map<Position, StoreColumns const*, decltype(precedes)> selected(precedes);
+        std::map<Position, StoreRow const*, decltype(precedes)> selected(precedes);
         for (Entry const* const row : rows_with_state()) {
             StoreColumns const& columns = row->second.columns;
             if (columns.indexed == hidden_row || is_replaced(row->first.key)) {
@@ -59,14 +59,16 @@ struct MemoryView {
                 return {.refusal = ViewResult::Refusal::not_ready};
             }
             if (is_selected(page, *value)) {
-                selected.emplace(Position(*value, row->first.key), &columns);
+                selected.emplace(Position(*value, row->first.key), &row->second);
             }
         }
         ViewResult result{StoreStatus::done};
         auto next = page.after ? selected.upper_bound({page.after->value, page.after->key})
                                : selected.begin();
         for (; next != selected.end() && result.rows.size() < page.limit; ++next) {
-            result.rows.push_back({next->first.second, *next->second});
+            StoreRow const& row = *next->second;
+            result.rows.push_back(
+                {next->first.second, row.columns, {row.stored_at, row.next_reminder}});
         }
         return result;
     }

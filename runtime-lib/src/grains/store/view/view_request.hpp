@@ -82,6 +82,7 @@ struct ViewResult {
     struct Row {
         std::string key;
         StoreColumns columns = {}; ///< `FindIncomplete` leaves them empty.
+        RowTimes times = {};
     };
 
     StoreStatus status = StoreStatus::unavailable; ///< Either `done` or `unavailable`.

@@ -1,0 +1,48 @@
+#pragma once
+// PurgePeriod says how long the remains of a grain stay in the store, and so what a row that has
+// been deleted can have held. Each node has one in a slot. Any thread may use it.
+
+#include <algorithm>
+#include <atomic>
+
+#include <janus/seams.hpp>
+#include <janus/values/time_values.hpp>
+
+namespace janus::detail {
+
+/// No row is deleted sooner after its last write, so a writer that reads its row within this time
+/// can tell whether its write was stored.
+inline constexpr Duration min_row_lifetime = milliseconds(500);
+
+class PurgePeriod {
+public:
+    /// The shortest period that can be configured.
+    static constexpr Duration minimum = seconds(1);
+
+    PurgePeriod(Clock& clock, Duration configured)
+        : clock_(clock), configured_(std::clamp(configured, minimum, maximum))
+    {}
+
+    /// Returns the time since 1970.
+    Duration now() const { return nanoseconds(clock_.wall_nanoseconds()); }
+    /// Returns the period that applies to this node's store.
+    Duration length() const { return has_standby_ ? length_with_standby() : configured_; }
+    Duration length_with_standby() const { return std::max(configured_, min_with_standby); }
+    /// Returns a time since 1970 that no logical clock in a deleted row had passed.
+    Duration horizon() const { return now() - milliseconds(configured_.millis() / 2); }
+    /// Reports that the store of this node's cluster can fail over.
+    void note_standby() { has_standby_ = true; }
+
+private:
+    // Nodes write their commits of up to two minutes back after a failover, and must not bring back
+    // a deleted row. Half of the period is reserved for the differences between clocks.
+    static constexpr Duration min_with_standby = minutes(10);
+    // This keeps sums of times from overflowing.
+    static constexpr Duration maximum = days(36'500);
+
+    Clock& clock_;
+    Duration const configured_;
+    std::atomic<bool> has_standby_{false};
+};
+
+} // namespace janus::detail

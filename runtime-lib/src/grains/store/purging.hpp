@@ -1,0 +1,87 @@
+#pragma once
+// The requests with which the purge finds, trims and deletes rows; see docs/internals/purge.md.
+// All times are milliseconds since 1970.
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include <janus/store.hpp>
+
+namespace janus::detail {
+
+/// A `purge_at` that makes the purge examine a row at its next opportunity.
+inline constexpr std::int64_t purge_at_once = 1;
+
+/// A place in the order in which a store lists its candidates.
+struct PurgePosition {
+    std::int64_t purge_at = 0;
+    StoreKey stored_key = {}; ///< An engine may store a long key in another form.
+
+    friend auto operator<=>(PurgePosition const&, PurgePosition const&) = default;
+};
+
+/// A row that has a `purge_at`, or has no fields because it is only claimed, is erased or has
+/// `no_fields_revision`.
+struct PurgeCandidate {
+    StoreKey key;
+    PurgePosition position;
+    std::int64_t stored_at = 0; ///< 0 if the row is only claimed.
+    std::uint64_t owner = 0;
+    bool is_owner_alive = false; ///< Unspecified for the rows of this process.
+};
+
+struct CandidateQuery {
+    PurgePosition after;
+    std::int64_t until = 0; ///< The highest `purge_at`.
+    std::size_t limit = 0;
+};
+
+struct CandidatePage {
+    StoreStatus status = StoreStatus::unavailable;
+    std::vector<PurgeCandidate> rows = {};
+    StoreFailure failure = {};
+};
+
+/// Changes a row without claiming it. It conflicts unless the owner, the epoch, the etag and the
+/// write id are still those of `row`.
+struct RowEdit {
+    enum class Kind : std::uint8_t {
+        postpone, ///< Sets only `purge_at`, which the row's owner does not notice.
+        rewrite,  ///< Also sets the bytes, checksum, revision and `stored_at`, and raises the etag.
+        remove    ///< Deletes the row and everything that belongs to it.
+    };
+
+    Kind kind = Kind::postpone;
+    StoreKey key;
+    StoreRow row;
+    bool only_if_owner_dead = false; ///< Also conflicts if the store knows that the owner is alive.
+};
+
+/// Returns whether the write leaves a candidate.
+inline bool leaves_candidate(StoreWrite const& write)
+{
+    return write.erase || write.revision == no_fields_revision || write.purge_at != 0;
+}
+
+class StorePurging {
+public:
+    using CandidatesListed = std::function<void(CandidatePage)>;
+
+    /// Adds what a store of an older Janus lacks for purging. It may block briefly, and continue in
+    /// the background. `list_candidates` fails until it has finished.
+    virtual void prepare_purging() {}
+    /// Lists candidates in the order of their positions. The cost does not depend on other rows.
+    virtual void list_candidates(CandidateQuery query, CandidatesListed done) = 0;
+    /// Carries out the edit before all later requests for its row, or never.
+    virtual void edit(RowEdit change, Store::Committed done) = 0;
+    /// Calls `notify` after the next write of this process that leaves a candidate, in place of any
+    /// earlier function. Returns false if the store must be polled instead.
+    virtual bool try_notify_once(std::function<void()> /* notify */) { return false; }
+
+protected:
+    ~StorePurging() = default;
+};
+
+} // namespace janus::detail

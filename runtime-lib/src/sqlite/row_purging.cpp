@@ -1,0 +1,118 @@
+#include "sqlite/row_purging.hpp"
+
+#include <map>
+
+namespace janus::detail {
+
+namespace {
+
+std::string if_unchanged(std::string const& statement)
+{
+    return statement + " WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"
+                       " AND etag = ?5 AND write_id = ?6";
+}
+
+SqliteStatement& for_row(SqliteStatement& statement, StoreKey const& key)
+{
+    return statement.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+}
+
+} // namespace
+
+// The index uses no column that a plain write assigns. The UPDATE finds the sessions of older
+// versions, and the rows that were erased before `indexed_fields` existed.
+void add_purge_index(SqliteConnection& connection)
+{
+    if (connection.number("SELECT count(*) FROM pragma_table_info('grains')"
+                          " WHERE name = 'purge_at'") == 0) {
+        connection.run("ALTER TABLE grains ADD COLUMN purge_at INTEGER NOT NULL DEFAULT 0");
+        connection.run("UPDATE grains SET purge_at = 1 WHERE indexed_fields IS NULL"
+                       " AND (bytes IS NULL OR revision = 0 OR type = '@session')");
+    }
+    connection.run("CREATE INDEX IF NOT EXISTS purge ON grains (purge_at, type, key)"
+                   " WHERE purge_at > 0 OR indexed_fields = '{}'");
+}
+
+RowPurging::RowPurging(StoreFile& file)
+    : file_(file), list_(file.connection(), R"(
+          SELECT * FROM (
+              SELECT purge_at, type, key, stored_at, owner FROM grains INDEXED BY purge
+              WHERE (purge_at > 0 OR indexed_fields = '{}') AND purge_at <= ?4
+                  AND (purge_at, type, key) > (?3, ?1, ?2) ORDER BY 1, 2, 3 LIMIT ?5)
+          UNION ALL SELECT * FROM (
+              SELECT 0, type, key, 0, owner FROM claims
+              WHERE ?3 = 0 AND (type, key) > (?1, ?2) ORDER BY 2, 3 LIMIT ?5)
+          ORDER BY 1, 2, 3 LIMIT ?5)"),
+      schedule_(file.connection(), "UPDATE grains SET purge_at = ?3 WHERE type = ?1 AND key = ?2"
+                                   " AND purge_at NOT BETWEEN 1 AND ?3"),
+      postpone_(file.connection(), if_unchanged("UPDATE grains SET purge_at = ?7").c_str()),
+      rewrite_(file.connection(),
+               if_unchanged("UPDATE grains SET purge_at = ?7, bytes = ?8, checksum = ?9,"
+                            " revision = ?10, stored_at = ?11, etag = etag + 1")
+                   .c_str()),
+      remove_(file.connection(), if_unchanged("DELETE FROM grains").c_str()),
+      remove_claim_(
+          file.connection(),
+          "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2")
+{}
+
+std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
+{
+    for_row(list_, query.after.stored_key).bind(3, query.after.purge_at).bind(4, query.until);
+    list_.bind(5, std::uint64_t{query.limit});
+    std::vector<PurgeCandidate> found;
+    std::map<std::int64_t, bool> is_alive{{0, false}}; // saves a system call for each row
+    while (list_.step()) {
+        StoreKey const key{list_.bytes(1), list_.bytes(2)};
+        std::int64_t const owner = list_.number(4);
+        if (!is_alive.contains(owner)) {
+            is_alive[owner] = file_.is_alive(owner);
+        }
+        found.push_back({key,
+                         {list_.number(0), key},
+                         list_.number(3),
+                         static_cast<std::uint64_t>(owner),
+                         is_alive[owner]});
+    }
+    list_.reset();
+    return found;
+}
+
+SqliteStatement& RowPurging::statement_for(RowEdit const& change)
+{
+    StoreRow const& row = change.row;
+    if (change.kind == RowEdit::Kind::remove) {
+        return row.etag == 0 ? remove_claim_ : remove_.bind(5, row.etag).bind(6, row.write_id);
+    }
+    if (change.kind == RowEdit::Kind::postpone) {
+        return postpone_.bind(5, row.etag).bind(6, row.write_id).bind(7, row.purge_at);
+    }
+    rewrite_.bind(5, row.etag).bind(6, row.write_id).bind(7, row.purge_at).bind_blob(8, row.bytes);
+    return rewrite_.bind(9, row.checksum)
+        .bind(10, std::uint64_t{row.revision})
+        .bind(11, row.stored_at);
+}
+
+CommitResult RowPurging::edit(RowEdit const& change)
+{
+    auto const owner = static_cast<std::int64_t>(change.row.owner);
+    if (change.only_if_owner_dead && owner != 0 && file_.is_alive(owner)) {
+        return {StoreStatus::conflict};
+    }
+    for_row(statement_for(change), change.key).bind(3, owner).bind(4, change.row.epoch).run();
+    if (file_.connection().changes() != 1) {
+        return {StoreStatus::conflict};
+    }
+    if (change.kind != RowEdit::Kind::postpone && change.row.etag != 0) {
+        for_row(drop_pieces_, change.key).run();
+    }
+    return {StoreStatus::done};
+}
+
+void RowPurging::schedule(StoreWrite const& write)
+{
+    for_row(schedule_, write.key).bind(3, write.purge_at).run();
+}
+
+} // namespace janus::detail
