@@ -68,6 +68,9 @@ struct Options {
     /// A file path, a PostgreSQL URL or `memory`. If it is empty, the store is
     /// `$XDG_STATE_HOME/janus/<program>/store.db`.
     std::string store;
+    /// How long the store keeps the remains of a grain that was erased or has expired. It must be
+    /// the same on all nodes, and their clocks must differ by less than half of it.
+    Duration purge_after = minutes(60);
     /// The least severe level that is logged.
     LogLevel log_level = LogLevel::info;
     /// Whether each log line is a JSON object instead of plain text.

@@ -1,5 +1,7 @@
 #include <array>
 
+#include <janus/detail/seams/net.hpp>
+
 #include "activation/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/layout_inference.hpp"
@@ -12,12 +14,14 @@
 #include "parts/expiry/expiry.hpp"
 #include "parts/keys/keyed_calls.hpp"
 #include "parts/posts/posts_part.hpp"
+#include "parts/purge/purge_scan.hpp"
 #include "parts/queries/backfill.hpp"
 #include "parts/queries/columns_part.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "parts/session/grain_session.hpp"
 #include "quarantine/quarantine.hpp"
 #include "quarantine/quarantine_part.hpp"
+#include "store/purge_period.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::detail {
@@ -72,6 +76,8 @@ private:
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         host_->state_observer = node_.seams().state_observer;
+        runtime.slots.emplace<PurgePeriod>(runtime.clock(), node_.options().purge_after);
+        host_->on_store_opened = [this](Store& store) { schedule_purge(store); };
         runtime.grains = host_.get();
         runtime.slots.set(host_.get());
         if (!node_.is_simulated()) {
@@ -88,6 +94,21 @@ private:
         }
         if (!node_.is_simulated()) {
             start_backfills(*host_);
+        }
+    }
+
+    // Polling takes turns, so a simulated member begins only when rows can be old enough.
+    void schedule_purge(Store& store)
+    {
+        if (store.features().purging == nullptr || try_start_purge_on_demand(*host_, store)) {
+            return;
+        }
+        if (!node_.is_simulated()) {
+            start_purge(*host_, store);
+        } else if (host_->routes != nullptr) {
+            Duration const delay = std::min(node_.options().purge_after, minutes(3));
+            node_.seams().net->after(delay.millis(),
+                                     [this, &store] { start_purge(*host_, store); });
         }
     }
 
@@ -120,6 +141,10 @@ std::vector<OptionSpec> grain_options(Options& options)
          .value_name = "PATH",
          .help = "grain store: a file, postgresql://..., or 'memory'",
          .target = &options.store},
+        {.position = 20,
+         .name = "--purge-after",
+         .help = "how long the rows of erased grains stay in the store",
+         .target = &options.purge_after},
         {.position = 70,
          .name = "--drain",
          .help = "time limit at shutdown for migrations and the store",
@@ -133,6 +158,9 @@ void finish_grain_options(Options& options, SourceOfOption const& source_of)
 {
     if (source_of("--store") != OptionSource::not_given && options.store.empty()) {
         throw OptionError{"--store", "is empty; name a store, or leave the option out"};
+    }
+    if (options.purge_after < PurgePeriod::minimum) {
+        throw OptionError{"--purge-after", "must be at least 1s"};
     }
 }
 

@@ -11,6 +11,7 @@
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
 #include "sim/lockstep_thread.hpp"
+#include "parts/purge/purge_scan.hpp"
 
 namespace janus::detail {
 
@@ -32,6 +33,19 @@ Envelope const* next_message(Cell const& cell)
         envelope = envelope->next;
     }
     return envelope;
+}
+
+// The purge runs no code of the program, so its timer cannot end a deadlock.
+bool has_only_purge_timers(Runtime& node)
+{
+    bool has_others = false;
+    node.for_each_timer([&](WheelEntry const& entry) {
+        Cell const* const cell =
+            entry.action == Timer().action ? static_cast<Timer const&>(entry).cell : nullptr;
+        has_others = has_others || cell == nullptr || !is_housekeeping(*cell) ||
+                     cell->body == nullptr || cell->body->name() != purge_scan_name;
+    });
+    return !has_others;
 }
 
 } // namespace
@@ -304,7 +318,11 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
         // three times the time limit.
         bool const is_hopeless = nodes_.size() > 1 && now / 3'000'000 > limits_.milliseconds &&
                                  due_nanoseconds - now > limits_.milliseconds * 1'000'000;
-        if (!is_hopeless && let_time_pass(due_nanoseconds)) {
+        bool const is_at_rest = nodes_.size() == 1 && nodes_[0] != nullptr &&
+                                due_nanoseconds == INT64_MAX &&
+                                next_event() / 1'000'000 >= limits_.milliseconds &&
+                                timeline_.next() == INT64_MAX && has_only_purge_timers(*nodes_[0]);
+        if (!is_hopeless && !is_at_rest && let_time_pass(due_nanoseconds)) {
             continue;
         }
         // Nothing else will ever happen, so end the program if it is waiting in `cluster::run()`.

@@ -9,6 +9,7 @@
 #include "../sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
 #include "commit/grain_bugs.hpp"
+#include "delivery_ask.hpp"
 #include "message/program_types.hpp"
 #include "parts/posts/post_messages.hpp"
 #include "roles/cluster_member.hpp"
@@ -16,10 +17,6 @@
 #include "sim/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 #include "wallet.hpp"
-
-template <> struct janus::reply_field<janus::detail::PostDelivery> {
-    static constexpr auto pointer = &janus::detail::PostDelivery::reply;
-};
 
 namespace world_test {
 

@@ -44,6 +44,7 @@ public:
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     bool scans_reminders_of(GrainType const&) override { return false; }
     bool holds_lease() const override { return false; }
+    OwnerKind kind_of_owner(std::uint64_t) override { return OwnerKind::live_member; }
 
     /// Returns the link to the node, or null.
     LinkPointer find(NodeId node) const;

@@ -138,6 +138,13 @@ bool Hosting::has_subscribers() const
     });
 }
 
+bool Hosting::has_watchers() const
+{
+    return std::ranges::any_of(ownership_->subscribers, [this](Subscriber const& subscriber) {
+        return subscriber.is_watching && !context_.is_lost(subscriber.subscription.node);
+    });
+}
+
 void Hosting::report_end(ExitReason const& reason)
 {
     // Links carry only crashes, so a later deactivation must not hide one.

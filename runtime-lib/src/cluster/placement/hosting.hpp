@@ -54,6 +54,8 @@ public:
     void revoke_subscriptions();
     /// Returns whether a node that is not lost may still send to the grain.
     bool has_subscribers() const;
+    /// Returns whether a live subscriber has monitors on the grain or links to it.
+    bool has_watchers() const;
     /// Notifies the watching subscribers that an activation has ended.
     void report_end(ExitReason const& reason);
     /// Returns the reason of an activation's end that a watcher may have missed because its

@@ -26,6 +26,16 @@ bool Placement::scans_reminders_of(GrainType const& type)
     return lease.is_held_by(scanner);
 }
 
+// A view that does not have this node as an active member may lack other members too.
+GrainRoutes::OwnerKind Placement::kind_of_owner(std::uint64_t owner)
+{
+    auto const view = membership();
+    if (view->is_live(owner) || !view->is_active(lease.holder())) {
+        return OwnerKind::live_member;
+    }
+    return view->find(owner) != nullptr ? OwnerKind::former_member : OwnerKind::outsider;
+}
+
 std::shared_ptr<MembershipView const> Placement::membership()
 {
     LockGuard const guard(lock_);

@@ -23,6 +23,7 @@ public:
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     bool scans_reminders_of(GrainType const& type) override;
     bool holds_lease() const override { return lease.is_held(); }
+    OwnerKind kind_of_owner(std::uint64_t owner) override;
 
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);

@@ -70,6 +70,27 @@ bool Route::try_release_cell(Subscription const& subscription)
     return host.try_release(context_.cell());
 }
 
+// A watched grain keeps its host, because its monitors would take a new epoch for a lost
+// activation.
+bool Route::try_give_up_row()
+{
+    if (!is_settled() || is_lost() || context_.is_needed() || context_.state) {
+        return false;
+    }
+    if (Hosting* const here = hosting()) {
+        if (context_.now() < context_.retain_until || here->has_watchers() ||
+            !context_.receivers.are_reached()) {
+            return false;
+        }
+        if (here->has_subscribers()) {
+            here->revoke_subscriptions();
+            return false;
+        }
+        state_ = Unlocated{};
+    }
+    return true;
+}
+
 // The route takes the member id of the subscription, so that it notices if that id has been lost.
 void Route::resume(std::unique_ptr<CachedLocation> location)
 {

@@ -5,6 +5,7 @@
 #include "commit/store_retry.hpp"
 #include "session/session_service.hpp"
 #include "store/checksum.hpp"
+#include "store/purging.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -94,6 +95,8 @@ PolledTask<SessionRow::Written> SessionRow::write(CopyLocation location)
     write.write_id = context_.runtime().random().next();
     write.stored_at = context_.runtime().clock().wall_nanoseconds() / 1'000'000;
     write.erase = location.copy == 0;
+    // The purge deletes the row if all nodes that have a copy end before the session does.
+    write.purge_at = write.erase ? purge_at_once : write.stored_at + session_lifetime.millis();
     if (!write.erase) {
         write.bytes = encode(location).unwrap();
         write.checksum = checksum_of(write.bytes);

@@ -78,9 +78,8 @@ std::vector<GrainType const*> program_grain_types()
 
 bool program_has_durable_grains()
 {
-    auto const types = program_grain_types();
-    return std::any_of(types.begin(), types.end(),
-                       [](GrainType const* type) { return type->persist != Persist::never; });
+    auto const is_durable = [](GrainType const* type) { return type->persist != Persist::never; };
+    return std::ranges::any_of(program_grain_types(), is_durable);
 }
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
@@ -295,7 +294,8 @@ Store& GrainHost::store()
         }
         store_ = std::move(opened);
         if (routes != nullptr) {
-            store_.reset(recovering_ = new RecoveringStore(std::move(store_)));
+            store_.reset(recovering_ =
+                             new RecoveringStore(std::move(store_), runtime_.find<PurgePeriod>()));
         }
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
@@ -311,6 +311,7 @@ Store& GrainHost::store()
                                                    [](ViewResult const&) {});
             }
         }
+        on_store_opened(*store_);
     }
     return *store_;
 }

@@ -96,6 +96,14 @@ public:
     std::int64_t cell_count() const noexcept { return counts_.cells.load(); }
     /// Returns the generations of the grains that hibernate.
     std::vector<std::uint32_t> hibernating();
+    /// Calls `visit` with the grain's record, or with null if none is in memory. The grain cannot
+    /// get or release a cell meanwhile. `visit` must not use the host.
+    template <class Visit> auto inspect(GrainType const& type, std::string_view key, Visit visit)
+    {
+        NameTable& shard = shards_[NameTable::shard_of(type, key)];
+        LockGuard const guard(shard.lock);
+        return visit(shard.find_in_memory(type, key));
+    }
     std::int64_t cached_location_count() const noexcept { return counts_.cached_locations.load(); }
     /// Calls `visit` with a grain's record, without giving the grain a cell. `visit` must not use
     /// the host.
@@ -107,6 +115,9 @@ public:
 
     /// This is set before the first lookup. It is null outside a cluster.
     GrainRoutes* routes = nullptr;
+
+    /// Is called when the store has been opened. It must not call `store`.
+    std::function<void(Store&)> on_store_opened = [](Store&) {};
 
 private:
     enum class Stage : std::uint8_t { running, stopping, closed };

@@ -46,6 +46,9 @@ public:
     /// Releases the cell if the route has nothing to keep, or only a CachedLocation. If it returns
     /// true, the activation and the route have been destroyed.
     virtual bool try_release_cell() = 0;
+    /// Returns true if the route no longer relies on the row, which may then be changed or deleted.
+    /// Otherwise it may begin to give the row up, so that a later call succeeds.
+    virtual bool try_give_up_row() = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
     virtual bool expects_messages() const = 0;
     /// Returns whether `load` will not need the store. Call it after `locate` has returned `here`.
@@ -84,6 +87,8 @@ public:
 
 class GrainRoutes {
 public:
+    enum class OwnerKind : std::uint8_t { live_member, former_member, outsider };
+
     // Any thread may call this. It must not call back into the GrainHost.
     virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
     /// Returns whether this node should now scan the store for overdue reminders of the type. It is
@@ -91,6 +96,9 @@ public:
     virtual bool scans_reminders_of(GrainType const& type) = 0;
     /// Returns whether this node is sure to be a member now. Any thread may call it.
     virtual bool holds_lease() const = 0;
+    /// Classifies the owner of a row. The result is reliable if this node has held its lease since
+    /// it read the row. Any thread may call it.
+    virtual OwnerKind kind_of_owner(std::uint64_t owner) = 0;
 
 protected:
     ~GrainRoutes() = default;

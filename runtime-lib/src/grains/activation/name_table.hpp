@@ -54,6 +54,12 @@ public:
     // Adds a record if there is none. Panics if the shard has run out of generations.
     NameRecord& find(GrainType const& type, std::string key);
     NameRecord& find(std::uint32_t generation);
+    // Returns null if the grain is unknown or archived.
+    NameRecord const* find_in_memory(GrainType const& type, std::string_view key) const
+    {
+        auto const known = by_identity_.find(Identity{type.name, key});
+        return known != by_identity_.end() ? *known : nullptr;
+    }
     void mark_active(NameRecord& name) { inactive_.erase(&name); }
     // This may archive and delete the records of other inactive grains.
     void mark_inactive(NameRecord& name);

@@ -45,4 +45,11 @@ GrainType const* type_known_as(GrainHost const& host, std::string_view name)
     return renamed;
 }
 
+std::vector<std::string> stored_names_of(GrainType const& type)
+{
+    std::vector<std::string> names{std::string(type.name)};
+    names.insert(names.end(), type.former_names.begin(), type.former_names.end());
+    return names;
+}
+
 } // namespace janus::detail

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace janus::detail {
 
@@ -16,5 +17,9 @@ GrainType const* type_known_as(GrainHost const& host, std::string_view name);
 // Returns an error message about two such types, or an empty string if all names differ. Any thread
 // may call it once `main` has begun.
 std::string type_name_clash();
+
+/// Returns the present name and then the former ones, in the order in which an activation tries
+/// them.
+std::vector<std::string> stored_names_of(GrainType const& type);
 
 } // namespace janus::detail

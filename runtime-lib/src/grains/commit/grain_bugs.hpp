@@ -24,6 +24,11 @@ inline constexpr PlantedBug reports_outbox_early{"reports_outbox_early"};
 inline constexpr PlantedBug keeps_refused_turn{"keeps_refused_turn"};
 inline constexpr PlantedBug ignores_call_key{"ignores_call_key"};
 
+// -- purge
+inline constexpr PlantedBug purges_needed_mark{"purges_needed_mark", PlantedBug::always};
+inline constexpr PlantedBug purges_active_grain{"purges_active_grain", PlantedBug::always};
+inline constexpr PlantedBug ignores_purge_horizon{"ignores_purge_horizon", PlantedBug::always};
+
 // -- queries
 inline constexpr PlantedBug ignores_incomplete_index{"ignores_incomplete_index"};
 

@@ -28,7 +28,10 @@ GrainMetrics::GrainMetrics(MetricFamily::Registry& registry)
                   "Age of the oldest post whose delivery from this node has to be retried."),
       sessions_lost(registry, "janus_sessions_lost_total",
                     "Sessions that had to start from their defaults before they had expired.",
-                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}})
+                    {MetricLabel{"reason", {"copies_lost", "unreadable"}}}),
+      purged_rows(registry, "janus_purged_rows_total",
+                  "Rows that the purge has deleted, or from which it has removed a part.",
+                  {MetricLabel{"action", {"deleted", "trimmed"}}})
 {}
 
 } // namespace janus::detail

@@ -20,6 +20,7 @@ struct GrainMetrics {
     CounterMetric<1> posts;         ///< by event
     AgeMetric oldest_post;          ///< by the wall clock
     CounterMetric<1> sessions_lost; ///< by reason
+    CounterMetric<1> purged_rows;   ///< by action
 };
 
 } // namespace janus::detail

@@ -4,6 +4,7 @@
 #include "commit/grain_metrics.hpp"
 #include "commit/store_retry.hpp"
 #include "message/runtime.hpp"
+#include "store/purge_period.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -28,7 +29,11 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
                 break;
             }
             if (found.status == StoreStatus::done && is_permanent) {
-                may_be_stored = found.row.etag > write.expect_etag + 1;
+                // Another process may have deleted the row, after which its etag starts again.
+                Duration const age =
+                    grain.runtime().get<PurgePeriod>().now() - milliseconds(write.stored_at);
+                may_be_stored = found.row.etag > write.expect_etag + 1 ||
+                                (found.row.owner != store.owner() && age >= min_row_lifetime);
             } else if (is_transient(found) && is_permanent) {
                 is_permanent = false;
                 result.failure = found.failure;

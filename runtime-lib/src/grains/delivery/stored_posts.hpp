@@ -131,6 +131,12 @@ struct StoredPosts {
     PostNumber floor = 0;
     HashMap<String, StoredReply> replies; ///< To the calls with a key, the oldest first.
 
+    /// Returns when the oldest reply expires, in milliseconds since 1970, or 0 if there is none.
+    std::int64_t next_reply_expiry() const
+    {
+        return replies.is_empty() ? 0 : std::get<1>(*replies.begin()).expires_at.millis();
+    }
+
     /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.
     std::int64_t next_activation(std::int64_t reminder) const
     {

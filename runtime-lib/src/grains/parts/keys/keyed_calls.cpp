@@ -57,6 +57,13 @@ public:
     bool has_turn() const override { return message_ != nullptr; }
     Behaviour begin_turn() override;
     void end_turn() override;
+    void add_to_commit(Commit& commit) override
+    {
+        if (commit.row) {
+            auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+            commit.row->purge_at = field != nullptr ? field->stored().next_reply_expiry() : 0;
+        }
+    }
     void before_last_commit() override
     {
         if (!committer().is_atomic()) {
@@ -134,7 +141,8 @@ void KeyedCalls::before_commit(Moment)
         }
     }
     take_from_mailbox();
-    if (!calls_.empty() && grain_.now() >= next_expiry_) {
+    // The purge wakes the cell of an idle grain whose replies have expired.
+    if (grain_.now() >= next_expiry_) {
         expire_replies();
     }
     while (!has_turn() && !calls_.empty()) {

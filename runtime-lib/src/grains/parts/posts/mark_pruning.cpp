@@ -1,17 +1,14 @@
 #include "parts/posts/mark_pruning.hpp"
 
-#include <array>
 #include <list>
-
-#include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
-#include "commit/stored_state.hpp"
+#include "delivery/row_posts.hpp"
 #include "parts/posts/post_messages.hpp"
 #include "parts/posts/runtime_ask.hpp"
 #include "seams/backoff.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -33,49 +30,35 @@ OutboxQuery query_about(GrainContext const& grain, PostOrigin const& origin)
 }
 
 struct PendingQuery {
-    PendingQuery(GrainContext const& grain, PostOrigin const& asked)
-        : origin(asked), ask(grain, asked.sender, query_about(grain, asked), outbox_query_timeout)
+    PendingQuery(GrainContext const& grain, PostOrigin const& asked, PostNumber its_mark)
+        : origin(asked), mark(its_mark),
+          ask(grain, asked.sender, query_about(grain, asked), outbox_query_timeout)
     {}
 
     PostOrigin origin;
+    PostNumber mark; // the value before the query
     RuntimeAsk<OutboxReport> ask;
 };
 
-// Computes the report of an inactive sender from its row. An outdated row does no harm, because it
-// yields what the sender would have reported earlier.
-PolledTask<Option<OutboxReport>> read_report(GrainContext const& grain, PostOrigin const& origin)
-{
-    std::array const names{with_present_name(grain.host(), origin.sender), origin.sender};
-    for (GrainId const& name : names) {
-        Completion<LoadResult> reply(grain.cell());
-        grain.host().store().read({name.type.to_std(), std::string(name.key.view())},
-                                  reply.callback());
-        LoadResult found = co_await reply;
-        if (found.status != StoreStatus::done || !StoredState().load(found.row)) {
-            break;
-        }
-        Option<StoredPosts> posts;
-        StateReader reader(std::string_view(found.row.bytes), Unknown::skip);
-        reader.read_field(StoredPosts::tag, posts);
-        if (posts.is_some() && !reader.failed()) {
-            co_return report_of(*posts, query_about(grain, origin));
-        }
-    }
-    co_return none;
-}
-
+// The row decides if the sender is inactive, or if its clock has started again after a deletion.
 PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, PendingQuery const& query)
 {
     co_await until([&] { return query.ask.is_done(); });
     Result<OutboxReport> const reply = query.ask.result();
-    if (reply.is_ok()) {
-        co_return *reply;
+    if (reply.is_ok() && reply->clock >= query.mark) {
+        co_return OutboxReport{
+            reply->oldest, floor_after_report(grain.runtime().get<PurgePeriod>(), reply->clock)};
     }
-    if (which(reply.error()) != AskError::Case::ActorDead) {
+    if (!reply.is_ok() && which(reply.error()) != AskError::Case::ActorDead) {
         co_return none;
     }
-    PolledTask<Option<OutboxReport>> reading = read_report(grain, query.origin);
-    co_return co_await reading;
+    auto checking = check_sender_row(grain.host(), {query.origin, id_of(grain).key, query.mark},
+                                     [&cell = grain.cell()] { wake(cell); });
+    Option<PostNumber> const floor = co_await checking;
+    if (floor.is_none()) {
+        co_return none;
+    }
+    co_return OutboxReport{query.mark + 1, *floor};
 }
 
 // Returns whether the mark was removed. A post that was handled after the report was made has
@@ -97,7 +80,7 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
     std::list<PendingQuery> queries;
     for (auto const& [origin, mark] : state.stored().marks) {
         if (mark.number <= idle_up_to && queries.size() < max_queries_per_round) {
-            queries.emplace_back(grain, origin);
+            queries.emplace_back(grain, origin, mark.number);
         }
     }
     bool has_pruned = false;

@@ -13,6 +13,7 @@
 #include "parts/posts/grain_ids.hpp"
 #include "quarantine/quarantine_part.hpp"
 #include "store/checksum.hpp"
+#include "store/purge_period.hpp"
 
 namespace janus::detail {
 
@@ -68,6 +69,15 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     if (mark.is_none() && delivery.clock <= state_.stored().floor &&
         !runtime.should_inject(bugs::ignores_post_floor)) {
         return PostReceipt{PostReceipt::stale, state_.stored().floor};
+    }
+    // The mark may have been deleted with the row. The sender must raise its clock well
+    // beyond the horizon, because the next activation has a later one.
+    if (mark.is_none() && !runtime.should_inject(bugs::ignores_purge_horizon)) {
+        PurgePeriod const& period = runtime.get<PurgePeriod>();
+        horizon_ = horizon_.value_or(period.horizon().nanoseconds() / 1'000);
+        if (delivery.clock <= *horizon_) {
+            return PostReceipt{PostReceipt::stale, period.now().nanoseconds() / 1'000};
+        }
     }
     if (mark.is_none() || (!busy_since_ && runtime.should_inject(bugs::ignores_post_mark))) {
         mark = PostMark{};

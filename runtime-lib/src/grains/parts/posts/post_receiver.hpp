@@ -64,6 +64,9 @@ private:
     std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
     DeliveredPost const* chosen_ = nullptr; // a post of the first delivery
     OwnedEnvelope message_;                 // of the chosen post, until its handler begins
+    // The purge horizon at the first use. It stays fixed, so that a backlog makes no delivery
+    // stale.
+    std::optional<PostNumber> horizon_;
 };
 
 } // namespace janus::detail

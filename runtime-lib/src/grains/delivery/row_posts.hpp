@@ -1,0 +1,38 @@
+#pragma once
+// Reads and changes the StoredPosts in the row of a grain without activating the grain.
+
+#include <functional>
+
+#include <janus/store.hpp>
+
+#include "delivery/stored_posts.hpp"
+#include "store/purge_period.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+class GrainHost;
+
+/// Folds the row's changes and returns its posts, which are empty if it has none. Returns null if
+/// the row is damaged.
+Option<StoredPosts> load_posts(StoreRow& row);
+/// Replaces the posts in a row that `load_posts` has folded, and makes it ready to be stored.
+void store_posts(StoreRow& row, StoredPosts const& posts);
+
+/// Returns the floor that replaces a mark whose sender has reported `clock`. The sender's row may
+/// have been deleted with a higher clock than the sender has now.
+PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock);
+
+/// Identifies a mark and its value at some moment.
+struct MarkToCheck {
+    PostOrigin origin;
+    Bytes receiver_key;
+    PostNumber number = 0;
+};
+
+/// Reads the row of the mark's sender. Yields the floor that can replace the mark, or null if the
+/// sender may still deliver a post up to the mark. `notify` is as for a Completion.
+PolledTask<Option<PostNumber>> check_sender_row(GrainHost& host, MarkToCheck mark,
+                                                std::function<void()> notify);
+
+} // namespace janus::detail

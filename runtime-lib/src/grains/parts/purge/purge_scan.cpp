@@ -1,0 +1,232 @@
+#include "parts/purge/purge_scan.hpp"
+
+#include <list>
+#include <map>
+
+#include <janus/spawn.hpp>
+
+#include "activation/due_scan.hpp"
+#include "parts/purge/row_purge.hpp"
+#include "seams/backoff.hpp"
+#include "store/store_call.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration min_purge_interval = seconds(1);
+// The edits of a page fit into one batch of the store, which bounds the delay of commits.
+constexpr std::size_t purge_page_size = 256;
+// Pages grow during a backlog, so that the purge keeps up with the scan that expires grains.
+constexpr std::size_t max_purge_page_size = 4'096;
+// Each round lists the skipped rows again, so many of them make the rounds rarer.
+constexpr Duration pause_per_skipped_row = milliseconds(2);
+// A locked row must not hold up the other rows for long.
+constexpr Duration purge_page_timeout = seconds(30);
+// A process counts as dead while it reconnects to a server. The purge allows it this time.
+constexpr Duration owner_reconnect_time = minutes(1);
+
+class PurgeScan final : public Body {
+public:
+    PurgeScan(GrainHost& host, Store& store)
+        : context_{host, store, host.runtime().get<PurgePeriod>()},
+          purging_(*store.features().purging)
+    {}
+
+    std::string_view name() const noexcept override { return purge_scan_name; }
+    Behaviour run() override
+    {
+        context_.notify = [is_notified = is_notified_, &cell = current_cell()] {
+            *is_notified = true;
+            wake(cell);
+        };
+        while (!context_.host.is_stopping()) {
+            Completion<bool> const written;
+            bool const is_polled =
+                context_.host.routes != nullptr ||
+                !purging_.try_notify_once([done = written.callback()] { done(true); });
+            Task<> scanning = run_round(is_polled);
+            co_await scanning;
+            auto sleeping = sleep(std::clamp(pause_per_skipped_row * round_.skipped,
+                                             min_purge_interval, max_pause()));
+            co_await sleeping;
+            if (!is_polled && round_.finished == 0) {
+                Task<bool> waiting = written.wait(next_deadline());
+                co_await waiting;
+            }
+            quiet_rounds_ = written.is_done() ? 0 : quiet_rounds_ + 1;
+        }
+    }
+
+private:
+    // Holds the times at which owners were first seen dead.
+    using DeadOwners = std::map<std::uint64_t, Duration>;
+    struct Round {
+        std::int64_t start = 0;    // milliseconds since 1970
+        std::int64_t finished = 0; // rows that were edited or are soon due
+        std::int64_t skipped = 0;  // also counts a listing that has failed
+        std::optional<Duration> next_due;
+        DeadOwners dead_owners;
+    };
+
+    Duration max_pause() const
+    {
+        return std::max(milliseconds(context_.period.length().millis() / 4), min_purge_interval);
+    }
+
+    // A store that reports its writes needs no timer while it has no candidate. A simulation would
+    // otherwise spend a turn on each second.
+    Deadline next_deadline() const
+    {
+        Deadline deadline = no_deadline;
+        if (round_.next_due) {
+            deadline = deadline_in(
+                std::max(*round_.next_due - context_.period.now(), Duration()).millis());
+        }
+        if (round_.skipped != 0) {
+            Duration const retry =
+                exponential_delay(min_purge_interval, max_pause(), quiet_rounds_);
+            deadline = std::min(deadline, deadline_in(retry.millis()));
+        }
+        return deadline;
+    }
+
+    Task<> run_round(bool is_polled)
+    {
+        previous_start_ = round_.start;
+        dead_owners_ = std::exchange(round_, Round()).dead_owners;
+        std::int64_t const now = round_.start = context_.period.now().millis();
+        CandidateQuery query{{}, is_polled ? now : INT64_MAX, purge_page_size};
+        while (!context_.host.is_stopping()) {
+            auto listing = call_store<CandidatePage>(
+                [&](auto done) { purging_.list_candidates(query, done); });
+            CandidatePage page = co_await listing;
+            round_.skipped += page.status == StoreStatus::done ? 0 : 1;
+            for (; !page.rows.empty() && page.rows.back().position.purge_at > now;
+                 page.rows.pop_back()) {
+                round_.next_due = milliseconds(page.rows.back().position.purge_at);
+            }
+            Task<> purging = purge_page(page.rows);
+            co_await purging;
+            if (page.rows.size() < query.limit) {
+                break;
+            }
+            query.after = page.rows.back().position;
+            bool const is_congested = context_.host.runtime().congested_store.load() != nullptr;
+            bool const may_grow = !is_congested && round_.finished > round_.skipped;
+            query.limit =
+                may_grow ? std::min(query.limit * 2, max_purge_page_size) : purge_page_size;
+            auto sleeping = sleep(is_congested ? min_purge_interval : milliseconds(1));
+            co_await sleeping;
+        }
+    }
+
+    Task<> purge_page(std::vector<PurgeCandidate> const& rows)
+    {
+        std::list<RowPurge> running;
+        for (PurgeCandidate const& row : rows) {
+            GrainOfRow grain = GrainOfRow::find(context_.host, row.key);
+            if (grain.type != nullptr && take_charge_of(row, *grain.type) &&
+                (is_time_for_active(row, *grain.type) || !grain.is_active_on(context_.host))) {
+                running.emplace_back(context_, std::move(grain), row);
+            } else {
+                ++round_.skipped;
+            }
+        }
+        Deadline const deadline = deadline_in(purge_page_timeout.millis());
+        for (bool has_time = true; has_time && poll_rows(running);) {
+            auto waiting = until([this] { return is_notified_->load(); }, deadline, WaitsFor::work);
+            has_time = co_await waiting;
+        }
+        round_.skipped += std::ssize(running);
+    }
+
+    // Returns whether some rows are unfinished.
+    bool poll_rows(std::list<RowPurge>& running)
+    {
+        is_notified_->exchange(false);
+        running.remove_if([this](RowPurge& row) {
+            bool const is_done = row.task().poll();
+            if (is_done) {
+                ++(row.task().take() == RowPurge::Outcome::skipped ? round_.skipped
+                                                                   : round_.finished);
+            }
+            return is_done;
+        });
+        return !running.empty();
+    }
+
+    // An active grain removes its expired replies itself when the attempt to edit its row wakes it.
+    // The row of a busy grain is always due, and must not be read in each round.
+    bool is_time_for_active(PurgeCandidate const& row, GrainType const& type) const
+    {
+        std::int64_t const step = trim_interval(type, context_.period).millis();
+        return row.position.purge_at != 0 && round_.start / step != previous_start_ / step;
+    }
+
+    // Each process purges its own rows. One member for each type purges those of dead processes.
+    bool take_charge_of(PurgeCandidate const& row, GrainType const& type)
+    {
+        if (row.owner == context_.store.owner()) {
+            return true;
+        }
+        if (GrainRoutes* const routes = context_.host.routes) {
+            if (!routes->scans_reminders_of(type)) {
+                return false;
+            }
+            if (auto const kind = routes->kind_of_owner(row.owner);
+                kind != GrainRoutes::OwnerKind::outsider) {
+                return kind == GrainRoutes::OwnerKind::former_member;
+            }
+        }
+        if (row.is_owner_alive || context_.store.features().timelines == nullptr) {
+            return !row.is_owner_alive; // a store without a server is never wrong about that
+        }
+        // An old row needs no wait, so that programs which never run for long purge too.
+        Duration const now = context_.period.now();
+        Duration const period = context_.period.length();
+        Duration const since = dead_owners_.try_emplace(row.owner, now).first->second;
+        round_.dead_owners[row.owner] = since;
+        return now - since >= std::min(period, owner_reconnect_time) ||
+               (row.stored_at != 0 && row.stored_at <= (now - period).millis());
+    }
+
+    PurgeContext context_;
+    StorePurging& purging_;
+    std::shared_ptr<std::atomic<bool>> const is_notified_ = std::make_shared<std::atomic<bool>>();
+    Round round_;
+    std::int64_t previous_start_ = 0;
+    DeadOwners dead_owners_;         // of the previous round and of this one
+    std::uint32_t quiet_rounds_ = 0; // since the store last reported a write
+};
+
+} // namespace
+
+void start_purge(GrainHost& host, Store& store)
+{
+    if (!host.is_stopping()) {
+        store.features().purging->prepare_purging();
+        start_background_scan(host, std::make_unique<PurgeScan>(host, store));
+    }
+}
+
+bool try_start_purge_on_demand(GrainHost& host, Store& store)
+{
+    auto const start_once = [&host, &store, has_started = std::make_shared<std::atomic<bool>>()] {
+        if (!has_started->exchange(true)) {
+            start_purge(host, store);
+        }
+    };
+    StorePurging& purging = *store.features().purging;
+    if (host.routes != nullptr || !purging.try_notify_once(start_once)) {
+        return false;
+    }
+    purging.list_candidates({{}, INT64_MAX, 1}, [start_once](CandidatePage const& page) {
+        if (!page.rows.empty()) {
+            start_once();
+        }
+    });
+    return true;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,325 @@
+#include "parts/purge/row_purge.hpp"
+
+#include <algorithm>
+
+#include "activation/incarnation.hpp"
+#include "activation/part_kind.hpp"
+#include "activation/schemas.hpp"
+#include "activation/type_names.hpp"
+#include "commit/grain_bugs.hpp"
+#include "commit/grain_metrics.hpp"
+#include "message/signal.hpp"
+#include "task/completion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A node with a copy of a session takes its row over within seconds, unless the node is cut off.
+constexpr Duration min_orphaned_session_time = minutes(30);
+// A row with many replies is rewritten about this often while they expire.
+constexpr std::int64_t trims_per_retention = 8;
+
+// An active grain tidies its own hidden fields, but it lacks their parts after a hibernation.
+void restore_parts_of_fields(GrainActivation& grain)
+{
+    GrainState const& state = grain.incarnation().state();
+    StoreRow const unchanged{.bytes = {}, .next_reminder = state.due_time()};
+    for (PartKind const* const kind : part_kinds()) {
+        if (kind->is_needed_for(state, unchanged)) {
+            kind->ensure(grain);
+        }
+    }
+}
+
+// Submits the edit at a moment in which this process does not rely on the row. The store keeps the
+// order of requests, so a later activation finds the edited row.
+void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, RowEdit change,
+                       Store::Committed const& done)
+{
+    StorePurging& purging = *context.store.features().purging;
+    bool const is_unnoticed = change.kind == RowEdit::Kind::postpone ||
+                              context.host.runtime().should_inject(bugs::purges_active_grain);
+    bool const is_submitted =
+        context.host.inspect(*grain.type, grain.key, [&](NameRecord const* name) {
+            if (!is_unnoticed && name != nullptr &&
+                (name->state_as<GrainActivation>() || name->state_as<Hibernation>())) {
+                return false;
+            }
+            purging.edit(std::move(change), done);
+            return true;
+        });
+    if (is_submitted) {
+        return;
+    }
+    auto const call = make_call([&purging, change = std::move(change), done](Cell& cell) {
+        GrainActivation& activation = activation_of(cell);
+        if (activation.is_active() && activation.phase() == Phase::running) {
+            restore_parts_of_fields(activation);
+        }
+        if (activation.is_active() || activation.commits() != nullptr ||
+            (activation.route() != nullptr && !activation.route()->try_give_up_row())) {
+            done({StoreStatus::conflict});
+        } else {
+            purging.edit(change, done);
+        }
+    });
+    post_call(context.host.find(*grain.type, grain.key), call);
+}
+
+} // namespace
+
+Duration trim_interval(GrainType const& type, PurgePeriod const& period)
+{
+    return std::clamp(milliseconds(type.key_retention.millis() / trims_per_retention),
+                      PurgePeriod::minimum, period.length());
+}
+
+// The key of a session's row is the name of the grain's type, a space and the grain's key.
+GrainOfRow GrainOfRow::find(GrainHost const& host, StoreKey const& row)
+{
+    if (row.type != session_row_type) {
+        return {type_known_as(host, row.type), row.key};
+    }
+    // The name of a generic type can contain spaces itself.
+    for (auto end = row.key.find(' '); end != row.key.npos; end = row.key.find(' ', end + 1)) {
+        if (GrainType const* const type = type_known_as(host, row.key.substr(0, end))) {
+            return {type, row.key.substr(end + 1)};
+        }
+    }
+    return {};
+}
+
+bool GrainOfRow::is_active_on(GrainHost& host) const
+{
+    auto const is_active = [](NameRecord const* name) {
+        if (name == nullptr) {
+            return false;
+        }
+        auto const* const activation = name->state_as<GrainActivation>();
+        return activation != nullptr ? activation->phase() != Phase::inactive
+                                     : name->state_as<Hibernation>() != nullptr;
+    };
+    return host.inspect(*type, key, is_active) &&
+           !host.runtime().should_inject(bugs::purges_active_grain);
+}
+
+PolledTask<RowPurge::Outcome> RowPurge::run()
+{
+    auto reading = read(candidate_.key);
+    std::optional<StoreRow> row = co_await reading;
+    if (!row || row->owner != candidate_.owner) {
+        co_return Outcome::skipped;
+    }
+    plan_ = {RowEdit::Kind::postpone, candidate_.key, *std::move(row)};
+    plan_.row.purge_at = now_ + period_ms_; // unless a rule below knows a better time
+    if (plan_.row.etag == 0) {
+        plan_.kind = RowEdit::Kind::remove;
+    } else if (plan_.key.type == session_row_type) {
+        plan_for_session();
+    } else {
+        PolledTask<> planning = plan_for_grain();
+        co_await planning;
+    }
+    if (plan_.kind == RowEdit::Kind::postpone && plan_.row.purge_at != 0 &&
+        plan_.row.purge_at <= now_ + min_row_lifetime.millis()) {
+        co_return Outcome::soon_due;
+    }
+    PolledTask<bool> applying = apply(std::move(plan_));
+    bool const is_applied = co_await applying;
+    co_return is_applied ? Outcome::edited : Outcome::skipped;
+}
+
+// A row whose owner is dead first gets `no_fields_revision`, which sessions ignore. A takeover
+// writes the row again, so a row that keeps this revision for long has no copies.
+void RowPurge::plan_for_session()
+{
+    StoreRow& row = plan_.row;
+    if (!row.has_state) {
+        return remove_at(row.stored_at + period_ms_);
+    }
+    std::int64_t const wait_ms = std::max(period_ms_, min_orphaned_session_time.millis());
+    if (row.owner == context_.store.owner()) {
+        row.purge_at = now_ + wait_ms;
+        return;
+    }
+    if (row.has_fields()) {
+        plan_.kind = RowEdit::Kind::rewrite;
+        row.revision = no_fields_revision;
+        row.stored_at = now_;
+    }
+    remove_at(row.stored_at + wait_ms);
+}
+
+// A rewrite keeps `stored_at` and `next_reminder`, and so does not renew the grain's expiry.
+PolledTask<> RowPurge::plan_for_grain()
+{
+    StoreRow& row = plan_.row;
+    Option<StoredPosts> loaded = load_posts(row);
+    if (loaded.is_none()) {
+        co_return; // a damaged row may have pending posts
+    }
+    StoredPosts posts = *std::move(loaded);
+    remove_expired_replies(posts);
+    bool const is_remains = !row.has_fields() && row.next_reminder == 0 &&
+                            posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
+                            posts.replies.is_empty();
+    bool const is_old = row.stored_at + period_ms_ <= now_;
+    if (is_remains && is_old) {
+        PolledTask<> settling = remove_settled_marks(posts);
+        co_await settling;
+    }
+    if (plan_.kind == RowEdit::Kind::rewrite) {
+        store_posts(row, posts);
+    }
+    if (!is_remains || (is_old && !posts.marks.is_empty())) {
+        co_return;
+    }
+    std::int64_t const time =
+        posts.marks.is_empty() ? deletion_time(posts) : row.stored_at + period_ms_;
+    if (time <= now_ && grain_.type->has_session) {
+        // The row's write id decides whether the last change of the session was committed.
+        auto reading = read({std::string(session_row_type), plan_.key.type + ' ' + grain_.key});
+        std::optional<StoreRow> const session = co_await reading;
+        if (!session || session->has_state) {
+            co_return;
+        }
+    }
+    if (time <= now_) {
+        PolledTask<FormerRows> removing = remove_former_rows();
+        FormerRows const former = co_await removing;
+        if (former == FormerRows::found) {
+            co_return; // this row must hide them until no failover can bring them back
+        }
+    }
+    remove_at(time);
+}
+
+// Also schedules the next examination for the replies that are left.
+void RowPurge::remove_expired_replies(StoredPosts& posts)
+{
+    std::vector<String> expired;
+    std::int64_t next_expiry = INT64_MAX;
+    for (auto const& [key, reply] : posts.replies) {
+        if (reply.expires_at.millis() <= now_) {
+            expired.push_back(key);
+        } else {
+            next_expiry = std::min(next_expiry, reply.expires_at.millis());
+        }
+    }
+    for (String const& key : expired) {
+        posts.replies.remove(key);
+        plan_.kind = RowEdit::Kind::rewrite;
+    }
+    if (!posts.replies.is_empty()) {
+        std::int64_t const pause_ms = trim_interval(*grain_.type, context_.period).millis();
+        plan_.row.purge_at = std::max(next_expiry, now_ + pause_ms);
+    } else if (plan_.row.has_fields()) {
+        plan_.row.purge_at = 0;
+    }
+}
+
+PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
+{
+    std::vector<MarkToCheck> marks;
+    for (auto const& [origin, mark] : posts.marks) {
+        marks.push_back({origin, Bytes(std::string_view(grain_.key)), mark.number});
+    }
+    for (MarkToCheck const& mark : marks) {
+        auto checking = check_sender_row(context_.host, mark, context_.notify);
+        Option<PostNumber> const floor = co_await checking;
+        if (floor.is_some()) {
+            posts.floor = std::max(posts.floor, *floor);
+        }
+        if (floor.is_some() || context_.host.runtime().should_inject(bugs::purges_needed_mark)) {
+            posts.marks.remove(mark.origin);
+            plan_.kind = RowEdit::Kind::rewrite;
+        }
+    }
+}
+
+// Outside a cluster nothing is written back, so a row that never had a post protects nothing.
+std::int64_t RowPurge::deletion_time(StoredPosts const& posts) const
+{
+    PostNumber const last_number = std::max(posts.clock, posts.floor);
+    if (last_number == 0 && context_.host.routes == nullptr) {
+        return plan_.row.stored_at + min_row_lifetime.millis();
+    }
+    return std::max(plan_.row.stored_at, last_number / 1'000 + 1) + period_ms_;
+}
+
+void RowPurge::remove_at(std::int64_t time)
+{
+    plan_.row.purge_at = time;
+    if (time <= now_) {
+        plan_.kind = RowEdit::Kind::remove;
+    }
+}
+
+// An activation would fall back to a row under an older name, so such rows must go first, beginning
+// with the oldest name. A row stays if another type uses it, or a rollback has written it since.
+PolledTask<RowPurge::FormerRows> RowPurge::remove_former_rows()
+{
+    FormerRows result = FormerRows::absent;
+    for (auto names = stored_names_of(*grain_.type); names.back() != plan_.key.type;
+         names.pop_back()) {
+        StoreKey const key{names.back(), grain_.key};
+        auto reading = read(key);
+        std::optional<StoreRow> row = co_await reading;
+        if (row && row->etag == 0) {
+            continue;
+        }
+        result = FormerRows::found;
+        if (!row || row->stored_at > plan_.row.stored_at ||
+            plan_.row.stored_at + period_ms_ > now_ ||
+            type_known_as(context_.host, key.type) != grain_.type) {
+            break;
+        }
+        PolledTask<bool> removing = apply({RowEdit::Kind::remove, key, *std::move(row)});
+        bool const is_removed = co_await removing;
+        if (!is_removed) {
+            break;
+        }
+    }
+    co_return result;
+}
+
+PolledTask<std::optional<StoreRow>> RowPurge::read(StoreKey key)
+{
+    Completion<LoadResult> reading(context_.notify);
+    context_.store.read(std::move(key), reading.callback());
+    LoadResult found = co_await reading;
+    if (found.status != StoreStatus::done) {
+        co_return std::nullopt;
+    }
+    co_return std::move(found.row);
+}
+
+// The row of another process may be edited whenever it could be claimed.
+PolledTask<bool> RowPurge::apply(RowEdit change)
+{
+    using OwnerKind = GrainRoutes::OwnerKind;
+    GrainRoutes* const routes = context_.host.routes;
+    if (routes != nullptr && !routes->holds_lease()) {
+        co_return false;
+    }
+    if (change.row.owner != context_.store.owner()) {
+        OwnerKind const owner =
+            routes != nullptr ? routes->kind_of_owner(change.row.owner) : OwnerKind::outsider;
+        if (owner == OwnerKind::live_member) {
+            co_return false;
+        }
+        change.only_if_owner_dead = owner == OwnerKind::outsider;
+    }
+    RowEdit::Kind const kind = change.kind;
+    Completion<CommitResult> editing(context_.notify);
+    edit_while_unused(context_, grain_, std::move(change), editing.callback());
+    CommitResult const result = co_await editing;
+    if (result.status == StoreStatus::done && kind != RowEdit::Kind::postpone) {
+        context_.host.runtime().get<GrainMetrics>().purged_rows.increment(
+            kind == RowEdit::Kind::remove ? "deleted" : "trimmed");
+    }
+    co_return result.status == StoreStatus::done;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,73 @@
+#pragma once
+// RowPurge decides what becomes of one candidate, and carries that out. It never activates the
+// grain. docs/internals/purge.md states the rules, and why they are safe.
+
+#include <optional>
+
+#include "activation/grain_host.hpp"
+#include "delivery/row_posts.hpp"
+#include "store/purging.hpp"
+
+namespace janus::detail {
+
+struct PurgeContext {
+    GrainHost& host;
+    Store& store;
+    PurgePeriod const& period;
+    std::function<void()> notify = {}; ///< Has the tasks polled. Any thread may call it.
+};
+
+/// The grain to which a row belongs.
+struct GrainOfRow {
+    GrainType const* type = nullptr;
+    std::string key;
+
+    /// The type is null if the program does not know it.
+    static GrainOfRow find(GrainHost const& host, StoreKey const& row);
+    bool is_active_on(GrainHost& host) const;
+};
+
+/// Returns the time between two removals of expired replies from one row.
+Duration trim_interval(GrainType const& type, PurgePeriod const& period);
+
+class RowPurge {
+public:
+    enum class Outcome : std::uint8_t {
+        edited,
+        soon_due, ///< The row is not worth a write that postpones it.
+        skipped   ///< The row is in use, or the store has failed.
+    };
+
+    /// `context` must outlive the object. The candidate's owner must be this process or be dead.
+    RowPurge(PurgeContext const& context, GrainOfRow grain, PurgeCandidate candidate)
+        : context_(context), grain_(std::move(grain)), candidate_(std::move(candidate))
+    {}
+    RowPurge(RowPurge const&) = delete;
+    RowPurge& operator=(RowPurge const&) = delete;
+
+    PolledTask<Outcome>& task() { return task_; }
+
+private:
+    enum class FormerRows : std::uint8_t { absent, found };
+
+    PolledTask<Outcome> run();
+    void plan_for_session();
+    PolledTask<> plan_for_grain();
+    void remove_expired_replies(StoredPosts& posts);
+    PolledTask<> remove_settled_marks(StoredPosts& posts);
+    std::int64_t deletion_time(StoredPosts const& posts) const;
+    void remove_at(std::int64_t time);
+    PolledTask<FormerRows> remove_former_rows();
+    PolledTask<std::optional<StoreRow>> read(StoreKey key);
+    PolledTask<bool> apply(RowEdit change);
+
+    PurgeContext const& context_;
+    GrainOfRow const grain_;
+    PurgeCandidate const candidate_;
+    std::int64_t const now_ = context_.period.now().millis();
+    std::int64_t const period_ms_ = context_.period.length().millis();
+    RowEdit plan_;
+    PolledTask<Outcome> task_ = run();
+};
+
+} // namespace janus::detail

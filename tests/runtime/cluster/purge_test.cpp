@@ -1,0 +1,223 @@
+// Tests the deletion of rows in simulated clusters. tests/system/cluster/purge.py uses real stores.
+
+#include <catch2.hpp>
+
+#include <janus/grain.hpp>
+
+#include "../sim/sample_cluster.hpp"
+#include "commit/grain_bugs.hpp"
+#include "delivery/row_posts.hpp"
+#include "delivery_ask.hpp"
+#include "message/program_types.hpp"
+
+namespace purge_test {
+
+// A parcel travels from the source through two relays to the sink. The relays erase themselves.
+enum Stop : std::int64_t { source, first_relay, second_relay, sink };
+enum Command : std::int64_t { parcel, count_one, erase_state };
+
+struct Depot {
+    explicit Depot(std::int64_t its_key) : key(its_key) {}
+    janus::Behaviour run(janus::Mailbox<std::int64_t>& inbox);
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("count", count);
+    }
+
+    std::int64_t const key;
+    std::int64_t count = 0;
+};
+
+} // namespace purge_test
+
+template <> struct janus::actor_traits<purge_test::Depot> {
+    using message = std::int64_t;
+    using key = std::tuple<std::int64_t>;
+    static constexpr std::string_view name = "purge.Depot";
+    static constexpr bool posts = true;
+    static constexpr std::int64_t idle_timeout_ms = 5'000;
+};
+
+namespace purge_test {
+
+namespace {
+
+using janus::seconds;
+using janus::detail::PlantedBug;
+using janus::detail::PostDelivery;
+using janus::detail::Replication;
+
+janus::StoreKey row_key(std::int64_t stop)
+{
+    return {"purge.Depot", *janus::detail::encode_key(std::tuple{stop})};
+}
+
+janus::detail::Address depot_at(std::int64_t stop)
+{
+    return janus::detail::find_grain(janus::detail::current_runtime(),
+                                     janus::detail::grain_type_of<Depot>, row_key(stop).key);
+}
+
+template <class Message> janus::Task<bool> ask_depot(std::int64_t stop, Message message)
+{
+    auto asking = janus::ActorRef<Message>(depot_at(stop)).ask(std::move(message));
+    auto const result = co_await asking;
+    co_return result.is_ok();
+}
+
+struct Depots : world_test::Cluster {
+    Depots(std::uint64_t seed, std::string_view faults, std::optional<PlantedBug> bug = {},
+           Replication replication = Replication::none)
+        : Cluster(seed, with_short_period(settings(3, faults, bug), replication))
+    {}
+
+    static world_test::World::Settings with_short_period(world_test::World::Settings made,
+                                                         Replication replication)
+    {
+        static janus::detail::ProgramTypes const types{{&janus::detail::grain_type_of<Depot>},
+                                                       {&janus::detail::number_message}};
+        made.types = &types;
+        made.options.purge_after = seconds(1);
+        made.replication = replication;
+        made.may_end_first_node = true;
+        return made;
+    }
+
+    template <class Message = std::int64_t>
+    bool ask(Stop stop, std::type_identity_t<Message> message)
+    {
+        return world.node(world.living().front()).run([&] { return ask_depot(stop, message); });
+    }
+    bool has_row(Stop stop) { return world.store().rows().contains(row_key(stop)); }
+    janus::StoreRow& row(Stop stop) { return world.store().rows().at(row_key(stop)); }
+    std::int64_t count_of(Stop stop)
+    {
+        Depot state(stop);
+        janus::StateReader reader(std::string_view(row(stop).bytes), janus::Unknown::skip);
+        reader.read_record(state);
+        return state.count;
+    }
+    PostDelivery copy_delivery_of_source()
+    {
+        janus::StoreRow copy = row(source);
+        auto const posts = janus::detail::load_posts(copy).unwrap();
+        auto const [number, post] = posts.outbox.first().unwrap();
+        janus::Bytes const key{std::string_view(row_key(source).key)};
+        PostDelivery delivery{{{posts.sender_type, key}, post.receiver.type}, posts.clock};
+        delivery.posts.push({number, 0, post.message});
+        return delivery;
+    }
+
+    // The first parcel is delivered again by the source's next host, long after it was handled, and
+    // once more after the relays were deleted. The second one needs their clocks to start again.
+    std::string send_parcels()
+    {
+        REQUIRE(ask(source, parcel));
+        PostDelivery const late = copy_delivery_of_source();
+        world.store().lock_row(row_key(source), seconds(20));
+        world.run_for(seconds(1));
+        world.crash(row(source).owner - 1);
+        world.run_for(seconds(45));
+        if (has_row(first_relay) || has_row(second_relay)) {
+            return "a row stays";
+        }
+        REQUIRE(ask<PostDelivery>(first_relay, late));
+        REQUIRE(ask(source, parcel));
+        world.run_for(seconds(5));
+        std::int64_t const arrived = count_of(sink);
+        return arrived == 2 ? finish() : std::to_string(arrived) + " parcels have arrived";
+    }
+
+    std::string use_after_erasing()
+    {
+        REQUIRE((ask(sink, count_one) && ask(sink, erase_state)));
+        world.run_for(seconds(4));
+        return ask(sink, count_one) ? finish() : "a write fails";
+    }
+};
+
+} // namespace
+
+janus::Behaviour Depot::run(janus::Mailbox<std::int64_t>& inbox)
+{
+    for (;;) {
+        std::int64_t const command = co_await inbox.next();
+        ++count;
+        if (command == parcel && key != sink) {
+            janus::GrainRef<std::int64_t>(janus::ActorRef<std::int64_t>(depot_at(key + 1)))
+                .post(std::int64_t{parcel});
+        }
+        if (command == erase_state || key == first_relay || key == second_relay) {
+            janus::grain_erase();
+        }
+    }
+}
+
+TEST_CASE("the purge neither repeats nor loses a post, and spares active grains",
+          "[cluster][purge]")
+{
+    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+        CAPTURE(seed);
+        CHECK(Depots(seed, "wake,late").send_parcels() == "");
+        CHECK(Depots(seed, "wake,late").use_after_erasing() == "");
+    }
+}
+
+TEST_CASE("the simulator finds the planted bugs of the purge", "[cluster][purge]")
+{
+    namespace bugs = janus::detail::bugs;
+    if (!janus::detail::has_planted_bugs) {
+        WARN("skipped: this build has no planted bugs");
+        return;
+    }
+    CHECK(Depots(1, "none", bugs::purges_needed_mark).send_parcels() == "3 parcels have arrived");
+    CHECK(Depots(1, "none", bugs::ignores_purge_horizon).send_parcels() ==
+          "3 parcels have arrived");
+    CHECK(Depots(1, "none", bugs::purges_active_grain).use_after_erasing() == "a write fails");
+}
+
+TEST_CASE("a failover that undoes a deletion loses no later write", "[cluster][purge]")
+{
+    Depots depots(1, "none", {}, Replication::asynchronous);
+    REQUIRE((depots.ask(sink, count_one) && depots.ask(sink, erase_state)));
+    depots.world.run_for(seconds(10));
+    REQUIRE(depots.has_row(sink)); // the standby makes the period longer
+    depots.row(sink).stored_at -= janus::minutes(10).millis();
+    depots.row(sink).purge_at = 0;
+    auto const fail_over = depots.world.store().copy_to_standby();
+    depots.world.run_for(seconds(5));
+    REQUIRE(!depots.has_row(sink));
+    REQUIRE(depots.ask(sink, count_one));
+    fail_over();
+    depots.world.run_for(seconds(10));
+    REQUIRE(depots.world.run_until_stable());
+    REQUIRE(depots.ask(sink, count_one));
+    CHECK(depots.count_of(sink) == 2);
+    CHECK(depots.finish() == "");
+}
+
+TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]")
+{
+    Depots depots(1, "none");
+    constexpr std::uint64_t stranger = 99;
+    janus::StoreKey const session{"@session", "purge.Depot " + row_key(sink).key};
+    janus::detail::ModelStore& store = depots.world.store();
+    store.rows()[row_key(sink)] = {.bytes = {}, .epoch = 1, .owner = stranger};
+    store.rows()[session] = {.has_state = true,
+                             .bytes = "copies",
+                             .etag = 1,
+                             .revision = 1,
+                             .owner = stranger,
+                             .purge_at = 1};
+    depots.world.run_for(seconds(5));
+    CHECK(!depots.has_row(sink));
+    janus::StoreRow& row = store.rows().at(session);
+    CHECK(row.bytes == "copies"); // a node with a copy still has time to take the session over
+    row.stored_at -= janus::minutes(30).millis();
+    row.purge_at = 1;
+    depots.world.run_for(seconds(5));
+    CHECK(!store.rows().contains(session));
+    CHECK(depots.finish() == "");
+}
+
+} // namespace purge_test
