@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 
 #include "activation/grain_host.hpp"
+#include "activation/row_visibility.hpp"
+#include "activation/type_names.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 #include "store/store_call.hpp"
@@ -15,19 +17,6 @@
 namespace janus::detail {
 
 namespace {
-
-// Returns the present name and then the former ones, in the order in which an activation tries
-// them.
-std::vector<std::string> stored_names(std::string_view name)
-{
-    std::vector<std::string> names{std::string(name)};
-    for (GrainType const* const type : host_of(current_runtime()).types()) {
-        if (type->name == name) {
-            names.insert(names.end(), type->former_names.begin(), type->former_names.end());
-        }
-    }
-    return names;
-}
 
 // Returns the smallest key from `key` on that may have the prefix. Strings are encoded with their
 // length first, so the matching keys form one range for each length. The scan skips the gaps
@@ -58,6 +47,7 @@ std::string next_candidate(std::string const& key, std::string_view prefix)
 
 struct KeyQuery {
     Store& store;
+    GrainType const* type; // null if the program lacks it
     std::vector<std::string> names;
     std::string prefix;
     std::string after;
@@ -68,8 +58,7 @@ struct KeyQuery {
     std::optional<StoreFailure> failure = {};
 };
 
-// Returns true if the grain was erased under a newer name, which leaves the row of its former name
-// in the store.
+// Returns true if the grain has a row under a newer name, which alone decides whether it is listed.
 Task<bool> is_superseded(KeyQuery& query, std::size_t name, std::string key)
 {
     for (std::size_t later = 0; later < name && !query.keys.contains(key); ++later) {
@@ -80,10 +69,31 @@ Task<bool> is_superseded(KeyQuery& query, std::size_t name, std::string key)
             query.failure = found.failure;
         }
         if (query.failure || found.row.etag != 0) {
-            co_return !found.row.has_fields();
+            co_return true;
         }
     }
     co_return false;
+}
+
+// Yields for each row of the page whether it holds a grain that exists.
+Task<std::vector<bool>> find_existing(KeyQuery& query, ListResult const& page, std::size_t name)
+{
+    std::vector<bool> exists(page.keys.size(), true);
+    if (query.type != nullptr) {
+        std::vector<TimedRow> rows;
+        for (std::size_t at = 0; at < page.times.size() && page.keys[at].type == query.names[name];
+             ++at) {
+            rows.push_back({page.keys[at], page.times[at]});
+        }
+        auto checking = check_visibility(query.store, *query.type, std::move(rows));
+        RowVisibility const checked = co_await checking;
+        std::copy(checked.is_visible.begin(), checked.is_visible.end(), exists.begin());
+        query.failure = checked.failure;
+    }
+    for (std::size_t at = 0; at < exists.size(); ++at) {
+        exists[at] = exists[at] && page.revisions[at] != no_fields_revision;
+    }
+    co_return exists;
 }
 
 // Merges the keys stored under one name into the result, which keeps the `limit` smallest keys.
@@ -95,6 +105,8 @@ Task<> add_keys(KeyQuery& query, std::size_t name)
         auto listing =
             call_store<ListResult>([&](auto done) { query.store.list(from, page, done); });
         ListResult const found = co_await listing;
+        auto finding = find_existing(query, found, name);
+        std::vector<bool> const exists = co_await finding;
         if (found.status != StoreStatus::done) {
             query.failure = found.failure;
         }
@@ -110,7 +122,7 @@ Task<> add_keys(KeyQuery& query, std::size_t name)
                 continue;
             }
             from.key += '\0';
-            if (found.revisions[at] == no_fields_revision) {
+            if (!exists[at]) {
                 continue;
             }
             auto asking = is_superseded(query, name, one.key);
@@ -136,8 +148,15 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                                      shown_name(type.view())));
         co_return AskError{AskError::Failed{String("NotOnClient")}};
     }
-    KeyQuery query{host.store(),     stored_names(type.view()),       prefix.to_std(),
-                   std::move(after), static_cast<std::size_t>(limit), fits};
+    GrainType const* const known = type_known_as(host, type.view());
+    bool const is_present_name = known != nullptr && known->name == type.view();
+    KeyQuery query{host.store(),
+                   known,
+                   is_present_name ? stored_names_of(*known) : std::vector(1, type.to_std()),
+                   prefix.to_std(),
+                   std::move(after),
+                   static_cast<std::size_t>(limit),
+                   fits};
     for (std::size_t name = 0; name < query.names.size() && limit > 0; ++name) {
         auto adding = add_keys(query, name);
         co_await adding;

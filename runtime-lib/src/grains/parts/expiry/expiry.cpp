@@ -20,16 +20,21 @@ bool expires(GrainType const& type)
 
 // Returns when a row with this `stored_at` expires, or 0 if the type does not expire. The key
 // shifts the steps, so that the grains of a type do not all expire at the same moments.
-std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
+std::int64_t expiry_time(GrainType const& type, std::string_view key, std::int64_t stored_at)
 {
-    if (!expires(grain.type())) {
+    if (!expires(type)) {
         return 0;
     }
-    std::int64_t const idle_time = grain.type().expiry.millis();
+    std::int64_t const idle_time = type.expiry.millis();
     std::int64_t const step = std::max<std::int64_t>(idle_time / expiry_steps, 1);
     std::int64_t const earliest = stored_at + idle_time;
-    auto const shift = static_cast<std::int64_t>(checksum_of(grain.key()));
+    auto const shift = static_cast<std::int64_t>(checksum_of(key));
     return earliest + step - (earliest + shift) % step;
+}
+
+std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
+{
+    return expiry_time(grain.type(), grain.key(), stored_at);
 }
 
 class ExpiryPart final : public GrainPart {
@@ -152,6 +157,22 @@ public:
     bool is_needed_for(GrainState const& state, StoreRow const& row) const override
     {
         return row.next_reminder != state.due_time();
+    }
+    // This must agree with `on_restore` and `discards_state`. The time of a reminder or a post can
+    // equal the expiry time by chance.
+    RowFate fate_of(GrainType const& type, std::string_view key, RowTimes times,
+                    std::int64_t now) const override
+    {
+        if (!expires(type) || times.next_reminder == 0 || times.next_reminder > now) {
+            return RowFate::kept;
+        }
+        std::int64_t const deadline = expiry_time(type, key, times.stored_at);
+        if (deadline > now) {
+            return RowFate::kept;
+        }
+        bool const may_have_work =
+            times.next_reminder != deadline || type.has_reminder_hook || type.posts;
+        return may_have_work ? RowFate::erased_without_pending_work : RowFate::erased;
     }
     ScanNeed scan_need(GrainType const& type) const override
     {

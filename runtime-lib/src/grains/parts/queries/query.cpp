@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "activation/row_visibility.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
@@ -110,15 +111,52 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
     co_return true;
 }
 
+// Expired rows stay in the index until the scan has erased them, so further pages fill their
+// places. A grain that is written between two pages can be in both, and is returned once.
+Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView const& view,
+                                SelectPage page)
+{
+    std::size_t const wanted = page.limit;
+    ViewResult visible{StoreStatus::done};
+    for (std::set<std::string> earlier_keys;;) {
+        auto selecting = call_view(store, {view, page});
+        ViewResult found = co_await selecting;
+        if (found.status != StoreStatus::done || type.expiry == Duration()) {
+            co_return found;
+        }
+        std::vector<TimedRow> rows;
+        for (ViewResult::Row const& row : found.rows) {
+            rows.push_back({{std::string(view.type), row.key}, row.times});
+        }
+        auto checking = check_visibility(store, type, std::move(rows));
+        RowVisibility const checked = co_await checking;
+        if (checked.failure) {
+            co_return ViewResult{.failure = *checked.failure};
+        }
+        for (std::size_t i = 0; i < found.rows.size() && visible.rows.size() < wanted; ++i) {
+            if (checked.is_visible[i] && earlier_keys.insert(found.rows[i].key).second) {
+                visible.rows.push_back(found.rows[i]);
+            }
+        }
+        if (visible.rows.size() == wanted || found.rows.size() < page.limit) {
+            co_return visible;
+        }
+        ViewResult::Row const& last = found.rows.back();
+        auto const value = decode_columns(view, last.columns)[page.column];
+        page.after = {as_indexed(value.value_or(ColumnValue())), last.key};
+        page.limit = std::min(page.limit * 2, static_cast<std::size_t>(max_query_limit));
+    }
+}
+
 // A node without a lease may have missed a failover, and may be connected to the former primary.
 Task<ViewResult> select_under_name(GrainHost& host, GrainType const& type, GrainView const& view,
                                    SelectPage const& page)
 {
-    auto selecting = call_view(host.store(), {view, page});
+    auto selecting = select_visible(host.store(), type, view, page);
     ViewResult result = co_await selecting;
     std::optional<GrainView> const earlier = view_of_earlier_janus(view);
     if (earlier && result.refusal == ViewResult::Refusal::not_ready) {
-        auto repeating = call_view(host.store(), {*earlier, page});
+        auto repeating = select_visible(host.store(), type, *earlier, page);
         result = co_await repeating;
     }
     if (result.refusal == ViewResult::Refusal::not_ready &&
