@@ -348,7 +348,12 @@ void Route::on_control(GrainControl const& control)
 {
     switch (control.kind) {
     case GrainControl::subscribe:
-        return on_subscribe(control);
+        if (control.only_if_hosted && hosting() == nullptr) {
+            context_.reply(ExchangeId::of(control), 0);
+        } else {
+            context_.pending().subscribers.push_back({ExchangeId::of(control), control.epoch != 0});
+        }
+        return;
     case GrainControl::reply:
         return on_reply(control);
     case GrainControl::revoke:
@@ -379,15 +384,6 @@ void Route::on_control(GrainControl const& control)
             return run_command(*here, control);
         }
         context_.pending().commands.push_back(control);
-    }
-}
-
-void Route::on_subscribe(GrainControl const& control)
-{
-    if (control.only_if_hosted && hosting() == nullptr) {
-        context_.reply(ExchangeId::of(control), 0);
-    } else {
-        context_.pending().subscribers.push_back({ExchangeId::of(control), control.epoch != 0});
     }
 }
 

@@ -80,7 +80,6 @@ private:
     void run_command(Hosting& hosting, GrainControl const& command);
     void send_migration_calls(NodeId host);
 
-    void on_subscribe(GrainControl const& control);
     void on_reply(GrainControl const& control);
     void on_revoke(GrainControl const& control);
     void on_ended(GrainControl const& control);
