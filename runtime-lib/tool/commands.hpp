@@ -26,6 +26,8 @@ int manage_dead_letters(Command const& command);
 void carry_over_posts(StoreRow const& replaced, StoreRow& restored);
 // Reduces an intact row to its posts and marks, which `rm` must keep. Returns false if it has none.
 bool keep_only_posts(StoreRow& row);
+/// Returns whether a folded row has replies to calls with a key, which `keep_only_posts` removes.
+bool has_stored_replies(StoreRow const& row);
 
 // Takes `ls`, `release ID` or `drop ID`.
 int manage_quarantine(Command const& command);

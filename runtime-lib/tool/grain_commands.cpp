@@ -209,13 +209,13 @@ int remove(Command const& command)
 {
     StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
     if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
-        found.status == StoreStatus::done) {
+        found.status == StoreStatus::done && !has_stored_replies(found.row)) {
         with_state(found.row); // a grain without stored state is not disturbed
     }
     StoreRow row = command.store.own({&key, 1}, OpenStore::Purpose::replace)[0];
     // The posts of a damaged row cannot be trusted. A wrong mark would swallow later posts.
     bool const is_damaged = !detail::StoredState().load(row);
-    if (!is_damaged) {
+    if (!is_damaged && !has_stored_replies(row)) {
         row = with_state(std::move(row));
     }
     row.has_state = !is_damaged && keep_only_posts(row);

@@ -9,11 +9,13 @@
 
 #include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
+#include "commands.hpp"
 #include "commit/stored_state.hpp"
 #include "handover_requests.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
+#include "store/purging.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::tool {
@@ -249,17 +251,19 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
     auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
         StoreRow const& row = rows[i];
         std::string const bytes = row.bytes + detail::layout_trailer(row.layout);
-        store_->commit({.key = keys[i],
-                        .expect_etag = row.etag,
-                        .epoch = row.epoch,
-                        .write_id = random.next(),
-                        .stored_at = row.stored_at,
-                        .revision = row.revision,
-                        .next_reminder = row.has_state ? row.next_reminder : 0,
-                        .erase = !row.has_state,
-                        .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
-                        .bytes = bytes},
-                       done);
+        store_->commit(
+            {.key = keys[i],
+             .expect_etag = row.etag,
+             .epoch = row.epoch,
+             .write_id = random.next(),
+             .stored_at = row.stored_at,
+             .revision = row.revision,
+             .next_reminder = row.has_state ? row.next_reminder : 0,
+             .erase = !row.has_state,
+             .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
+             .bytes = bytes,
+             .purge_at = !row.has_fields() || has_stored_replies(row) ? detail::purge_at_once : 0},
+            done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);
 }

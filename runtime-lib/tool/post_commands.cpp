@@ -176,10 +176,19 @@ void carry_over_posts(StoreRow const& replaced, StoreRow& restored)
     }
 }
 
+bool has_stored_replies(StoreRow const& row)
+{
+    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    Option<StoredPosts> posts;
+    reader.read_field(StoredPosts::tag, posts);
+    return posts.is_some() && !posts->replies.is_empty();
+}
+
 bool keep_only_posts(StoreRow& row)
 {
-    Option<StoredPosts> const posts = posts_in(row);
+    Option<StoredPosts> posts = posts_in(row);
     if (posts.is_some()) {
+        posts->replies = {};
         row.bytes = field_of_posts(*posts);
         row.next_reminder = posts->recover_at;
         row.revision = no_fields_revision;
