@@ -477,25 +477,3 @@ std::string encoded_key(Option<std::string> encoded)
 }
 
 } // namespace janus::detail
-
-namespace janus {
-
-// Slashes in the namespace are escaped, so that no two pairs yield the same key.
-String key_in_namespace(String const& space, String const& name)
-{
-    std::string key;
-    for (char const letter : space.view()) {
-        if (letter == '/') {
-            key += "%2F";
-        } else if (letter == '%') {
-            key += "%25";
-        } else {
-            key += letter;
-        }
-    }
-    key += '/';
-    key += name.view();
-    return String(key);
-}
-
-} // namespace janus

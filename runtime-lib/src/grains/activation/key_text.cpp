@@ -1,8 +1,10 @@
-// Shortens the keys of grains for the log, because a key may have any length.
+// Shortens the keys of grains for the log, because a key may have any length, and builds the keys
+// of namespaces.
 
 #include <fmt/format.h>
 
 #include <janus/detail/grain/grain_body.hpp>
+#include <janus/grain.hpp>
 
 #include "store/checksum.hpp"
 
@@ -29,3 +31,25 @@ std::string shorten_key_text(std::string text)
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+// Slashes in the namespace are escaped, so that no two pairs yield the same key.
+String key_in_namespace(String const& space, String const& name)
+{
+    std::string key;
+    for (char const letter : space.view()) {
+        if (letter == '/') {
+            key += "%2F";
+        } else if (letter == '%') {
+            key += "%25";
+        } else {
+            key += letter;
+        }
+    }
+    key += '/';
+    key += name.view();
+    return String(key);
+}
+
+} // namespace janus
