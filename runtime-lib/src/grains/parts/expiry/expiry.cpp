@@ -66,7 +66,8 @@ public:
     // A message that changes nothing causes a write if the row could otherwise expire too early.
     void on_message_end() override
     {
-        state().must_write |= can_expire() && expiry_time(grain_, now()) > deadline();
+        state().must_write |= state().row.stored_at.is_some() && !state().is_erased() &&
+                              expiry_time(grain_, now()) > deadline();
     }
 
     void add_to_commit(Commit& commit) override
