@@ -63,7 +63,7 @@ public:
     struct Place {
         std::uint32_t tag = 0;
         std::uint32_t identity = 1;
-        std::uint64_t path = 0; // the hash of all tags, indexes and keys that lead to the value
+        std::uint64_t path = 0; // the hash of all tags and indexes that lead to the value
     };
 
     static void add(FieldHashes& hashes, Place place, void* value, WireType const& type)
@@ -108,14 +108,10 @@ public:
     {
         Place place = place_;
         if (type_.is_map || type_.is_set) {
-            KeyHasher key;
-            if (type_.is_map) {
-                type.show(value, key);
-            } else {
-                key.field({}, value, type);
-            }
-            place.path = mix_hashes(place.path, key.hash.value_or(0));
-        } else if (type_.form == WireForm::sequence || type_.form == WireForm::array) {
+            add_unordered(value, type);
+            return true;
+        }
+        if (type_.form == WireForm::sequence || type_.form == WireForm::array) {
             place.path = mix_hashes(place.path, index_++);
         }
         add(hashes_, place, value, type);
@@ -130,22 +126,21 @@ public:
     }
 
 private:
-    // Hashes the whole of the first field that it is shown.
-    struct KeyHasher final : PartVisitor {
-        void field(std::string_view, void* value, WireType const& type) override
-        {
-            if (!hash) {
-                FieldHashes hashes;
-                add(hashes, Place{0, 1, 0}, value, type);
-                for (auto const& [identity, sum] : hashes) {
-                    hash = mix_hashes(hash.value_or(0), sum);
-                }
-            }
+    // Without an index in their paths, the sums do not show which values belong together. One more
+    // entry does, and is compared only between versions whose elements have the same fields.
+    void add_unordered(void* value, WireType const& type)
+    {
+        FieldHashes parts;
+        add(parts, place_, value, type);
+        std::uint64_t shape = 0;
+        std::uint64_t whole = 0;
+        for (auto const& [identity, sum] : parts) {
+            hashes_[identity] += sum;
+            shape = mix_hashes(shape, identity);
+            whole = mix_hashes(whole, sum);
         }
-        bool element(void*, WireType const&) override { return true; }
-
-        std::optional<std::uint64_t> hash;
-    };
+        hashes_[static_cast<std::uint32_t>(shape) | 1] += static_cast<std::uint32_t>(whole);
+    }
 
     FieldHasher(FieldHashes& hashes, Place place, WireType const& type)
         : hashes_(hashes), place_(place), type_(type)
