@@ -117,6 +117,9 @@ void Reminders::set(Reminder const& reminder, std::int64_t now)
         add({reminder.name, overdue});
     }
     add(reminder);
+    if (reminder.period > 0) {
+        delays_.set(reminder.name, 0);
+    }
 }
 
 void Reminders::set_after(Reminder const& reminder, std::int64_t now)
@@ -124,6 +127,8 @@ void Reminders::set_after(Reminder const& reminder, std::int64_t now)
     set(reminder, now);
     if (reminder.period > 0 && reminder.due - now != reminder.period) {
         delays_.set(reminder.name, reminder.due - now);
+    } else {
+        delays_.remove(reminder.name);
     }
 }
 

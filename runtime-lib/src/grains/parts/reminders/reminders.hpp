@@ -92,6 +92,7 @@ private:
     List<std::tuple<String, std::int64_t, String, String, std::int64_t>> scheduled_;
     // The field `@delays` has the first delay of each recurring reminder, unless that is its
     // period.
+    // It is 0 for a reminder that starts at a given time.
     HashMap<String, std::int64_t> delays_;
 };
 
