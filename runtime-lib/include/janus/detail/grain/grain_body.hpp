@@ -64,7 +64,7 @@ public:
     void on_crash([[maybe_unused]] Error const& error) override
     {
         if constexpr (requires { actor_->on_crash(error); }) {
-            if (actor_) {
+            if (actor_ && !skips_code()) {
                 actor_->on_crash(error);
             }
         }
