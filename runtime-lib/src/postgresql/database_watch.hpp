@@ -30,6 +30,7 @@ public:
     static bool may_be_from_guard(PostgresError const& error);
     /// Call it with the requests of each transaction that has been committed.
     void note(BatchingStore::Requests requests) { writes_.note(requests); }
+    void note_in_doubt(BatchingStore::Requests requests) { writes_.note_in_doubt(requests); }
 
 private:
     Session& session_;

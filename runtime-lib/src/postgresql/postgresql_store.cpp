@@ -270,6 +270,9 @@ private:
             }
         } catch (PostgresError const& error) {
             if (error.ends_session()) {
+                if (watch_) {
+                    watch_->note_in_doubt(requests);
+                }
                 close_session(error);
                 fail(requests, {session_failure_}, error.may_have_committed());
             } else if (error.kind() == PostgresError::Kind::locked) {

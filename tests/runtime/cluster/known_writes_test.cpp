@@ -72,4 +72,15 @@ TEST_CASE("a row that a tool has erased may be deleted before the next check", "
     CHECK(watched.check_after(janus::seconds(1)) == Loss::none);
 }
 
+TEST_CASE("a deletion whose reply was lost is not taken for a restore", "[cluster]")
+{
+    WatchedRow watched;
+    watched.commit();
+    watched.check_after(janus::seconds(1));
+    BatchingStore::Request edit{.call = BatchingStore::Call::edit, .write = {.key = {"t", "k"}}};
+    watched.writes.note_in_doubt({&edit, 1});
+    watched.row = {};
+    CHECK(watched.check_after(janus::seconds(1)) == Loss::none);
+}
+
 } // namespace known_writes_test

@@ -58,6 +58,15 @@ void KnownWrites::note(BatchingStore::Requests requests)
     }
 }
 
+void KnownWrites::note_in_doubt(BatchingStore::Requests requests)
+{
+    for (BatchingStore::Request const& request : requests) {
+        if (request.call == BatchingStore::Call::edit || request.write.erase) {
+            allow_deletion(request.write.key, UINT64_MAX);
+        }
+    }
+}
+
 void KnownWrites::allow_deletion(StoreKey const& key, std::uint64_t etag)
 {
     for (Write& known : writes_) {

@@ -36,6 +36,8 @@ public:
 
     /// Remembers the newest state that the finished requests have committed or loaded.
     void note(BatchingStore::Requests requests);
+    /// Call it instead if the requests may or may not have been committed.
+    void note_in_doubt(BatchingStore::Requests requests);
     /// Returns fewer than ten writes, the newest last.
     std::span<Write const> all() const { return writes_; }
     /// Returns whether about a second has passed since the last check.
