@@ -16,6 +16,7 @@
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
 #include "store/purging.hpp"
+#include "store/retired_row.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::tool {
@@ -145,7 +146,7 @@ bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
         }
         StoreKey const renamed{later.name(), key.key};
         StoreRow const row = read(Keys(&renamed, 1))[0].row;
-        return row.etag != 0 && !row.has_fields() && row.stored_at >= older.stored_at;
+        return detail::is_in_effect(row) && !row.has_fields() && row.stored_at >= older.stored_at;
     });
 }
 

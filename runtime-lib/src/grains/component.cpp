@@ -75,6 +75,7 @@ private:
         runtime.slots.emplace<LayoutInference>(runtime.clock());
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
+        runtime.slots.emplace<Renames>(*host_);
         host_->state_observer = node_.seams().state_observer;
         runtime.slots.emplace<PurgePeriod>(runtime.clock(), node_.options().purge_after);
         host_->on_store_opened = [this](Store& store) { schedule_purge(store); };

@@ -300,14 +300,14 @@ Store& GrainHost::store()
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
         }
-        warn_of_unread_state(runtime_.log(), *store_, program);
+        warn_of_unread_state(runtime_.log(), *store_, renames(), program);
         if (store_->is_shared()) {
             publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
         }
         // The backfill does this too, but a short program could end before the backfill has run.
         for (GrainType const* const type : types()) {
             if (type->exposed != nullptr && routes == nullptr && store_->is_shared()) {
-                store_->features().views->use_view({type->exposed->view, UpdateSchema{}},
+                store_->features().views->use_view({renames().view_of(*type), UpdateSchema{}},
                                                    [](ViewResult const&) {});
             }
         }

@@ -19,6 +19,7 @@
 #include "activation/foreign_types.hpp"
 #include "activation/grain_route.hpp"
 #include "activation/name_table.hpp"
+#include "activation/renames.hpp"
 #include "commit/completion_queue.hpp"
 #include "commit/store_gate.hpp"
 #include "message/grain_directory.hpp"
@@ -68,6 +69,7 @@ public:
     RecoveringStore& shared_store();
     // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
+    Renames& renames() const noexcept;
     StoreOutage& outage() noexcept override { return outage_; }
     StoreGate& store_gate() noexcept override { return store_gate_; }
     CompletionQueue& completions() noexcept override { return completions_; }

@@ -12,6 +12,7 @@
 #include "activation/type_names.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "store/retired_row.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {
@@ -68,7 +69,7 @@ Task<bool> is_superseded(KeyQuery& query, std::size_t name, std::string key)
         if (found.status != StoreStatus::done) {
             query.failure = found.failure;
         }
-        if (query.failure || found.row.etag != 0) {
+        if (query.failure || is_in_effect(found.row)) {
             co_return true;
         }
     }
@@ -148,17 +149,30 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                                      shown_name(type.view())));
         co_return AskError{AskError::Failed{String("NotOnClient")}};
     }
+    if (!host.renames().is_fresh(host.store())) {
+        auto refreshing =
+            call_store<ListResult>([&](auto done) { host.renames().refresh(host.store(), done); });
+        ListResult const refreshed = co_await refreshing;
+        if (refreshed.status != StoreStatus::done) {
+            host.outage().report_permanent(type.to_std() + ".all", refreshed.failure);
+            co_return AskError{AskError::StorageFailed{false}};
+        }
+    }
     GrainType const* const known = type_known_as(host, type.view());
     bool const is_present_name = known != nullptr && known->name == type.view();
     KeyQuery query{host.store(),
                    known,
-                   is_present_name ? stored_names_of(*known) : std::vector(1, type.to_std()),
+                   is_present_name ? stored_names_of(host, known->name)
+                                   : std::vector(1, type.to_std()),
                    prefix.to_std(),
                    std::move(after),
                    static_cast<std::size_t>(limit),
                    fits};
-    for (std::size_t name = 0; name < query.names.size() && limit > 0; ++name) {
-        auto adding = add_keys(query, name);
+    // The present name is read last, so that a grain whose row moves there meanwhile is not missed.
+    auto const present =
+        static_cast<std::size_t>(std::ranges::find(query.names, type.view()) - query.names.begin());
+    for (std::size_t step = 1; step <= query.names.size() && limit > 0; ++step) {
+        auto adding = add_keys(query, (present + step) % query.names.size());
         co_await adding;
     }
     if (query.failure) {

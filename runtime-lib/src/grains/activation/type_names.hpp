@@ -11,15 +11,15 @@ namespace janus::detail {
 class GrainHost;
 struct GrainType;
 
-// Returns the type that has this stored name, or else one that had it before, or else null.
-GrainType const* type_known_as(GrainHost const& host, std::string_view name);
-
 // Returns an error message about two such types, or an empty string if all names differ. Any thread
 // may call it once `main` has begun.
 std::string type_name_clash();
 
-/// Returns the present name and then the former ones, in the order in which an activation tries
-/// them.
-std::vector<std::string> stored_names_of(GrainType const& type);
+/// Returns the type that has the stored name now, or else one that has it in another version of the
+/// program, or else null.
+GrainType const* type_known_as(GrainHost const& host, std::string_view name);
+/// Returns all names of the type that has `name` in some version, the latest first. The first row
+/// that is in effect under these names is the grain's.
+std::vector<std::string> stored_names_of(GrainHost const& host, std::string_view name);
 
 } // namespace janus::detail

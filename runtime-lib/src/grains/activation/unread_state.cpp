@@ -15,6 +15,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/schemas.hpp"
+#include <future>
 
 namespace janus::detail {
 
@@ -132,7 +133,7 @@ std::string warning_for(StoredType const& stored, std::vector<StoredType> const&
 
 } // namespace
 
-void warn_of_unread_state(Log& log, Store& store, std::string const& program)
+void warn_of_unread_state(Log& log, Store& store, Renames& renames, std::string const& program)
 {
     Types const types = program_grain_types();
     StoreUser user{program, {}};
@@ -145,7 +146,18 @@ void warn_of_unread_state(Log& log, Store& store, std::string const& program)
         return;
     }
     std::vector<StoredType> stored = diagnosis->types(user);
-    std::erase_if(stored, [](StoredType const& type) { return is_runtime_row_type(type.name); });
+    if (std::ranges::count(stored, rename_row_type, &StoredType::name) != 0) {
+        auto const refreshed = std::make_shared<std::promise<void>>();
+        std::future<void> const waiting = refreshed->get_future();
+        renames.refresh(store, [refreshed](ListResult const&) { refreshed->set_value(); });
+        waiting.wait();
+    }
+    std::erase_if(stored, [&](StoredType const& one) {
+        return is_runtime_row_type(one.name) ||
+               std::ranges::any_of(types, [&](GrainType const* type) {
+                   return std::ranges::count(renames.later_names(*type), one.name) != 0;
+               });
+    });
     for (StoredType const& type : stored) {
         if (std::string const line = warning_for(type, stored, types); !line.empty()) {
             log.write(LogLevel::warning, line);

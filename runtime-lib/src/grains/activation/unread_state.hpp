@@ -9,6 +9,8 @@
 
 namespace janus::detail {
 
-void warn_of_unread_state(Log& log, Store& store, std::string const& program);
+class Renames;
+
+void warn_of_unread_state(Log& log, Store& store, Renames& renames, std::string const& program);
 
 } // namespace janus::detail

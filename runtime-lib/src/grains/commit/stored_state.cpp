@@ -4,11 +4,16 @@
 
 #include "codec/change_log.hpp"
 #include "store/checksum.hpp"
+#include "store/retired_row.hpp"
 
 namespace janus::detail {
 
 bool StoredState::load(StoreRow& row)
 {
+    if (is_retired(row)) {
+        checksum_ = 0;
+        return true;
+    }
     if (row.checksum != 0 && (!row.has_state || row.checksum != checksum_of(row.bytes))) {
         return false;
     }

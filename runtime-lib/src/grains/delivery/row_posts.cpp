@@ -9,6 +9,7 @@
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "store/checksum.hpp"
+#include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -65,25 +66,42 @@ PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock)
     return std::max(clock, period.horizon().nanoseconds() / 1'000);
 }
 
-// The rows are tried in the order in which an activation tries them.
+// A row can move from one name to another between two reads, so its absence is checked twice.
+PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
+                                              std::function<void()> notify)
+{
+    for (bool is_repeated = false;; is_repeated = true) {
+        std::vector<std::string> const names = stored_names_of(host, grain.type.view());
+        for (std::string const& name : names) {
+            Completion<LoadResult> reading(notify);
+            host.store().read({name, std::string(grain.key.view())}, reading.callback());
+            LoadResult found = co_await reading;
+            if (found.status != StoreStatus::done) {
+                co_return none;
+            }
+            if (is_in_effect(found.row)) {
+                co_return load_posts(found.row);
+            }
+        }
+        if (!host.renames().is_fresh(host.store())) {
+            Completion<ListResult> refreshing(notify);
+            host.renames().refresh(host.store(), refreshing.callback());
+            ListResult const refreshed = co_await refreshing;
+            if (refreshed.status != StoreStatus::done) {
+                co_return none;
+            }
+        }
+        if (is_repeated || stored_names_of(host, grain.type.view()).size() == 1) {
+            co_return StoredPosts();
+        }
+    }
+}
+
 PolledTask<Option<PostNumber>> check_sender_row(GrainHost& host, MarkToCheck mark,
                                                 std::function<void()> notify)
 {
-    GrainId const& sender = mark.origin.sender;
-    GrainType const* const type = type_known_as(host, sender.type.view());
-    std::vector<std::string> const names =
-        type != nullptr ? stored_names_of(*type) : std::vector(1, sender.type.to_std());
-    StoreRow row;
-    for (std::size_t i = 0; i < names.size() && row.etag == 0; ++i) {
-        Completion<LoadResult> reading(notify);
-        host.store().read({names[i], std::string(sender.key.view())}, reading.callback());
-        LoadResult found = co_await reading;
-        if (found.status != StoreStatus::done) {
-            co_return none;
-        }
-        row = std::move(found.row);
-    }
-    Option<StoredPosts> const posts = load_posts(row);
+    auto reading = read_posts_of(host, mark.origin.sender, std::move(notify));
+    Option<StoredPosts> const posts = co_await reading;
     PurgePeriod const& period = host.runtime().get<PurgePeriod>();
     if (posts.is_none() || !has_settled(*posts, mark, period)) {
         co_return none;

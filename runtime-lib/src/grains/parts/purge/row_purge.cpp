@@ -9,6 +9,7 @@
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/signal.hpp"
+#include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -117,6 +118,8 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
         plan_.kind = RowEdit::Kind::remove;
     } else if (plan_.key.type == session_row_type) {
         plan_for_session();
+    } else if (is_retired(plan_.row)) {
+        remove_at(plan_.row.stored_at + period_ms_);
     } else {
         PolledTask<> planning = plan_for_grain();
         co_await planning;
@@ -261,8 +264,8 @@ void RowPurge::remove_at(std::int64_t time)
 PolledTask<RowPurge::FormerRows> RowPurge::remove_former_rows()
 {
     FormerRows result = FormerRows::absent;
-    for (auto names = stored_names_of(*grain_.type); names.back() != plan_.key.type;
-         names.pop_back()) {
+    for (auto names = stored_names_of(context_.host, grain_.type->name);
+         names.back() != plan_.key.type; names.pop_back()) {
         StoreKey const key{names.back(), grain_.key};
         auto reading = read(key);
         std::optional<StoreRow> row = co_await reading;

@@ -7,6 +7,7 @@
 #include "activation/due_scan.hpp"
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
+#include "store/store_call.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/former_views.hpp"
 #include "store/view/view_script.hpp"
@@ -38,6 +39,10 @@ public:
             if (store != nullptr && host_.routes == nullptr && !store->is_shared() &&
                 view_.present_type.empty()) {
                 co_return; // Every row in such a store was written by this process.
+            }
+            if (store != nullptr && view_.present_type.empty() && store->is_shared()) {
+                Task<> following = follow_renames(*store);
+                co_await following;
             }
             if (store != nullptr && is_responsible()) {
                 Task<> updating = update_schema(*store);
@@ -79,6 +84,23 @@ private:
                (host_.routes == nullptr || host_.routes->scans_reminders_of(type_));
     }
     Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
+
+    // Starts a backfill for each later name of the type. This also keeps the names fresh for the
+    // queries, which must not wait for the other requests to the store.
+    Task<> follow_renames(Store& store)
+    {
+        auto refreshing =
+            call_store<ListResult>([&](auto done) { host_.renames().refresh(store, done); });
+        co_await refreshing;
+        auto const known = std::exchange(view_, host_.renames().view_of(type_)).former_types;
+        for (GrainView const& view : views_of_all_names(view_)) {
+            if (view.type != view_.type && std::ranges::count(known, view.type) == 0 &&
+                !host_.is_stopping()) {
+                start_background_scan(host_, std::make_unique<Backfill>(host_, type_, view));
+                schema_check_ = {};
+            }
+        }
+    }
 
     Task<> update_schema(Store& store)
     {
@@ -175,7 +197,7 @@ private:
 
     GrainHost& host_;
     GrainType const& type_;
-    GrainView const view_;
+    GrainView view_;
     // Queries use the columns of an earlier Janus until the first pass has ended.
     bool keeps_earlier_indexes_;
     SchemaCheck schema_check_{};

@@ -196,7 +196,7 @@ std::vector<ViewResult::Row> merge_pages(GrainView const& view, SelectPage const
 // The oldest name is read first, so that a grain whose state moves to a later one is not missed.
 Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
 {
-    std::vector<GrainView> const views = views_of_all_names(type.exposed->view);
+    std::vector<GrainView> const views = views_of_all_names(host.renames().view_of(type));
     ViewResult all{StoreStatus::done};
     for (GrainView const& view : views) {
         auto selecting = select_under_name(host, type, view, page);

@@ -1,5 +1,5 @@
 #pragma once
-// The grains of a renamed type stay in the rows of its former names until they are written. Each
+// The grains of a renamed type stay in the rows of its former names until they are activated. Each
 // name has its own indexes, and a row counts only if no later name has one with the same key.
 
 #include <string_view>

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/retired_row.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/former_views.hpp"
 
@@ -29,7 +30,7 @@ struct MemoryView {
     {
         return std::ranges::any_of(later_names_of(view), [&](std::string_view name) {
             auto const later = rows.find({std::string(name), key});
-            return later != rows.end() && later->second.etag != 0;
+            return later != rows.end() && is_in_effect(later->second);
         });
     }
 

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "store/checksum.hpp"
+#include "store/retired_row.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/former_views.hpp"
 
@@ -99,8 +100,9 @@ std::string ViewSql::is_current() const
     std::string condition = is_shown();
     for (std::string_view const name : later_names_of(view_)) {
         condition += fmt::format(" AND NOT EXISTS (SELECT 1 FROM (SELECT key AS later_key FROM {} "
-                                 "WHERE type = {} AND etag <> 0) later WHERE later_key = key)",
-                                 dialect_.phrases.table, quote_sql(name, '\''));
+                                 "WHERE type = {} AND etag <> 0 AND (bytes IS NOT NULL OR checksum "
+                                 "<> {})) later WHERE later_key = key)",
+                                 dialect_.phrases.table, quote_sql(name, '\''), retired_checksum);
     }
     return condition;
 }
