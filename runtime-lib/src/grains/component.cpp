@@ -78,7 +78,10 @@ private:
         runtime.slots.emplace<Renames>(*host_);
         host_->state_observer = node_.seams().state_observer;
         runtime.slots.emplace<PurgePeriod>(runtime.clock(), node_.options().purge_after);
-        host_->on_store_opened = [this](Store& store) { schedule_purge(store); };
+        host_->on_store_opened = [this](Store& store) {
+            schedule_purge(store);
+            scan_for_other_versions(store);
+        };
         runtime.grains = host_.get();
         runtime.slots.set(host_.get());
         if (!node_.is_simulated()) {
@@ -90,11 +93,22 @@ private:
     // expiry.
     void start_scans()
     {
-        if (!node_.is_simulated() || always_needs_scan(*host_)) {
+        if (node_.is_simulated() ? always_needs_scan(*host_) : scans_from_start()) {
             start_due_scan(*host_);
         }
         if (!node_.is_simulated()) {
             start_backfills(*host_);
+        }
+    }
+
+    // A program that does not need the scan itself does not open the store for it.
+    bool scans_from_start() const { return host_->routes != nullptr || needs_scan(*host_); }
+
+    void scan_for_other_versions(Store const& store)
+    {
+        if (store.is_shared() && !node_.is_simulated() && !scans_from_start() &&
+            !host_->is_stopping()) {
+            start_due_scan(*host_);
         }
     }
 

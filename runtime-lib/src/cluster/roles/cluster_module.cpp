@@ -270,7 +270,9 @@ ClusterMember& ClusterModule::join(Clock& clock)
     JANUS_ASSERT(node_.is_simulated() && runtime.nodes == nullptr);
     role_ = std::make_unique<MemberRole>(node_, clock);
     role_->start(NodeStage::links);
-    start_due_scan(host_of(runtime));
+    if (needs_scan(host_of(runtime))) {
+        start_due_scan(host_of(runtime));
+    }
     start_backfills(host_of(runtime));
     return runtime.get<ClusterMember>();
 }

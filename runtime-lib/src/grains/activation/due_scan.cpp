@@ -5,13 +5,18 @@
 
 #include <janus/spawn.hpp>
 
+#include "activation/dormant_rows.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
 #include "activation/scan_cursor.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/runtime.hpp"
+#include "seams/backoff.hpp"
+#include "store/retired_row.hpp"
 #include "store/store_call.hpp"
+#include <fmt/format.h>
+#include <map>
 
 namespace janus::detail {
 
@@ -24,6 +29,11 @@ constexpr Duration scan_margin = milliseconds(200);
 constexpr std::size_t scan_page_size = 4'096;
 // While the store is congested, the pages are small, so that reminders are slowed down like sends.
 constexpr std::size_t congested_page_size = 32;
+// Fewer dormant rows cost too little to be set aside.
+constexpr std::size_t min_dormant_rows = 32;
+constexpr Duration max_backlog_interval = minutes(1);
+// A row can stay overdue for this time only because the death of its owner is not yet known.
+constexpr Duration min_backlog_age = seconds(30);
 
 using GrainTypes = std::vector<GrainType const*>;
 
@@ -36,17 +46,9 @@ ScanNeed scan_need_of(GrainType const* type)
     return type->persist == Persist::never ? ScanNeed::none : need;
 }
 
-GrainTypes types_to_scan(GrainHost const& host)
-{
-    GrainTypes types = host.types();
-    std::erase_if(types,
-                  [](GrainType const* type) { return scan_need_of(type) == ScanNeed::none; });
-    return types;
-}
-
 class DueScan final : public Body {
 public:
-    DueScan(GrainHost& host, GrainTypes types) : host_(host), types_(std::move(types)) {}
+    explicit DueScan(GrainHost& host) : host_(host) {}
 
     std::string_view name() const noexcept override { return "reminder scan"; }
     Behaviour run() override
@@ -56,8 +58,12 @@ public:
                 if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
-                Task<> scanned = scan_page(*store);
+                Task<> scanned = scan_recent(*store);
                 co_await scanned;
+                if (backlog_ && !host_.is_stopping() && now() >= backlog_->next_page_at) {
+                    Task<> revisited = scan_backlog(*store);
+                    co_await revisited;
+                }
             }
             auto sleeping = sleep(scan_interval);
             co_await sleeping;
@@ -65,6 +71,22 @@ public:
     }
 
 private:
+    // One walk through a range of due times.
+    struct Pass {
+        ScanCursor cursor;
+        std::size_t dormant_rows = 0;
+        bool has_live_rows = false;
+    };
+    // The due times up to `until` have many dormant rows, and so they are visited less often.
+    struct Backlog {
+        std::int64_t until = 0;
+        Duration next_page_at = {};
+        Pass pass = {};
+        RetryBackoff backoff{scan_interval, max_backlog_interval};
+    };
+
+    Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
+
     Store* try_to_open_store()
     {
         try {
@@ -78,49 +100,155 @@ private:
         }
     }
 
-    Task<> scan_page(Store& store)
+    Task<> scan_recent(Store& store)
     {
-        GrainTypes types = types_;
-        std::erase_if(types, [this](GrainType const* type) {
-            return host_.routes != nullptr && !host_.routes->scans_reminders_of(*type);
-        });
+        std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
+        Task<> scanning = scan_page(store, recent_, backlog_ ? backlog_->until + 1 : 0, until);
+        co_await scanning;
+        if (!recent_.cursor.is_at_start()) {
+            co_return;
+        }
+        if (Pass const pass = std::exchange(recent_, {}); pass.dormant_rows >= min_dormant_rows) {
+            if (!backlog_) {
+                backlog_ = Backlog{};
+                pause_backlog_after(pass);
+            }
+            backlog_->until = std::max(backlog_->until,
+                                       until - (pass.has_live_rows ? min_backlog_age.millis() : 0));
+        }
+    }
+
+    Task<> scan_backlog(Store& store)
+    {
+        Task<> scanning = scan_page(store, backlog_->pass, 0, backlog_->until);
+        co_await scanning;
+        if (!backlog_->pass.cursor.is_at_start()) {
+            co_return;
+        }
+        if (backlog_->pass.dormant_rows < min_dormant_rows) {
+            backlog_.reset();
+        } else {
+            pause_backlog_after(std::exchange(backlog_->pass, {}));
+        }
+    }
+
+    void pause_backlog_after(Pass const& pass)
+    {
+        backlog_->next_page_at =
+            now() +
+            (pass.has_live_rows ? backlog_->backoff.next_without_jitter() : max_backlog_interval);
+    }
+
+    bool is_in_charge_of(Store const& store, GrainType const& type) const
+    {
+        return (store.is_shared() || scan_need_of(&type) != ScanNeed::none) &&
+               (host_.routes == nullptr || host_.routes->scans_reminders_of(type));
+    }
+
+    Task<> scan_page(Store& store, Pass& pass, std::int64_t from, std::int64_t until)
+    {
+        GrainTypes types = host_.types();
+        std::erase_if(types, [&](GrainType const* type) { return !is_in_charge_of(store, *type); });
         if (types.empty() || host_.runtime().should_inject(bugs::forgets_reminder)) {
             co_return;
         }
-        std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
         bool const is_store_congested = host_.runtime().congested_store.load() != nullptr;
         std::size_t const page_size = is_store_congested ? congested_page_size : scan_page_size;
-        ScanCursor::Query const query = cursor_.next_query(until, page_size);
-        auto listing = call_store<ListResult>(
-            [&](auto done) { store.due(query.from, query.until, query.limit, done); });
+        ScanCursor::Query const query = pass.cursor.next_query(until, page_size);
+        auto listing = call_store<ListResult>([&](auto done) {
+            store.due(std::max(from, query.from), query.until, query.limit, done);
+        });
         ListResult const page = co_await listing;
-        std::vector<StoreKey> const rows = cursor_.advance(page, page_size);
-        for (StoreKey const& row : rows) {
-            for (GrainType const* const type : types) {
-                Task<bool> checking = is_state_of(store, row, *type);
-                bool const is_state = co_await checking;
-                if (is_state) {
+        if (!page.keys.empty() && !host_.is_stopping() && !host_.renames().is_fresh(store)) {
+            auto refreshing =
+                call_store<ListResult>([&](auto done) { host_.renames().refresh(store, done); });
+            co_await refreshing;
+        }
+        std::map<std::string, std::vector<StoreKey>> rows_by_name;
+        for (StoreKey const& row : pass.cursor.advance(page, page_size)) {
+            rows_by_name[row.type].push_back(row);
+        }
+        for (auto const& group : rows_by_name) {
+            GrainTypes const readers = readers_of(group.first);
+            pass.dormant_rows += readers.empty() ? group.second.size() : 0;
+            for (GrainType const* const type : readers) {
+                if (std::ranges::count(types, type) == 0) {
+                    pass.has_live_rows = true; // this node may have to take over from their scanner
+                    continue;
+                }
+                auto choosing = live_rows_among(store, *type, group.second);
+                std::vector<StoreKey> const live = co_await choosing;
+                pass.dormant_rows += group.second.size() - live.size();
+                pass.has_live_rows |= !live.empty();
+                for (StoreKey const& row : live) {
                     host_.note_overdue_row(host_.find(type->name, row.key, {}));
                 }
             }
         }
     }
 
-    // A row under a former name (`@was`) counts until the grain is stored under its present name.
-    static Task<bool> is_state_of(Store& store, StoreKey const& row, GrainType const& type)
+    GrainTypes readers_of(std::string_view name) const
     {
-        if (std::ranges::count(type.former_names, row.type) == 0) {
-            co_return row.type == type.name;
+        GrainTypes types = host_.types();
+        std::erase_if(types, [&](GrainType const* type) {
+            return type->name != name &&
+                   std::ranges::count(host_.renames().other_names(*type), name) == 0;
+        });
+        return types;
+    }
+
+    // The rows have one name, and the earliest comes first. Dormant rows stay overdue, so if there
+    // are any, the first row is soon one of them.
+    Task<std::vector<StoreKey>> live_rows_among(Store& store, GrainType const& type,
+                                                std::vector<StoreKey> rows)
+    {
+        if (type.persist == Persist::never) {
+            host_.report_once(
+                LogLevel::warning,
+                fmt::format(
+                    "grains of the type {} have overdue work in the store, but this "
+                    "version does not store them; write `@persist(.turn)` before that grain",
+                    type.name));
+            co_return std::vector<StoreKey>();
         }
-        auto locating = call_store<LoadResult>(
-            [&](auto done) { store.locate({std::string(type.name), row.key}, done); });
-        LoadResult const present = co_await locating;
-        co_return present.status == StoreStatus::done&& present.row.etag == 0;
+        if (rows[0].type != type.name && copies_former_rows(type, host_.types())) {
+            auto filtering = without_copied_rows(store, type, std::move(rows));
+            rows = co_await filtering;
+        }
+        if (rows.empty() || host_.is_stopping() || !store.is_shared()) {
+            co_return rows;
+        }
+        if (scan_need_of(&type) != ScanNeed::none) {
+            auto sampling = without_dormant_rows(host_, type, std::span(rows).first(1));
+            std::vector<StoreKey> const sample = co_await sampling;
+            if (!sample.empty()) {
+                co_return rows;
+            }
+        }
+        auto checking = without_dormant_rows(host_, type, rows);
+        std::vector<StoreKey> live = co_await checking;
+        co_return live;
+    }
+
+    // The row of another type counts until the grain is stored under its own name.
+    Task<std::vector<StoreKey>> without_copied_rows(Store& store, GrainType const& type,
+                                                    std::vector<StoreKey> rows)
+    {
+        std::vector<StoreKey> uncopied;
+        for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
+            auto locating = call_store<LoadResult>(
+                [&](auto done) { store.locate({std::string(type.name), row->key}, done); });
+            LoadResult const own = co_await locating;
+            if (own.status == StoreStatus::done && !is_in_effect(own.row)) {
+                uncopied.push_back(*row);
+            }
+        }
+        co_return uncopied;
     }
 
     GrainHost& host_;
-    GrainTypes const types_;
-    ScanCursor cursor_;
+    Pass recent_; // covers the due times after those of the backlog
+    std::optional<Backlog> backlog_;
     bool has_failed_to_open_ = false;
 };
 
@@ -131,12 +259,15 @@ bool always_needs_scan(GrainHost const& host)
     return std::ranges::count(host.types(), ScanNeed::always, &scan_need_of) != 0;
 }
 
+bool needs_scan(GrainHost const& host)
+{
+    return std::ranges::any_of(
+        host.types(), [](GrainType const* type) { return scan_need_of(type) != ScanNeed::none; });
+}
+
 void start_due_scan(GrainHost& host)
 {
-    GrainTypes types = types_to_scan(host);
-    if (!types.empty()) {
-        start_background_scan(host, std::make_unique<DueScan>(host, std::move(types)));
-    }
+    start_background_scan(host, std::make_unique<DueScan>(host));
 }
 
 void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan)

@@ -15,8 +15,11 @@ void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan);
 /// Returns true if the scan is needed even with a private store.
 bool always_needs_scan(GrainHost const& host);
 
-/// Starts the scan, unless no grain type needs it. The scan runs until the node stops its grains.
-/// Call it once, from any thread.
+/// Returns true if the program's own code needs the scan. A shared store always needs it, because
+/// another version may have left work there.
+bool needs_scan(GrainHost const& host);
+
+/// Starts the scan, which runs until the node stops its grains. Call it once, from any thread.
 void start_due_scan(GrainHost& host);
 
 } // namespace janus::detail

@@ -19,7 +19,7 @@ enum class RequestRole : std::uint8_t {
     call,     ///< It carries a caller's message, and is admitted like an ask that writes.
 };
 
-/// Says whether the scan for due rows must look for the grains of a type.
+/// Says whether the present code of a type needs the scan for due rows.
 enum class ScanNeed : std::uint8_t {
     none,
     recovery, ///< Only for the due times that another process has stored.
@@ -43,6 +43,8 @@ public:
     /// Returns true if a state that has just been restored from the row needs the part.
     virtual bool is_needed_for(GrainState const&, StoreRow const&) const { return false; }
     virtual ScanNeed scan_need(GrainType const&) const { return ScanNeed::none; }
+    /// Returns true if the part has, or will have, work in a state that holds only hidden fields.
+    virtual bool has_work_in(GrainType const&, GrainState const&) const { return false; }
     /// Judges a row that has fields, at the time `now` in milliseconds since 1970.
     virtual RowFate fate_of(GrainType const&, std::string_view /*key*/, RowTimes,
                             std::int64_t /*now*/) const

@@ -26,6 +26,8 @@ public:
     /// Takes the result of that query, and returns up to `page_size` rows to report. After the last
     /// page, the cursor starts again at the earliest row.
     std::vector<StoreKey> advance(ListResult const& page, std::size_t page_size);
+    /// Returns true if the next page begins with the earliest row.
+    bool is_at_start() const { return from_ == 0 && reported_.empty(); }
 
 private:
     std::vector<StoreKey> advance_within_tie(ListResult const& page, std::size_t page_size);

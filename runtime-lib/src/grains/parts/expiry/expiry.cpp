@@ -175,6 +175,10 @@ public:
             times.next_reminder != deadline || type.has_reminder_hook || type.posts;
         return may_have_work ? RowFate::erased_without_pending_work : RowFate::erased;
     }
+    bool has_work_in(GrainType const& type, GrainState const& state) const override
+    {
+        return expires(type) && !state.has_pending_work();
+    }
     ScanNeed scan_need(GrainType const& type) const override
     {
         return expires(type) ? ScanNeed::always : ScanNeed::none;

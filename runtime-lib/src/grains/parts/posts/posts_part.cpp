@@ -73,6 +73,9 @@ public:
     {
         if (active_ && !committer().is_atomic()) {
             active_->sender.clean_up();
+            if (grain_.type().persist == Persist::manual && !grain_.is_in_use()) {
+                committer().request_save();
+            }
         }
     }
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
@@ -117,13 +120,14 @@ private:
     bool has_pending_posts() const
     {
         return active_ && active_->state.has_pending_work() &&
-               grain_.type().persist == Persist::turn;
+               (grain_.type().persist != Persist::manual || !grain_.is_in_use());
     }
     bool has_parked_delivery() const { return active_ && active_->receiver.has_parked(); }
     bool is_in_post() const
     {
         return active_ && std::holds_alternative<InjectedAsk>(active_->turn);
     }
+    bool may_send(Moment moment) const;
     void repair_dead_letter(DeadLetterCommand& command);
 
     GrainActivation& grain_;
@@ -176,14 +180,29 @@ bool PostsPart::accept(Envelope& request, bool)
     return true;
 }
 
-void PostsPart::before_commit(Moment)
+// A grain with another mode has its outbox from another version. Each change of the outbox is then
+// saved at once, which must not store what a `manual` grain has left unsaved.
+bool PostsPart::may_send(Moment moment) const
+{
+    Persist const persist = grain_.type().persist;
+    Incarnation& incarnation = grain_.incarnation();
+    GrainState& state = incarnation.state();
+    return persist == Persist::turn ||
+           (active_->state.stored().recover_at != 0 &&
+            incarnation.scheduler().is_between_handlers() &&
+            (persist != Persist::manual || !grain_.is_in_use() ||
+             !(state.is_erased() || state.row.contents.has_changed(state, moment))));
+}
+
+void PostsPart::before_commit(Moment moment)
 {
     if (!active_ || grain_.phase() != Phase::running) {
         return;
     }
     PostProtocol& posts = *active_;
     // The deliveries of a node that is ending wait in the store for the next start.
-    if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
+    bool const sends = may_send(moment) && !grain_.host().is_stopping();
+    if (sends) {
         EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
         posts.sender.poll();
         // A post that has been chosen was checked against the marks as they are now.
@@ -211,6 +230,9 @@ void PostsPart::before_commit(Moment)
         posts.returned.prepare_turn();
     }
     posts.receiver.prepare_turn();
+    if (sends && grain_.type().persist != Persist::turn && posts.state.is_changed()) {
+        committer().request_save();
+    }
 }
 
 // The post gets a new number, because the receiver takes the old one for a duplicate. The reply and
@@ -220,7 +242,7 @@ void PostsPart::repair_dead_letter(DeadLetterCommand& command)
     Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
     if (post.is_some() && command.retries) {
         active_->state.add({post->receiver, post->message}, grain_.type().name, wall_time(grain_));
-        if (!grain_.host().is_stopping()) {
+        if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
             active_->sender.poll();
         }
     }
@@ -296,6 +318,11 @@ public:
         auto const* const field = state.hidden.find<PostState>();
         return field != nullptr && (field->stored().recover_at != 0 || field->has_pending_work() ||
                                     needs_pruning(*field));
+    }
+    bool has_work_in(GrainType const&, GrainState const& state) const override
+    {
+        auto const* const field = state.hidden.find<PostState>();
+        return field != nullptr && field->stored().recover_at != 0;
     }
     ScanNeed scan_need(GrainType const& type) const override
     {

@@ -300,6 +300,10 @@ public:
     {
         return state.hidden.find<RemindersField>() != nullptr;
     }
+    bool has_work_in(GrainType const& type, GrainState const& state) const override
+    {
+        return type.has_reminder_hook && state.hidden.find<RemindersField>() != nullptr;
+    }
     ScanNeed scan_need(GrainType const& type) const override
     {
         return type.has_reminder_hook ? ScanNeed::recovery : ScanNeed::none;
