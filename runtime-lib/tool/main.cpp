@@ -60,7 +60,7 @@ constexpr Action actions[] = {
     {"get TYPE KEY...", 1, SIZE_MAX, &get},
     {"set TYPE KEY... FIELD JSON", 3, SIZE_MAX, &set},
     {"rm TYPE KEY...", 1, SIZE_MAX, &remove},
-    {"outbox ls [TYPE] | outbox return TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_outbox},
+    {"outbox ls [TYPE] | outbox return|drop TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_outbox},
     {"dead ls [TYPE] | dead retry|drop TYPE KEY... NUMBER", 1, SIZE_MAX, &manage_dead_letters},
     {"quarantine ls | quarantine release|drop ID", 1, 2, &manage_quarantine},
     {"verify", 0, 0, &verify},

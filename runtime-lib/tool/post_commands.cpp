@@ -133,16 +133,20 @@ int manage_outbox(Command const& command)
     if (is_action(command, "ls")) {
         return list_posts(command, &StoredPosts::outbox);
     }
-    if (!is_action(command, "return")) {
-        throw Problem("usage: janusc state outbox ls [TYPE], or outbox return TYPE KEY... NUMBER");
+    if (is_action(command, "drop")) {
+        return change_post(command, &StoredPosts::outbox, [](auto&, auto, auto) {});
     }
-    // Only the receiver knows whether it has handled the post, so it must do the returning.
+    if (!is_action(command, "return")) {
+        throw Problem(
+            "usage: janusc state outbox ls [TYPE], or outbox return|drop TYPE KEY... NUMBER");
+    }
+    // The receiver may have handled the post already, which the sender finds out when it runs.
     return change_post(command, &StoredPosts::outbox,
                        [](StoredPosts& posts, PostNumber number, StoredPost post) {
                            if (post.error.is_some()) {
                                throw Problem("this post has already been returned to its sender");
                            }
-                           post.crashes = UINT32_MAX;
+                           post.crashes = StoredPost::recalled;
                            post.retry_at = {};
                            posts.outbox.set(number, std::move(post));
                        });

@@ -40,6 +40,9 @@ struct StoredMessage {
 };
 
 struct StoredPost {
+    /// The value of `crashes` in a post that an operator wants to be returned.
+    static constexpr std::uint32_t recalled = UINT32_MAX;
+
     GrainId receiver;
     StoredMessage message;
     /// Counts the crashes of the receiver's handler. Once the post has been returned, it counts the

@@ -6,6 +6,7 @@
 
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
+#include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "parts/posts/runtime_ask.hpp"
 
@@ -43,6 +44,7 @@ PolledTask<> PostSequence::deliver_all()
             co_await until_end_of(after_crash);
         }
         Option<String> failure;
+        bool is_undeliverable = false;
         Duration max_backoff = max_delivery_backoff;
         {
             PostDelivery delivery = next_delivery();
@@ -53,19 +55,66 @@ PolledTask<> PostSequence::deliver_all()
             Result<PostReceipt> const receipt = ask.result();
             if (receipt.is_ok()) {
                 failure = on_receipt(*receipt, last);
+                is_undeliverable = receipt->kind == PostReceipt::blocked;
                 if (receipt->kind == PostReceipt::full) {
                     max_backoff = max_backoff_while_full;
                 }
             } else {
                 failure = on_failure(receipt.error());
+                is_undeliverable = which(receipt.error()) == AskError::Case::ActorDead ||
+                                   which(receipt.error()) == AskError::Case::NoCapableNode;
             }
         }
-        if (failure.is_some()) {
+        if (is_undeliverable) {
+            PolledTask<> returning = return_recalled_posts();
+            co_await returning;
+        }
+        if (failure.is_some() && !pending_.empty()) {
             Countdown const pause(grain_.cell(), next_backoff(*failure, max_backoff));
             report_delay();
             co_await until_end_of(pause);
         }
     }
+}
+
+// No receiver can answer for these posts, so its row tells whether it has handled them earlier.
+PolledTask<> PostSequence::return_recalled_posts()
+{
+    std::vector<PostNumber> const numbers(pending_.begin(), pending_.end());
+    for (PostNumber const number : numbers) {
+        if (state_.stored().outbox.at(number).crashes != StoredPost::recalled) {
+            continue;
+        }
+        StoredPost const post = state_.stored().outbox.at(number);
+        auto reading =
+            read_posts_of(grain_.host(), post.receiver, [&cell = grain_.cell()] { wake(cell); });
+        Option<StoredPosts> const receiver = co_await reading;
+        if (receiver.is_none()) {
+            co_return;
+        }
+        GrainId const sender{state_.stored().sender_type, Bytes(std::string_view(grain_.key()))};
+        PostMark const mark =
+            receiver->marks.get(PostOrigin{sender, post.receiver.type}).unwrap_or(PostMark());
+        Option<AskError> error = number == mark.number ? mark.error : Option<AskError>();
+        if (number > mark.number) {
+            error = AskError{AskError::ActorCrashed{}};
+        }
+        acknowledge(number, error);
+        std::erase(pending_, number);
+    }
+}
+
+// The post was returned with `error`, or else handled.
+void PostSequence::acknowledge(PostNumber number, Option<AskError> const& error)
+{
+    if (error.is_some()) {
+        StoredPost const& post = state_.stored().outbox.at(number);
+        state_.update(number, {post.receiver, post.message, 0, {}, error});
+        progress_.returned.push_back(number);
+    } else {
+        progress_.handled.push_back(number);
+    }
+    ++progress_.acknowledged;
 }
 
 // A post that has crashed its handler travels alone, and so does the first one after a failure.
@@ -110,14 +159,8 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
     }
     PostNumber const first = pending_.front();
     while (!pending_.empty() && pending_.front() <= std::min(receipt.number, last_delivered)) {
-        if (pending_.front() == receipt.number && receipt.error.is_some()) {
-            StoredPost const& post = oldest();
-            state_.update(receipt.number, {post.receiver, post.message, 0, {}, receipt.error});
-            progress_.returned.push_back(receipt.number);
-        } else {
-            progress_.handled.push_back(pending_.front());
-        }
-        ++progress_.acknowledged;
+        acknowledge(pending_.front(),
+                    pending_.front() == receipt.number ? receipt.error : Option<AskError>());
         pending_.pop_front();
     }
     if (receipt.number < first) {
