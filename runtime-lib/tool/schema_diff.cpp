@@ -70,18 +70,39 @@ void compare_keys(Schema const& before, Schema const& now, std::vector<Differenc
     }
 }
 
+// A schema that an earlier Janus has saved does not describe the work.
+void compare_pending_work(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    if (!before.facts.as_object().contains("work") || !now.facts.as_object().contains("work")) {
+        return;
+    }
+    auto const has = [](Schema const& schema, char const* work) {
+        return std::ranges::count(schema.facts.at("work").as_array(), json::value(work)) != 0;
+    };
+    if (has(before, "reminders") && !has(now, "reminders")) {
+        all.push_back({true, now.name(),
+                       "has lost `on_reminder`, so its stored reminders would never fire; keep a "
+                       "hook that forgets them"});
+    }
+    if (has(before, "posted_to") && has(before, "posts") && !has(now, "posts")) {
+        all.push_back({true, now.name(),
+                       "could not receive the posts that are pending; keep `@persist(.turn)` for "
+                       "one more release"});
+    }
+}
+
 void compare_states(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::string const name = now.name();
     if (name != before.name()) {
-        all.push_back(
-            {false, before.name(),
-             fmt::format(
-                 "was renamed to `{}`; the old version will not see what the new one writes",
-                 name)});
+        all.push_back({false, before.name(),
+                       fmt::format("was renamed to `{}`; a rollback is safe, but the two versions "
+                                   "cannot run together",
+                                   name)});
     }
     compare_names(before, now, all);
     compare_fields(before, now, all);
+    compare_pending_work(before, now, all);
     if (now.revision() < before.revision()) {
         all.push_back({true, name,
                        "its revision is lower than before, so a later version would migrate its "

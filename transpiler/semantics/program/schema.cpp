@@ -7,6 +7,7 @@
 #include "semantics/program/view.hpp"
 #include "semantics/program/walk.hpp"
 
+#include "semantics/program/posts.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -369,6 +370,38 @@ std::string secret_key_member(Actor const& grain)
     return positions.empty() ? "" : fmt::format("\n  \"secret_key\": {},", json_array(positions));
 }
 
+bool may_reach(IntrinsicCall const& post, Actor const& grain)
+{
+    if (Actor const* const receiver = named_receiver(post)) {
+        return receiver == &grain;
+    }
+    TypeRef const message = post.arguments[1]->type;
+    return std::ranges::any_of(grain.protocols, [&](TypeRef protocol) {
+        return protocol == message || std::ranges::count(message->arguments, protocol) != 0;
+    });
+}
+
+std::string work_of(Program const& program, Actor const& grain)
+{
+    Texts work;
+    if (grain.has_hook(ast::HookKind::on_reminder)) {
+        work.push_back(json_string("reminders"));
+    }
+    if (grain.options.persist == Persist::turn && stores_something(grain)) {
+        work.push_back(json_string("posts"));
+    }
+    for (Actor const& sender : program.actors) {
+        // The walk changes nothing.
+        if (sender.posts &&
+            std::ranges::any_of(posts_of(const_cast<Actor&>(sender)),
+                                [&](auto const* post) { return may_reach(*post, grain); })) {
+            work.push_back(json_string("posted_to"));
+            break;
+        }
+    }
+    return json_array(work);
+}
+
 /// `more` holds further members of the JSON object, each followed by a comma.
 std::string grain_schema(Program const& program, Actor const& actor, SchemaWriter& writer,
                          std::string more)
@@ -435,9 +468,9 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain)
     SchemaWriter writer;
     writer.marks_defaults = true;
     std::string const messages = writer.reference(grain.message, {});
-    return grain_schema(
-        program, grain, writer,
-        fmt::format("\n  \"stores\": {}, \"messages\": {},", stores_something(grain), messages));
+    return grain_schema(program, grain, writer,
+                        fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
+                                    stores_something(grain), work_of(program, grain), messages));
 }
 
 std::vector<std::string> wire_names_of(Variants const& message)

@@ -4,6 +4,7 @@
 //!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
+//!               work: ["reminders" | "posts" | "posted_to"…],
 //!               view: {name, columns: [[name, column type, role, since]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
@@ -16,6 +17,9 @@
 //!   member   = [name, type] | [name, type, stored name, flag…]
 //!   flag     = "default" | "secret"
 //!   protocol = [type, name, former name…]
+//!
+//! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
+//! whether some grain may post to it.
 #pragma once
 
 #include "semantics/program/program.hpp"
