@@ -21,7 +21,7 @@ if(NOT folders)
     driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors
     gcc_syntax)
   if(NOT JANUS_SANITIZE)
-    list(APPEND folders cluster)
+    list(APPEND folders cluster versions)
   endif()
 endif()
 

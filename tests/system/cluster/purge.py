@@ -106,17 +106,17 @@ def check_removal_by_tool(store):
 
 
 def check_renamed():
-    """The row under the former name must go too, because the grain would fall back to it."""
+    """The row under the former name must go too."""
     store = Store("sqlite", "renamed")
     Path("next").mkdir()
     text = SOURCE.read_text().replace("//renamed ", "").replace("Note(", "Memo(")
     Path("next/purge.jan").write_text(text)
     run("janusc", "build", "next/purge.jan", "-o", "next/purge")
     run("./purge", "note")
-    run("next/purge", "erase_note")
+    run("next/purge", "erase_note", env=SHORT_PERIOD)
     node = start_alone(env=SHORT_PERIOD, program="next/purge")
     store.await_rows("Memo", 0)
-    expect_equal(store.count("type = 'purge.Note'"), 0)
+    store.await_rows("Note", 0)
     node.drain()
 
 

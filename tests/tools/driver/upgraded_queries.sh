@@ -69,7 +69,7 @@ call renamed e 0
 call renamed c
 finds renamed 'e0 b2;d4 a5;'
 await_view renamed 'e0 b2 d4 a5'
-finds revised 'a1 b2;c3 d4;'
+finds revised 'e0 b2;d4 a5;'
 
 version changed '@revision(2)' Account 'var coins: i64; migrate from 1 to 2 do city += "!" end'
 run schema diff first/bank.jan changed/bank.jan

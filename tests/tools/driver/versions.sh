@@ -90,13 +90,15 @@ expect_run renamed '["b", "c", "d"]["d", "e"]'
 expect_run renamed 1 add a
 expect_run renamed 3 add d
 
-# A dump includes what the former version has written since then.
+# The former version continues from there, and a dump includes what it writes.
 export JANUS_STORE=names.db
-expect_run first 2 add a
+expect_run first 3 add d
+expect_run first 1 add a
 run state dump
 cp output dump
 export JANUS_STORE=second_copy.db
 run state restore dump
-expect_run first 3 add a
+expect_run first 2 add a
+expect_run first 2 add b
 
 finish

@@ -1,0 +1,14 @@
+# Hands stores with pending work from one version of a program, or of Janus, to another.
+
+foreach(name fixtures janus_upgrade stranded_work
+    "renames sqlite" "renames postgresql" "renames interrupted together fixture")
+  separate_arguments(words UNIX_COMMAND "${name}")
+  list(POP_FRONT words script)
+  set(test "${JANUS_TEST_PREFIX}versions/${name}")
+  add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/${script}.py" ${words})
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 600 SKIP_RETURN_CODE 77
+    ENVIRONMENT
+    "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
+endforeach()
+# Its first run builds the earlier Janus.
+set_tests_properties("${JANUS_TEST_PREFIX}versions/janus_upgrade" PROPERTIES TIMEOUT 3600)

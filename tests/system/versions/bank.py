@@ -1,0 +1,106 @@
+"""Builds versions of bank.jan, and inspects their stores."""
+
+import os
+import re
+import sqlite3
+import time
+from contextlib import closing
+from pathlib import Path
+
+from nodes import ROOT, Node, configure
+from postgresql import Server
+from processes import Process, Skip, attempt, expect, expect_equal, run, wait_until
+
+EARLIER_COMMIT = "d5fa9910"
+FOLDER = Path(__file__).parent
+
+
+class Store:
+    """A new store, which later commands use."""
+
+    def __init__(self, engine, name=None):
+        self.file = f"{name or engine}.db"
+        self.server = Server(name or engine).create().start() if engine == "postgresql" else None
+        self.fixture = FOLDER / "fixtures" / f"{EARLIER_COMMIT}_{engine}.sql"
+        configure(store=self.server.url() if self.server else self.file)
+
+    def connect(self):
+        return closing(sqlite3.connect(self.file, timeout=60, isolation_level=None))
+
+    def execute(self, script):
+        if self.server:
+            run(*self.server.psql(), input=script.replace(" grains", " janus_grains"))
+        else:
+            with self.connect() as database:
+                database.executescript(script)
+
+    def count(self, condition, table="grains"):
+        query = f"SELECT count(*) FROM {table} WHERE {condition}"
+        if self.server:
+            return int(self.server.sql(query.replace(" grains", " janus_grains")))
+        with self.connect() as database:
+            return database.execute(query).fetchone()[0]
+
+    def await_no_work(self):
+        soon = int(time.time() + 600) * 1000
+        wait_until(lambda: self.count(f"next_reminder BETWEEN 1 AND {soon}") == 0, "no row is due")
+
+    def finish_work(self, *command):
+        """Runs a version that sends no message, until it has done all pending work."""
+        node = start(*command)
+        self.await_no_work()
+        node.drain()
+        expect_equal(run("janusc", "state", "outbox", "ls"), "")
+        return node
+
+
+def write_version(name, *replacements):
+    """Each replacement is a regular expression and its new text. Returns the source file."""
+    text = (FOLDER / "bank.jan").read_text()
+    for pattern, new in replacements:
+        text, count = re.subn(pattern, new, text)
+        expect(count > 0, f"bank.jan has no {pattern}")
+    Path(name).mkdir()
+    Path(name, "bank.jan").write_text(text)
+    return f"{name}/bank.jan"
+
+
+def build(source=FOLDER / "bank.jan"):
+    return run("janusc", "run", "--no-run", source)
+
+
+def build_with(janusc):
+    run(janusc, "build", FOLDER / "bank.jan", "-o", "bank")
+    return "./bank"
+
+
+def start(*command):
+    node = Node("program", *command, "wait", env={"JANUS_NODE": None})
+    node.await_log("waiting")
+    return node
+
+
+def expect_report(*command, paid, accounts=10, reminded=0, notes=0, visits=0):
+    expect_equal(
+        run(*command, "report"),
+        f"{accounts} accounts, {paid} indexed, {reminded} reminded, {notes} notes, {paid} paid, "
+        f"{paid} credited, {visits} visits",
+    )
+
+
+def earlier_janusc():
+    """Returns $EARLIER_JANUSC, or else builds the earlier commit in the folder `build`."""
+    if "EARLIER_JANUSC" in os.environ:
+        return os.environ["EARLIER_JANUSC"]
+    folder = ROOT / "build" / EARLIER_COMMIT
+    archive = Path("earlier.tar").absolute()
+    if attempt("git", "-C", ROOT, "archive", "-o", archive, EARLIER_COMMIT).returncode != 0:
+        raise Skip(f"this copy of the repository lacks the commit {EARLIER_COMMIT}")
+    folder.mkdir(parents=True, exist_ok=True)
+    run("tar", "-xf", archive, "-C", folder)
+    run("cmake", "-S", folder, "--preset", "dev")
+    command = ["cmake", "--build", folder / "build/dev", "--target", "janus_installed"]
+    building = Process([*command, "--parallel", len(os.sched_getaffinity(0))], "build.log")
+    wait_until(lambda: not building.is_running(), "the earlier Janus is built", 3000, interval=1)
+    building.expect_exit()
+    return folder / "build/dev/bin/janusc"

@@ -1,0 +1,22 @@
+"""Continues the work in stores that an earlier Janus has written; see write_fixtures.py."""
+
+import re
+
+from bank import Store, build, expect_report
+from processes import expect, expect_equal, expect_output, run
+
+program = build()
+for engine, change_log in ("sqlite", "pieces"), ("postgresql", "janus_changes"):
+    store = Store(engine)
+    store.execute(store.fixture.read_text())
+    expect(store.count("true", change_log) > 1, "the fixture has no change log")
+    expect_equal(store.count("type = 'bank.Account' AND bytes IS NULL"), 1)
+    expect_equal(store.count("type = 'bank.Visit' AND next_reminder > 0"), 1)
+    pending = run("janusc", "state", "outbox", "ls")
+    expect_equal(len(set(re.findall(r"Account \[(\d+)\] \d+: LedgerMsg.Credit", pending))), 10)
+
+    store.finish_work(program)
+    expect_report(program, "first", "second", paid=20, reminded=10, notes=24)
+    expect_equal(store.count("payments = 2", "accounts"), 10)
+    expect_output("returned with refused", "janusc", "state", "dead", "ls")
+    expect_output("0 unverified, 0 damaged", "janusc", "state", "verify")

@@ -1,0 +1,93 @@
+"""Renames the sender and the receiver of pending posts, rolls back, and rolls forward again.
+
+The arguments name the parts to run: `sqlite`, `postgresql`, `interrupted`, `together`, `fixture`.
+"""
+
+import sys
+
+from bank import Store, build, expect_report, start, write_version
+from nodes import ANY_PORT, join
+from processes import expect_equal, expect_output, run, wait_until
+
+MEMBER = ["--cluster=bank", "--listen", ANY_PORT]
+
+
+def check_alternation(store, *options):
+    """Each version finishes the work of the other, and recognises all earlier keys."""
+    keys = []
+    for writer, reader, former in (old, new, "Account"), (new, old, "Wallet"):
+        keys.append(f"key of {former}")
+        run(writer, *options, "closed", "remind", "open", keys[-1])
+        node = store.finish_work(reader, *options)
+        expect_equal(node.logged("warning.*does not know"), [])
+        done = 10 * len(keys)
+        totals = {"accounts": 11, "paid": done, "reminded": done, "notes": len(keys)}
+        expect_report(reader, *options, *keys, **totals)
+        expect_equal(store.count(f"type = 'bank.{former}' AND bytes IS NOT NULL"), 0)
+    run(new, *options, "forget")
+    expect_report(old, *options, paid=20, reminded=20)
+    expect_report(old, *options, "open", accounts=11, paid=20, reminded=20, notes=1)
+
+
+def check_interrupted_moves(store):
+    """Both rows have the same state after a crash between the two writes of a move."""
+    paid = 0
+    run(new, "report")
+    for source, target, writer in ("Account", "Wallet", old), ("Wallet", "Account", new):
+        for first, second in (old, new), (new, old):
+            run(writer, "closed", f"key {paid}")
+            store.execute(f"""
+                CREATE TEMP TABLE copies AS SELECT * FROM grains WHERE type = 'bank.{source}';
+                UPDATE copies SET type = 'bank.{target}';
+                REPLACE INTO grains SELECT * FROM copies""")
+            paid += 10
+            store.finish_work(first)
+            expect_report(second, paid=paid)
+
+
+def check_together(store):
+    """An old node that runs all the time learns the new name, and never forks a grain."""
+    node = join("old", old, *MEMBER, "wait")
+    newer = join("new", new, *MEMBER, "closed", "open", "wait")
+    newer.await_log("waiting")
+    expect_output("ActiveElsewhere", old, *MEMBER, "open", code=1)
+    run(new, *MEMBER, "closed", "first")
+    newer.crash()
+    store.await_no_work()
+    expect_report(old, *MEMBER, "first", accounts=11, paid=10, notes=1)
+    node.drain()
+
+
+def check_fixture(store):
+    """These rows have no layouts. An earlier Janus has also left outdated rows after a rename."""
+    store.execute(store.fixture.read_text())
+    store.execute("CREATE TABLE outdated AS SELECT type, key, bytes, checksum, next_reminder,"
+                  " stored_at, revision FROM grains WHERE type = 'bank.Account' AND bytes > x''")
+    store.finish_work(new)
+    store.execute("UPDATE grains SET (bytes, checksum, next_reminder, stored_at, revision) ="
+                  " (o.bytes, o.checksum, o.next_reminder, o.stored_at, o.revision)"
+                  " FROM outdated o WHERE (o.type, o.key) = (grains.type, grains.key)")
+    store.finish_work(old)
+    expect_report(new, "first", "second", paid=20, reminded=10, notes=24)
+    node = start(old)
+    wait_until(lambda: store.count("true", "accounts") == 10, "the view has the later name")
+    node.drain()
+
+
+renamed = write_version(
+    "renamed",
+    (r"\bAccount\b", "Wallet"),
+    (r"\bLedger\b", "Journal"),
+    ("grain Wallet", r'@was("bank.Account") \g<0>'),
+    ("grain Journal", r'@was("bank.Ledger") \g<0>'),
+)
+old, new = build(), build(renamed)
+PARTS = {
+    "sqlite": check_alternation,
+    "postgresql": lambda store: check_alternation(store, *MEMBER),
+    "interrupted": check_interrupted_moves,
+    "together": check_together,
+    "fixture": check_fixture,
+}
+for part in sys.argv[1:]:
+    PARTS[part](Store("postgresql" if part == "postgresql" else "sqlite", part))

@@ -1,0 +1,61 @@
+"""Deploys versions that lack the code which has made, or would handle, the pending work."""
+
+import re
+
+from bank import FOLDER, Store, build, expect_report, start, write_version
+from processes import expect_equal, expect_output, run, wait_until
+
+NO_POSTS = (r"\.post\(", ".send(")
+NO_KEYS = (r'key: (step|\$".*?"), |@idempotency.*', "")
+NO_HOOK = (r"(?s)on_reminder.*?\n    end", "")
+
+
+def posts_in(table):
+    """Returns the key of the sender and the number of each post."""
+    return re.findall(r"\[(\d+)\] (\d+):", run("janusc", "state", table, "ls"))
+
+
+def expect_objection(text, source):
+    expect_output(text, "janusc", "schema", "diff", FOLDER / "bank.jan", source, code=1)
+
+
+def check_sender_without_posts():
+    """The sender has also lost its hook and `@persist(.turn)`."""
+    manual = ("grain Account", r"@persist(.manual) \g<0>")
+    source = write_version("manual", NO_POSTS, NO_KEYS, NO_HOOK, manual)
+    expect_objection("has lost `on_reminder`", source)
+    store = Store("sqlite", "manual")
+    run(old, "closed", "remind", "first")
+    node = start(build(source))
+    wait_until(lambda: not posts_in("outbox"), "the posts are delivered")
+    node.await_log("bank.Account have overdue work")
+    node.drain()
+    store.finish_work(old)
+    expect_report(old, paid=10, reminded=10)
+
+
+def check_missing_receiver():
+    """Two of the posts have been handled, but their acknowledgements are lost."""
+    store = Store("sqlite", "missing")
+    run(old, "closed", "first")
+    store.execute("CREATE TABLE saved AS SELECT * FROM grains WHERE type = 'bank.Account'"
+                  " ORDER BY key LIMIT 2; DELETE FROM grains WHERE type = 'bank.Account';"
+                  " INSERT INTO grains SELECT * FROM saved")
+    store.finish_work(old)
+    store.execute("REPLACE INTO grains SELECT * FROM saved")
+    handled = posts_in("outbox")
+    expect_equal(len(handled), 2)
+    run(old, "closed", "second")
+    *returned, dropped = posts_in("outbox")
+    run("janusc", "state", "outbox", "drop", "bank.Account", *dropped)
+    for post in returned:
+        run("janusc", "state", "outbox", "return", "bank.Account", *post)
+    store.finish_work(build(write_version("missing", (r"\bLedger\b", "Journal"))))
+    expect_equal(posts_in("dead"), [post for post in returned if post not in handled])
+
+
+old = build()
+check_sender_without_posts()
+check_missing_receiver()
+unfit = write_version("unfit", NO_POSTS, ("grain Ledger", r"@persist(.manual) \g<0>"))
+expect_objection("could not receive the posts", unfit)

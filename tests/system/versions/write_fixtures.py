@@ -1,0 +1,38 @@
+"""Lets the earlier Janus write the stores that fixtures.py loads. It is not a test.
+
+libfaketime sets the clock back, so that the rows are in the past of every machine.
+"""
+
+import glob
+import re
+
+from bank import Store, build_with, earlier_janusc
+from postgresql import find_programs
+from processes import run
+
+PAST = {
+    "LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0],
+    "FAKETIME": "-3y",
+    "FAKETIME_DONT_FAKE_MONOTONIC": 1,
+}
+
+
+def dump(store):
+    if store.server:
+        text = run(find_programs() / "pg_dump", "--no-owner", store.server.url())
+        # These lines are comments, or are unknown to some versions of PostgreSQL.
+        return re.sub(r"(?m)^(--.*|\\(un)?restrict .*|SET \w+_timeout .*|)(\n|\Z)", "", text)
+    with store.connect() as database:
+        lines = [
+            f"PRAGMA {name} = {database.execute(f'PRAGMA {name}').fetchone()[0]};"
+            for name in ("page_size", "application_id", "user_version", "journal_mode")
+        ]
+        return "\n".join([*lines, *database.iterdump(), ""])
+
+
+program = build_with(earlier_janusc())
+for engine in "sqlite", "postgresql":
+    written = Store(engine)
+    run(program, "first", "report", env=PAST)
+    run(program, "closed", "remind", "second", "remains", env=PAST)
+    written.fixture.write_text(dump(written))
