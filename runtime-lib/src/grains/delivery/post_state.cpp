@@ -23,8 +23,7 @@ constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
 std::size_t size_of(String const& key, StoredReply const& stored)
 {
     constexpr std::size_t overhead = 32; // about what the encoding adds to each reply
-    return key.view().size() + stored.reply.value.view().size() + stored.fingerprint.view().size() +
-           overhead;
+    return key.view().size() + stored.packed.value.view().size() + overhead;
 }
 
 std::size_t size_of(StoredPost const& post)

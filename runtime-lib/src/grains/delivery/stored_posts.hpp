@@ -103,15 +103,20 @@ struct KeyedReply {
 struct StoredReply {
     std::uint64_t message_hash = 0; ///< Of the encoded message; earlier versions have only this.
     Timestamp expires_at;
-    KeyedReply reply;
-    Bytes fingerprint = {}; ///< Tells a repetition from another use of the same key.
+    /// Its value may begin with the fingerprint. That is no field of this struct, because an
+    /// earlier Janus would refuse the row of a grain with `@evolve(.refuse)`.
+    KeyedReply packed;
+
+    static KeyedReply pack(KeyedReply reply, Bytes const& fingerprint);
+    KeyedReply reply() const;
+    /// Tells a repetition from another use of the same key. It is empty after an earlier Janus.
+    Bytes fingerprint() const;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("message_hash", message_hash, "#1");
         archive& stored_field("expires_at", expires_at, "#2");
-        archive& stored_field("reply", reply, "#3");
-        archive& stored_field("fingerprint", fingerprint, "#4");
+        archive& stored_field("reply", packed, "#3");
     }
 };
 

@@ -149,10 +149,10 @@ private:
             StoredPosts const posts = posts_in(StoredGrain(grain).row_in(snapshot.rows));
             for (auto const& [key, message] : messages) {
                 if (Option<StoredReply> const stored = posts.replies.get(String(key))) {
-                    Option<AskError> const& error = stored->reply.error;
+                    Option<AskError> const& error = stored->packed.error;
                     snapshot.calls.push_back(
                         {grain, key, message, error.is_some() ? to_text(*error).to_std() : "",
-                         std::string(stored->reply.value.view()), stored->expires_at.millis()});
+                         std::string(stored->reply().value.view()), stored->expires_at.millis()});
                 }
             }
         }

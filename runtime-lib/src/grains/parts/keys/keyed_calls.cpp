@@ -167,8 +167,8 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
         load_message(grain_.runtime(), call.message, protocols_of(*grain_.type().kind));
     if (Option<StoredReply> const known = state().stored().replies.get(call.key);
         known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
-        bool const is_repetition = loaded.envelope != nullptr && !known->fingerprint.is_empty()
-                                       ? matches_fingerprint(*loaded.envelope, known->fingerprint)
+        bool const is_repetition = loaded.envelope != nullptr && !known->fingerprint().is_empty()
+                                       ? matches_fingerprint(*loaded.envelope, known->fingerprint())
                                        : known->message_hash == hash_of_message(call.message);
         auto const describe = [&] {
             return fmt::format("{} the key \"{}\"",
@@ -177,7 +177,7 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
                                call.key.view());
         };
         add_to_history(grain_.cell(), describe, loaded.envelope.get());
-        return call.reply.send(is_repetition ? known->reply : rejection("KeyReused"));
+        return call.reply.send(is_repetition ? known->reply() : rejection("KeyReused"));
     }
     if (loaded.envelope == nullptr) {
         grain_.runtime().warn(fmt::format("dead letter: a call with a key to {} fails, because {}",
@@ -247,8 +247,8 @@ void KeyedCalls::end_turn()
     } else {
         Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
         state().add_reply(call.key, {hash_of_message(call.message),
-                                     Timestamp::from_milliseconds(expiry.millis()), reply,
-                                     std::move(fingerprint_)});
+                                     Timestamp::from_milliseconds(expiry.millis()),
+                                     StoredReply::pack(reply, fingerprint_)});
     }
     call.reply.send(std::move(reply));
     end_with_turn(grain_, calls_.front().attempt);

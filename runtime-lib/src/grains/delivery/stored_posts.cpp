@@ -1,0 +1,48 @@
+#include "delivery/stored_posts.hpp"
+#include "wire/fields.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::uint64_t fingerprint_field_key =
+    std::uint64_t{field_tag(wire_field::fingerprint)} << 3 | static_cast<unsigned>(WireKind::bytes);
+
+struct UnpackedReply {
+    std::string_view fingerprint;
+    std::string_view value;
+};
+
+UnpackedReply unpack_reply(std::string_view packed)
+{
+    ByteCursor from(packed);
+    if (from.at_end() || from.varint() != fingerprint_field_key) {
+        return {{}, packed};
+    }
+    std::string_view const fingerprint = from.counted();
+    return {fingerprint, from.rest()};
+}
+
+} // namespace
+
+KeyedReply StoredReply::pack(KeyedReply reply, Bytes const& fingerprint)
+{
+    std::string bytes;
+    append_varint(bytes, fingerprint_field_key);
+    append_counted(bytes, fingerprint.view());
+    bytes += reply.value.view();
+    reply.value = Bytes(std::string_view(bytes));
+    return reply;
+}
+
+KeyedReply StoredReply::reply() const
+{
+    return {packed.error, Bytes(unpack_reply(packed.value.view()).value)};
+}
+
+Bytes StoredReply::fingerprint() const
+{
+    return Bytes(unpack_reply(packed.value.view()).fingerprint);
+}
+
+} // namespace janus::detail
