@@ -16,6 +16,7 @@
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
+#include "store/retired_row.hpp"
 
 namespace janus::tool {
 
@@ -115,9 +116,11 @@ void print_counts(Command const& command, json::object const& counts)
     std::cout << (command.as_json ? text_of(counts) : line) << '\n';
 }
 
+// The grain of a retired row is stored under another name.
 bool lacks_state(StoreRow const& present, StoreRow const& dumped)
 {
-    return !present.has_state || (!present.has_fields() && dumped.has_fields());
+    return present.has_state ? !present.has_fields() && dumped.has_fields()
+                             : !detail::is_retired(present);
 }
 
 enum class IntactState : std::uint8_t { keep, replace };

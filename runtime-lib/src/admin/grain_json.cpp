@@ -42,7 +42,8 @@ schema::json::object grain_json(GrainHost const& host, StoreKey const& grain)
             return grain.key.find(name) != std::string::npos;
         };
         return other->has_secret_key &&
-               (is_in_key(other->name) || std::ranges::any_of(other->former_names, is_in_key));
+               (is_in_key(other->name) ||
+                std::ranges::any_of(host.renames().other_names(*other), is_in_key));
     });
     if (type != nullptr && !type->has_secret_key && !refers_to_secret &&
         grain.key.size() <= max_id_bytes) {

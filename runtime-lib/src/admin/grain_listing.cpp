@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "activation/grain_host.hpp"
 #include "admin/grain_json.hpp"
 #include "admin/stored_rows.hpp"
 
@@ -13,7 +14,8 @@ namespace {
 Task<std::vector<StoreKey>> list_under_all_names(GrainHost& host, GrainType const& type,
                                                  std::string from, std::size_t limit)
 {
-    std::vector<std::string> names(type.former_names.begin(), type.former_names.end());
+    auto const others = host.renames().other_names(type);
+    std::vector<std::string> names(others.begin(), others.end());
     names.emplace_back(type.name);
     std::set<StoreKey> merged;
     for (std::string const& name : names) {

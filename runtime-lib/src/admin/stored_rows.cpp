@@ -5,6 +5,7 @@
 #include "activation/grain_host.hpp"
 #include "admin/api_error.hpp"
 #include "commit/stored_state.hpp"
+#include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -66,11 +67,11 @@ Task<std::vector<FoundRow>> read_effective_rows(GrainHost& host, GrainType const
     };
     auto reading = read_under(type.name);
     std::vector<FoundRow> rows = co_await reading;
-    for (std::string_view const name : type.former_names) {
+    for (std::string_view const name : host.renames().other_names(type)) {
         auto reading_former = read_under(name);
         std::vector<FoundRow> former = co_await reading_former;
         for (std::size_t i = 0; i < rows.size(); ++i) {
-            if (rows[i].row.etag == 0 && !rows[i].is_damaged) {
+            if (!is_in_effect(rows[i].row) && !rows[i].is_damaged) {
                 rows[i] = std::move(former[i]);
             }
         }

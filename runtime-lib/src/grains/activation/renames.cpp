@@ -21,6 +21,8 @@ bool declares_name(GrainType const& type, std::string_view name)
     return type.name == name || std::ranges::count(type.former_names, name) != 0;
 }
 
+} // namespace
+
 RenameKeys renames_in(std::span<GrainType const* const> program)
 {
     RenameKeys keys;
@@ -34,8 +36,6 @@ RenameKeys renames_in(std::span<GrainType const* const> program)
     }
     return keys;
 }
-
-} // namespace
 
 bool copies_former_rows(GrainType const& type, std::span<GrainType const* const> program)
 {

@@ -22,6 +22,8 @@ class GrainHost;
 /// Holds the keys of rows of `rename_row_type`. A key is a name, a newline and the next name.
 using RenameKeys = std::set<std::string>;
 
+/// Returns the renames that the program records.
+RenameKeys renames_in(std::span<GrainType const* const> program);
 /// Returns whether another type has one of the former names too. The grains of `type` then start
 /// from copies, and no row moves.
 bool copies_former_rows(GrainType const& type, std::span<GrainType const* const> program);

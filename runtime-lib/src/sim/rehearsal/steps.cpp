@@ -5,6 +5,7 @@
 #include <janus/values/print.hpp>
 
 #include "seams/forked.hpp"
+#include "sim/rehearsal/stored_grain.hpp"
 
 namespace janus::detail::rehearsal {
 
@@ -25,6 +26,7 @@ try {
         eprintln("the program and janusc come from different versions of Janus");
         return 2;
     }
+    learn_renames(snapshot.rows);
     auto const run = [&] {
         StepResult result;
         switch (request.step) {
@@ -35,6 +37,7 @@ try {
             break;
         case Step::record:
             result = record_test(jobs.at(request.test), request.seed, settings, options);
+            record_renames(result.snapshot.rows);
             break;
         case Step::load:
             result = load_grains(snapshot, request.seed, options);

@@ -8,8 +8,10 @@
 #include <janus/detail/codec/old_state.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "delivery/stored_message.hpp"
+#include "store/retired_row.hpp"
 
 namespace janus::detail::rehearsal {
 
@@ -22,12 +24,45 @@ std::string folded_state(StoreRow const& row)
     return bytes;
 }
 
+// A process runs only one step, and so has only one snapshot.
+RenameKeys& renames_of_snapshot()
+{
+    static RenameKeys keys;
+    return keys;
+}
+
+std::vector<std::string_view> names_in_snapshot(GrainType const& type)
+{
+    std::vector<std::string_view> const declared = declared_names_of(type);
+    auto names = names_after(declared, renames_of_snapshot(), program_grain_types());
+    names.insert(names.end(), declared.begin(), declared.end());
+    return names;
+}
+
 } // namespace
+
+void learn_renames(Rows const& rows)
+{
+    for (auto const& [key, row] : rows) {
+        if (key.type == rename_row_type && row.has_state) {
+            renames_of_snapshot().insert(key.key);
+        }
+    }
+}
+
+void record_renames(Rows& rows)
+{
+    for (std::string const& key : renames_in(program_grain_types())) {
+        StoreRow& row = rows[{std::string(rename_row_type), key}];
+        row.has_state = true;
+        row.etag = row.revision = 1;
+    }
+}
 
 StoredGrain::StoredGrain(StoreKey const& row) : name(row)
 {
     for (GrainType const* const known : program_grain_types()) {
-        bool const was_renamed = std::ranges::count(known->former_names, row.type) != 0;
+        bool const was_renamed = std::ranges::count(names_in_snapshot(*known), row.type) != 0;
         if ((known->name == row.type || (was_renamed && type == nullptr)) &&
             !known->key_text(row.key).empty()) {
             type = known;
@@ -44,11 +79,11 @@ StoreRow const& StoredGrain::row_in(Rows const& rows) const
 {
     std::vector<std::string_view> names{name.type};
     if (type != nullptr) {
-        names.insert(names.end(), type->former_names.begin(), type->former_names.end());
+        names = names_in_snapshot(*type);
     }
     for (std::string_view const one : names) {
         auto const found = rows.find({std::string(one), name.key});
-        if (found != rows.end() && found->second.etag != 0) {
+        if (found != rows.end() && is_in_effect(found->second)) {
             return found->second;
         }
     }
