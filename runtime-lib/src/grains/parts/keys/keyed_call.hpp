@@ -33,6 +33,7 @@ template <> struct janus::reply_field<janus::detail::KeyedCall> {
 
 template <> struct janus::type_info<janus::detail::KeyedCall> {
     static constexpr std::string_view name = "@KeyedCall";
+    static constexpr std::string_view defaults[]{"has_lost_node"}; // an earlier Janus omits it
     static constexpr bool is_for_runtime = true;
     static WireMessage const wire;
 };

@@ -100,6 +100,7 @@ OutboxReport report_of(StoredPosts const& posts, OutboxQuery const& query);
 
 template <> struct janus::type_info<janus::detail::PostDelivery> {
     static constexpr std::string_view name = "@PostDelivery";
+    static constexpr std::string_view defaults[]{"is_sender_stalled"}; // an earlier Janus omits it
     static constexpr bool is_for_runtime = true;
     static WireMessage const wire;
 };
