@@ -96,6 +96,7 @@ class Service:
     def stop(self):
         expect_equal(self.quarantined(), [])
         for node in filter(None, [*self.hosts, self.gateway]):
+            expect_equal(node.logged("the quarantine does not work.*"), [])
             node.crash()
 
 

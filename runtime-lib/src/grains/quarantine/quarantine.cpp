@@ -195,7 +195,7 @@ Task<StoreStatus> Quarantine::run_round()
     if (host_.routes != nullptr && (result.etag != 0 || found.row.owner == store.owner())) {
         store.release(ledger_key());
     }
-    if (result.failure.is_row_specific) {
+    if (result.status == StoreStatus::unavailable && result.failure.is_row_specific) {
         host_.report_once(LogLevel::error,
                           fmt::format("the quarantine does not work: {}", result.failure.text));
     } else if (result.status != StoreStatus::done) {
