@@ -100,6 +100,7 @@ public:
             timer_.stored.write(writer);
         }
     }
+    void before_commit(Moment) override;
     Step next_step(bool is_committing) override;
     Behaviour begin_turn() override;
     void add_to_commit(Commit& commit) override
@@ -156,6 +157,15 @@ void RemindersPart::on_activated(bool is_transferred)
     if (grain_.type().persist == Persist::manual && has_hook() && !is_transferred &&
         state().defer_changes()) {
         state().unstored_values = UnstoredValues::seen;
+    }
+}
+
+// For a grain that stores nothing, the copy in the timer takes the place of the row.
+void RemindersPart::before_commit(Moment)
+{
+    if (grain_.type().persist == Persist::never &&
+        (std::exchange(state().must_write, false) || reminders().is_empty())) {
+        timer_.stored = reminders();
     }
 }
 
@@ -252,7 +262,8 @@ std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
 {
     using State = IncarnationEnd::State;
     attempt_ = {};
-    if (end.state != State::activation_failed && grain_.type().persist == Persist::never) {
+    if (end.state != State::activation_failed && grain_.type().persist == Persist::never &&
+        !end.reason.is_abnormal()) {
         timer_.stored = reminders();
     }
     auto const retry = timer_.end_activation(end.state == State::commit_unknown);
