@@ -70,7 +70,9 @@ void Subject::on_activate()
         plan().has(Feature::kills) && plan().expires(key_) && last_turn_ == 0 &&
         known.stored.value() != 0 && ledger->now() - last->time >= expiry_time) {
         known.stored.forget();
-        known.replicated.forget();
+        if (session_turn_ == 0) {
+            known.replicated.forget();
+        }
     }
     if (std::exchange(known.has_deactivated, false) && stores_reminders() && !plan().is_lossy()) {
         check_state();
@@ -166,6 +168,9 @@ void Subject::on_returned(janus::GrainRef<JobMsg> const&, JobMsg message,
     expect(!plan().is_calm() || ledger->now() - job.last_attempt < max_return_time,
            Rule::bookkeeping, "a post is returned long after its last attempt");
     change(turn);
+    if (job.action == Action::random) {
+        act_at_random(turn);
+    }
     record_state(turn, turn.id);
 }
 
