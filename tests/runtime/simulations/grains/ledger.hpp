@@ -147,11 +147,11 @@ public:
     Duration last_activity;  ///< when the code of a grain last ran
     bool is_at_rest = false; ///< the hooks must start no further work
     bool has_lost_session = false;
+    bool has_poison = false; ///< a run has at most one job that ends its process
     int dead_posts = 0;
 
 private:
     bool const is_verbose_;
-    bool has_poison_ = false; // a run has at most one job that ends its process
     janus::detail::SeededRandom random_{janus::detail::mixed(plan.seed + 0x1ED6)};
     std::deque<Job> jobs_;
     std::deque<Turn> turns_;

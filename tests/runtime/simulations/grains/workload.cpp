@@ -18,6 +18,9 @@ using janus::detail::World;
 // A sender may back off for a minute, and a chain of posts may then crash several times.
 constexpr Duration max_time_to_rest = seconds(240);
 
+// Rows are then also deleted during the load.
+constexpr Duration purge_period = seconds(2);
+
 class Workload final : janus::Log, janus::Output {
 public:
     Workload(Plan const& plan, bool is_verbose)
@@ -56,9 +59,12 @@ private:
         made.schedule.emplace(); // the faults begin with the load
         made.limits = {janus::days(1).millis(), 2'000'000};
         made.options.store = "memory";
+        made.options.purge_after = purge_period;
         made.types = &make_types(ledger_, [this] { end_calling_process(); });
         // An asynchronous standby may lose acknowledged commits.
-        made.replication = janus::detail::Replication::synchronous;
+        if (plan_.faults.has("failover")) {
+            made.replication = janus::detail::Replication::synchronous;
+        }
         made.always_models_store = true;
         made.may_end_first_node = true;
         made.drains_like_signal = true;
@@ -247,15 +253,21 @@ private:
                !world_.frozen().empty();
     }
 
+    // It is called repeatedly, because some faults begin only at the next write.
+    void heal()
+    {
+        if (has_faults()) {
+            world_.heal();
+        }
+    }
+
     // Waits until no code of a grain runs, no row is written, and no row is about to be due.
     bool come_to_rest()
     {
         Duration const limit = ledger_.now() + max_time_to_rest;
         Duration last_change = ledger_.now();
         for (std::uint64_t writes = 0; ledger_.now() < limit;) {
-            if (has_faults()) {
-                world_.heal();
-            }
+            heal();
             if (plan_.has(Feature::expiry) &&
                 ledger_.now() - ledger_.last_activity < expiry_time * 2) {
                 start_query();
@@ -325,12 +337,23 @@ private:
 
     void check_rows()
     {
-        std::string const left = rows_where([&](std::int64_t grain, janus::StoreRow const& row) {
+        // Dead letters and quarantined work wait for an operator, and a store with a standby keeps
+        // its rows for ten minutes.
+        if (ledger_.dead_posts != 0 || ledger_.has_poison || plan_.faults.has("failover")) {
+            return;
+        }
+        auto const is_left_over = [&](std::int64_t grain, janus::StoreRow const& row) {
             return plan_.expires(grain) || (row.etag != 0 && !row.has_fields());
-        });
-        // Dead letters and quarantined messages wait for an operator.
-        ledger_.expect(left.empty() || ledger_.dead_posts != 0 || plan_.has(Feature::poison),
-                       Rule::erasure, "rows are left over", left);
+        };
+        Duration const since = ledger_.now();
+        while (!rows_where(is_left_over).empty() && ledger_.now() < since + max_time_to_rest) {
+            heal();
+            world_.run_for(seconds(1));
+        }
+        std::string const left = rows_where(is_left_over);
+        ledger_.expect(left.empty(), Rule::erasure, "rows are left over", left);
+        ledger_.expect(ledger_.last_activity <= since, Rule::bookkeeping,
+                       "a hook runs while rows are being deleted");
     }
 
     void read_all_grains()
@@ -339,7 +362,7 @@ private:
             bool has_replied = false;
             for (int attempt = 0; attempt < 5 && !has_replied; ++attempt) {
                 world_.run_for(seconds(attempt));
-                world_.heal(); // a fault may have been waiting for the next write
+                heal();
                 has_replied = any_node().run([grain] { return read(grain); });
             }
             ledger_.expect(has_replied, Rule::admission, "a grain does not reply at rest",
