@@ -2,6 +2,7 @@
 
 #include "activation/shutdown.hpp"
 #include "node/node.hpp"
+#include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
 #include "roles/cluster_module.hpp"
 #include "sim/lockstep_thread.hpp"
@@ -71,7 +72,7 @@ struct World::Machine {
     std::unique_ptr<Stores> stores;
     std::unique_ptr<Net> net;
     std::unique_ptr<Net> sockets;
-    std::unique_ptr<ActorSystem> system;    // null once it has crashed
+    std::unique_ptr<ActorSystem> system;      // null once it has crashed
     std::unique_ptr<LockstepThread> shutdown; // null unless the node is shutting down
     ClusterMember* member = nullptr;
     bool is_client = false;
@@ -185,7 +186,12 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
                        types != nullptr ? types : settings_.types, &check_.checks.states});
     executor_.add(made.system->runtime());
     if (settings_.nodes > 1) {
-        made.member = &made.system->runtime().get<ClusterModule>().join(made.clock);
+        Runtime& runtime = made.system->runtime();
+        made.member = &runtime.get<ClusterModule>().join(made.clock);
+        if (settings_.has_quarantine) {
+            runtime.slots.emplace<Quarantine>(host_of(runtime));
+            runtime.get<Quarantine>().refresh();
+        }
     }
     return number;
 }

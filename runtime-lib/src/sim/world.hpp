@@ -48,6 +48,9 @@ public:
         // node's actors keep running until its grains have migrated, however long that takes, so
         // that a test can keep calling from the node and demand that nothing is lost.
         bool drains_like_signal = false;
+        // Gives the nodes of a cluster a quarantine, for a test whose handlers crash their nodes.
+        // Set TMPDIR to something other than a folder, so that no idle marker outlasts the run.
+        bool has_quarantine = false;
         Stores* stores = nullptr; // opens the store of a single node, unless it is null
         // Is called after each write to the ModelStore.
         std::function<void(StoreKey const&)> on_stored{};

@@ -27,7 +27,7 @@ Attempt::Attempt(GrainContext const& grain, RecoveredWork const& work)
 {
     Quarantine* const quarantine = grain.runtime().find<Quarantine>();
     if (quarantine == nullptr || grain.type().persist == Persist::never ||
-        !grain.host().store().is_shared()) {
+        (grain.route() == nullptr && !grain.host().store().is_shared())) {
         return;
     }
     grain.runtime().begin_pending();

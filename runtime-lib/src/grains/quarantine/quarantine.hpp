@@ -1,6 +1,6 @@
 #pragma once
 // Quarantine keeps the ledger in step with the attempts of one node, and reports quarantined work.
-// A simulated node has none, because no handler can end it. Any thread may use it.
+// A simulated node has none unless a test adds it. Any thread may use it.
 
 #include <atomic>
 #include <map>

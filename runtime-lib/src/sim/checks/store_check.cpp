@@ -1,6 +1,7 @@
 #include "sim/checks/store_check.hpp"
 
 #include "activation/schemas.hpp"
+#include "quarantine/attempt_ledger.hpp"
 
 namespace janus::detail {
 
@@ -29,6 +30,9 @@ void StoreCheck::on_claim(ModelServer const& server, StoreClaim const& claim, No
 {
     if (claim.key.type == session_row_type) {
         return; // any member can be a primary, and a grain's host takes the session from it
+    }
+    if (claim.key == ledger_key()) {
+        return; // any member may write it
     }
     auto const can_host = [&](NodeId node) {
         return server.table.membership.find(node)->revision_of(claim.key.type) != 0;

@@ -72,8 +72,9 @@ Job& Ledger::draw_job(Way way, std::int64_t grain, Turn* cause)
         made.action = Action::fans_out;
     }
     bool const is_repeated = way == Way::post || way == Way::reminder || way == Way::key;
-    if (is_repeated && grain < first_lazy_grain && !has_poison && chance(Feature::poison, 4)) {
-        has_poison = true;
+    if (is_repeated && grain < first_lazy_grain && poison == nullptr &&
+        chance(Feature::poison, 4)) {
+        poison = &made;
         made.ending = Ending::ends_process;
     } else if (chance(Feature::panics, 10)) {
         made.ending = way != Way::reminder && below(3) == 0 ? Ending::panics : Ending::panics_once;

@@ -147,7 +147,7 @@ public:
     Duration last_activity;  ///< when the code of a grain last ran
     bool is_at_rest = false; ///< the hooks must start no further work
     bool has_lost_session = false;
-    bool has_poison = false; ///< a run has at most one job that ends its process
+    Job const* poison = nullptr; ///< a run has at most one job that ends its process
     int dead_posts = 0;
 
 private:

@@ -98,11 +98,14 @@ bool Plan::expires(std::int64_t grain) const
 
 bool Plan::is_lossy() const
 {
-    return has(Feature::kills) || has(Feature::poison) ||
-           std::ranges::any_of(fault_table(), [this](FaultKind const& kind) {
-               return kind.severity == FaultKind::harsh && kind.inject != nullptr &&
-                      faults.has(kind.name);
-           });
+    return has(Feature::kills) || has(Feature::poison) || may_lose_nodes();
+}
+
+bool Plan::may_lose_nodes() const
+{
+    return std::ranges::any_of(fault_table(), [this](FaultKind const& kind) {
+        return kind.severity == FaultKind::harsh && kind.inject != nullptr && faults.has(kind.name);
+    });
 }
 
 bool Plan::is_calm() const

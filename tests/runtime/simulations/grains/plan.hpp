@@ -70,6 +70,8 @@ struct Plan {
     }
     janus::Persist persist_of(std::int64_t grain) const;
     bool expires(std::int64_t grain) const;
+    /// Returns whether a fault may end or evict a node.
+    bool may_lose_nodes() const;
     /// Returns whether an activation or a message may be lost without a panic of its own.
     bool is_lossy() const;
     /// Returns whether nothing but the grains' own work takes noticeable time.

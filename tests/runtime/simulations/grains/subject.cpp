@@ -161,10 +161,9 @@ void Subject::on_returned(janus::GrainRef<JobMsg> const&, JobMsg message,
                      turn.id));
     check_state();
     record().expiries_since_use = 0;
-    Plan without_poison = plan();
-    without_poison.set(Feature::poison, false);
-    expect(job.ending != Ending::returns || without_poison.is_lossy(), Rule::quarantine,
-           "an innocent post is returned");
+
+    expect(job.ending != Ending::returns || plan().has(Feature::kills) || plan().may_lose_nodes(),
+           Rule::quarantine, "an innocent post is returned");
     expect(!plan().is_calm() || ledger->now() - job.last_attempt < max_return_time,
            Rule::bookkeeping, "a post is returned long after its last attempt");
     change(turn);

@@ -1,5 +1,7 @@
 #include "workload.hpp"
 
+#include <cstdlib>
+
 #include <fmt/format.h>
 #include <janus/cluster.hpp>
 
@@ -68,6 +70,7 @@ private:
         made.always_models_store = true;
         made.may_end_first_node = true;
         made.drains_like_signal = true;
+        made.has_quarantine = true;
         return made;
     }
 
@@ -77,6 +80,9 @@ private:
             return line.find(text) != line.npos;
         };
         ledger_.trace(line);
+        if (mentions(" is quarantined, ")) {
+            quarantined_.emplace(line);
+        }
         ledger_.has_lost_session |= mentions("janus_sessions_lost_total") && plan_.is_lossy();
         ledger_.dead_posts += mentions("janusc state dead ls") && plan_.is_lossy() ? 1 : 0;
         ledger_.expect(!mentions(": panic P0"), Rule::atomicity, "a correct handler panics", line);
@@ -261,6 +267,13 @@ private:
         }
     }
 
+    // Other faults may end two processes while the same work runs. That work then never finishes.
+    bool has_quarantined_innocent() const
+    {
+        bool const has_culprit = ledger_.poison != nullptr && ledger_.poison->attempts >= 2;
+        return quarantined_.size() > (has_culprit ? 1U : 0U);
+    }
+
     // Waits until no code of a grain runs, no row is written, and no row is about to be due.
     bool come_to_rest()
     {
@@ -281,7 +294,18 @@ private:
                 last_change = ledger_.now();
             }
             last_change = std::max(last_change, ledger_.last_activity);
-            if (ledger_.now() - last_change > usual_idle_timeout && due_rows().empty()) {
+            if (has_quarantined_innocent()) {
+                ledger_.expect(plan_.may_lose_nodes(), Rule::quarantine,
+                               "innocent work is quarantined", *quarantined_.begin());
+                return false;
+            }
+            // A quarantined reminder stays due, and so hides whether its grain is backing off.
+            bool const is_one_stuck = !quarantined_.empty() &&
+                                      ledger_.poison->way == Way::reminder &&
+                                      due_rows() == fmt::format("grain {}", ledger_.poison->grain);
+            Duration const quiet_time = ledger_.now() - last_change;
+            if (is_one_stuck ? quiet_time > seconds(65)
+                             : quiet_time > usual_idle_timeout && due_rows().empty()) {
                 return true;
             }
         }
@@ -339,7 +363,7 @@ private:
     {
         // Dead letters and quarantined work wait for an operator, and a store with a standby keeps
         // its rows for ten minutes.
-        if (ledger_.dead_posts != 0 || ledger_.has_poison || plan_.faults.has("failover")) {
+        if (ledger_.dead_posts != 0 || !quarantined_.empty() || plan_.faults.has("failover")) {
             return;
         }
         auto const is_left_over = [&](std::int64_t grain, janus::StoreRow const& row) {
@@ -379,6 +403,7 @@ private:
 
     Ledger ledger_;
     Plan const& plan_ = ledger_.plan;
+    std::set<std::string> quarantined_; // the reports in the log
     janus::detail::SimEvents events_;
     World world_;
     int refused_calls_ = 0;
@@ -388,6 +413,7 @@ private:
 
 std::string run_workload(Plan const& plan, bool is_verbose)
 {
+    ::setenv("TMPDIR", "/dev/null", 1); // see `World::Settings::has_quarantine`
     return (new Workload(plan, is_verbose))->run();
 }
 
