@@ -20,7 +20,9 @@ Plan::Plan(std::uint64_t seed_number, bool is_pair_only)
         draw_features();
     }
     add_crossing();
-    if (nodes == 1) {
+    if (nodes > 1 && has(Feature::poison)) {
+        faults.set("deactivate", false); // a run with this fault has no quarantine
+    } else if (nodes == 1) {
         set(Feature::poison, false); // a simulated node restarts only in a cluster
         for (FaultKind const& kind : fault_table()) {
             faults.set(kind.name, faults.has(kind.name) && kind.inject == nullptr);

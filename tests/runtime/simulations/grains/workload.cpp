@@ -70,7 +70,8 @@ private:
         made.always_models_store = true;
         made.may_end_first_node = true;
         made.drains_like_signal = true;
-        made.has_quarantine = true;
+        // Unlike a real timeout, this fault also ends an activation that waits with a suspect.
+        made.has_quarantine = !plan_.faults.has("deactivate");
         return made;
     }
 
@@ -361,13 +362,16 @@ private:
 
     void check_rows()
     {
-        // Dead letters and quarantined work wait for an operator, and a store with a standby keeps
-        // its rows for ten minutes.
-        if (ledger_.dead_posts != 0 || !quarantined_.empty() || plan_.faults.has("failover")) {
+        // Dead letters and quarantined work wait for an operator.
+        if (ledger_.dead_posts != 0 || !quarantined_.empty()) {
             return;
         }
+        // A row without fields stays for ten minutes if the store has a standby, and for the half
+        // hour of its session in a cluster.
+        bool const keeps_remains =
+            plan_.faults.has("failover") || (plan_.nodes > 1 && plan_.has(Feature::sessions));
         auto const is_left_over = [&](std::int64_t grain, janus::StoreRow const& row) {
-            return plan_.expires(grain) || (row.etag != 0 && !row.has_fields());
+            return row.has_fields() ? plan_.expires(grain) : !keeps_remains && row.etag != 0;
         };
         Duration const since = ledger_.now();
         while (!rows_where(is_left_over).empty() && ledger_.now() < since + max_time_to_rest) {
