@@ -289,7 +289,8 @@ private:
             world_.run_for(milliseconds(700));
             std::uint64_t const earlier_writes = std::exchange(writes, 0);
             for (auto const& [key, row] : world_.store().rows()) {
-                writes += row.etag;
+                // The quarantine records each look at a quarantined reminder.
+                writes += key.type == "@quarantine" && !quarantined_.empty() ? 0 : row.etag;
             }
             if (writes != earlier_writes || (plan_.nodes > 1 && !world_.is_stable())) {
                 last_change = ledger_.now();

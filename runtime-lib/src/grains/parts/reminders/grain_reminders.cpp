@@ -149,6 +149,13 @@ void RemindersPart::on_restore(StoreRow const&)
         state().must_write |= has_hook() && reminders().apply_current_zone_rules();
         timer_.stored = reminders();
     }
+    // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
+    reminders().for_each([this](Reminder const& reminder) {
+        if (listed_state(grain_, WorkKind::reminder, reminder.name.view()) ==
+            LedgerEntry::quarantined) {
+            timer_.hold(reminder, quarantined_reminder_pause);
+        }
+    });
 }
 
 // A `manual` grain stores the completion of a reminder only while it has no unsaved change.
