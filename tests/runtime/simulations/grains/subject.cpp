@@ -64,6 +64,10 @@ void Subject::on_activate()
 {
     note("is activated");
     GrainRecord& known = record();
+    if (is_evicted()) { // a node that was suspended may finish a load, but stays silent
+        known.object = known.object == this ? nullptr : known.object; // an address may be reused
+        return;
+    }
     known.object = this;
     // A grain that is killed while it expires is erased without its hook.
     if (Turn const* const last = known.stored.last_turn();

@@ -40,6 +40,8 @@ public:
 
     static inline Ledger* ledger = nullptr;
     static inline std::function<void()> end_process;
+    /// Returns whether the calling node has been evicted, which that node may not know yet.
+    static inline std::function<bool()> is_evicted;
 
 private:
     static Plan const& plan() { return ledger->plan; }

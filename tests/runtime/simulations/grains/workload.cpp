@@ -7,6 +7,7 @@
 
 #include "activation/grain_host.hpp"
 #include "callers.hpp"
+#include "roles/cluster_member.hpp"
 #include "sim/world.hpp"
 
 namespace grain_workload {
@@ -61,6 +62,7 @@ private:
         made.schedule.emplace(); // the faults begin with the load
         made.limits = {janus::days(1).millis(), 2'000'000};
         made.options.store = "memory";
+        Subject::is_evicted = [this] { return is_calling_node_evicted(); };
         made.options.purge_after = purge_period;
         made.types = &make_types(ledger_, [this] { end_calling_process(); });
         // An asynchronous standby may lose acknowledged commits.
@@ -92,6 +94,13 @@ private:
     void standard(std::string_view text) override { ledger_.trace(text); }
     void error(std::string_view text) override { ledger_.trace(text); }
     void flush() override {}
+
+    bool is_calling_node_evicted()
+    {
+        auto* const member = janus::detail::current_runtime().find<janus::detail::ClusterMember>();
+        return member != nullptr && !member->placement().lease.is_held() &&
+               !world_.store().membership().is_live(member->placement().lease.holder());
+    }
 
     void end_calling_process()
     {
