@@ -291,7 +291,12 @@ std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
     if (is_in_post() && failure != nullptr && failure->item0.view() == repeated_turn_failed) {
         active_->receiver.report_crash();
     }
-    bool const is_needed_again = has_pending_posts();
+    // A crash leaves the row of an emptied outbox due, and a store in memory may have no scan.
+    auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+    bool const stays_due = end.reason.is_abnormal() && grain_.route() == nullptr &&
+                           grain_.type().persist == Persist::turn && field != nullptr &&
+                           field->stored().recover_at != 0;
+    bool const is_needed_again = has_pending_posts() || stays_due;
     active_.reset();
     if (!is_needed_again) {
         return std::nullopt;
