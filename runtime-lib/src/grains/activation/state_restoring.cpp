@@ -92,7 +92,7 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     StateReader reader(std::string_view(row.bytes), type.unknown);
     read_hidden_fields(reader, state);
     decoder.decode(*state.object, reader);
-    state.row.kept_layout = decoder.layout_to_keep();
+    state.kept_layout = decoder.layout_to_keep();
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     if (reader.saw_unknown()) {
         report_unknown_fields(grain, reader);

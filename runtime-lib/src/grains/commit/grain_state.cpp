@@ -103,7 +103,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
 
 bool GrainState::keeps_layout() const
 {
-    return !row.kept_layout.empty() && (newer_revision != 0 || !unknown.is_empty());
+    return !kept_layout.empty() && (newer_revision != 0 || !unknown.is_empty());
 }
 
 std::string_view GrainState::layout() const
@@ -111,7 +111,7 @@ std::string_view GrainState::layout() const
     if (types == nullptr) {
         return {};
     }
-    return keeps_layout() ? row.kept_layout : types->encoded_fields;
+    return keeps_layout() ? kept_layout : types->encoded_fields;
 }
 
 void GrainState::add_layout(StoreWrite& write)
@@ -120,7 +120,7 @@ void GrainState::add_layout(StoreWrite& write)
         return;
     }
     if (keeps_layout()) {
-        row.contents.add_trailer(write, layout_trailer(row.kept_layout));
+        row.contents.add_trailer(write, layout_trailer(kept_layout));
     } else {
         row.contents.add_trailer(write, types->row_trailer);
     }

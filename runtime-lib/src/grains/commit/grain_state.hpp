@@ -26,7 +26,6 @@ struct KnownRow {
     std::uint64_t etag = 0;
     std::uint64_t epoch = 0;
     Option<Timestamp> stored_at;
-    std::string kept_layout; ///< See `RowDecoder::layout_to_keep`.
 };
 
 /// Says whether the state has values that are neither in the row nor the result of a change, and
@@ -94,6 +93,7 @@ public:
     RankedList<HiddenField> hidden;
     UnknownFields unknown;
     KnownRow row;
+    std::string kept_layout; ///< See `RowDecoder::layout_to_keep`.
     /// Is set while the row exists only for bookkeeping. It then holds the encoding of the user's
     /// state, so that its first change can be noticed.
     std::unique_ptr<std::string> unstored_fields;
