@@ -76,7 +76,7 @@ public:
             return;
         }
         StoreWrite& write = *commit.row;
-        if (is_bookkeeping_ && state().row.stored_at.is_some()) {
+        if ((is_bookkeeping_ || is_expiring()) && state().row.stored_at.is_some()) {
             write.stored_at = state().row.stored_at->millis();
         }
         if (!state().has_pending_work()) {
