@@ -28,7 +28,7 @@ bool is_unattached(ColdState const& cold_state)
 bool fits_hibernation(GrainContext const& grain, GrainState const& state)
 {
     return grain.type().hibernates && !state.must_write && !state.has_pending_work() &&
-           state.unknown.is_empty() && state.kept_layout.empty() && state.newer_revision == 0 &&
+           state.unknown.is_empty() && state.newer_revision == 0 &&
            state.unstored_values == UnstoredValues::none && grain.cell().waiter->ready == nullptr &&
            is_unattached(*grain.cell().cold_state);
 }
