@@ -146,7 +146,7 @@ TEST_CASE("the frames between nodes have only the fields of wire version 2", "[l
     CHECK(written_fields(SignalFrame{}) == " what to from monitor reason");
     CHECK(written_fields(ControlFrame{}) ==
           " grain kind exchange node epoch reason only_if_hosted activates is_target_too_old "
-          "is_requested revision bytes layout");
+          "is_requested revision bytes");
     CHECK(written_fields(MailboxFrame{}) == " actor state");
     CHECK(written_fields(WatchFrame{}) == " actor");
     CHECK(written_fields(EndedFrame{}) == " actor");
