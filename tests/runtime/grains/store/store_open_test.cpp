@@ -150,6 +150,7 @@ TEST_CASE("a store of format 1 is upgraded when no older program uses it", "[sto
     std::string const path = folder.file("store.db");
     auto older = janus::open_sqlite_store(path);
     run_sql(path, "DROP TABLE pieces; ALTER TABLE grains DROP checksum; PRAGMA user_version=1;"
+                  "DROP INDEX purge; ALTER TABLE grains DROP purge_at;"
                   "DROP INDEX reminders; ALTER TABLE grains DROP next_reminder;"
                   "ALTER TABLE grains DROP indexed_fields; ALTER TABLE grains DROP plain_fields;"
                   "INSERT INTO grains VALUES ('t', x'6b', 4, 1, 1, 0, 1, 0, zeroblob(5000))");
