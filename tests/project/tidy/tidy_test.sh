@@ -50,6 +50,7 @@ put runtime-lib/src/core/actor/downwards.cpp '#include "scheduler/worker.hpp"'
 put runtime-lib/src/core/actor/public_upwards.cpp '#include <janus/grain.hpp>'
 put runtime-lib/src/core/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
 put runtime-lib/src/core/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
+mkdir -p "$tree"/runtime-lib/src/grains/{activation,parts/keys}
 put runtime-lib/src/grains/activation/up.cpp '#include "commit/a.hpp"\n#include "parts/keys/a.hpp"'
 put runtime-lib/src/grains/parts/keys/sideways.cpp '#include "parts/posts/a.hpp"'
 put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
