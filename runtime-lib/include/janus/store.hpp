@@ -64,7 +64,7 @@ struct StoreRow {
     StoreColumns columns = {};      ///< The exposed fields. They are unspecified without a state.
     /// The types of the fields. A store leaves it empty, and the runtime takes it out of `bytes`.
     std::string layout = {};
-    std::int64_t purge_at = 0;      ///< See `StoreWrite::purge_at`. A read need not return it.
+    std::int64_t purge_at = 0; ///< See `StoreWrite::purge_at`. A read need not return it.
 
     /// Returns true if the row has state, and that state is more than a record of posts and keys.
     bool has_fields() const { return has_state && revision != no_fields_revision; }

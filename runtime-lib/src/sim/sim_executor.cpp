@@ -10,8 +10,8 @@
 #include "actor/turn_sampler.hpp"
 #include "message/observer.hpp"
 #include "message/runtime.hpp"
-#include "sim/lockstep_thread.hpp"
 #include "parts/purge/purge_scan.hpp"
+#include "sim/lockstep_thread.hpp"
 
 namespace janus::detail {
 
