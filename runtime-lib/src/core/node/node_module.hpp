@@ -38,12 +38,12 @@ enum class NodeStage : std::uint8_t {
     links,
     /// What serves the program's actors and must therefore outlast them, such as grains.
     services,
-    /// Its stop waits for the last messages of the actors.
+    /// Stopping this stage waits for the last messages of the actors.
     delivery,
     /// The node's own step at the stop ends the program's actors.
     actors,
-    /// Its start waits until the node can do its work. The node's own step at the stop marks the
-    /// runtime as stopping.
+    /// Starting this stage waits until the node can do its work. The node's own step at the stop
+    /// marks the runtime as stopping.
     ready,
     /// Only `run_program` starts this stage, just before `main`.
     main,

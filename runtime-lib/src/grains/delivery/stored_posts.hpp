@@ -103,8 +103,8 @@ struct KeyedReply {
 struct StoredReply {
     std::uint64_t message_hash = 0; ///< Of the encoded message; earlier versions have only this.
     Timestamp expires_at;
-    /// Its value may begin with the fingerprint. That is no field of this struct, because an
-    /// earlier Janus would refuse the row of a grain with `@evolve(.refuse)`.
+    /// The reply's value may begin with the fingerprint. A separate field would make an earlier
+    /// Janus refuse the row of a grain with `@evolve(.refuse)`.
     KeyedReply packed;
 
     static KeyedReply pack(KeyedReply reply, Bytes const& fingerprint);
