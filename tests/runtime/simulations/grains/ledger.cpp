@@ -45,6 +45,14 @@ bool Lineage::roll_back_to(std::int64_t found)
     return true;
 }
 
+void Lineage::forget()
+{
+    for (std::size_t i = loaded_ + 1; i < entries_.size(); ++i) {
+        entries_[i].turn->*fate_ = Fate::unknown;
+    }
+    *this = Lineage(fate_);
+}
+
 bool Lineage::has_had(std::int64_t found, std::int64_t since) const
 {
     return std::ranges::any_of(entries_, [&](Entry const& entry) {

@@ -86,8 +86,8 @@ public:
     bool roll_back_to(std::int64_t found);
     /// Returns whether the field was `found` at some time after the turn with the number `since`.
     bool has_had(std::int64_t found, std::int64_t since) const;
-    /// Starts again with an empty field, without blaming a turn.
-    void forget() { *this = Lineage(fate_); }
+    /// Starts again with an empty field, which does not tell whether the latest turns were stored.
+    void forget();
 
 private:
     struct Entry {

@@ -288,6 +288,9 @@ private:
     bool come_to_rest()
     {
         Duration const limit = ledger_.now() + max_time_to_rest;
+        // An activation may silently wait ten seconds for the copies of a lost session.
+        bool const may_lose_session = plan_.has(Feature::sessions) && plan_.may_lose_nodes();
+        Duration const min_quiet_time = may_lose_session ? seconds(12) : usual_idle_timeout;
         Duration last_change = ledger_.now();
         for (std::uint64_t writes = 0; ledger_.now() < limit;) {
             heal();
@@ -316,7 +319,7 @@ private:
                                       due_rows() == fmt::format("grain {}", ledger_.poison->grain);
             Duration const quiet_time = ledger_.now() - last_change;
             if (is_one_stuck ? quiet_time > seconds(65)
-                             : quiet_time > usual_idle_timeout && due_rows().empty()) {
+                             : quiet_time > min_quiet_time && due_rows().empty()) {
                 return true;
             }
         }
