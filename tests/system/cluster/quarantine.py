@@ -141,11 +141,16 @@ def activation(service):
     service.await_count("cursed", 1)
 
 
-def expiry(service):
-    found = service.poison("expiry", 'the activation or expiry of Lease("lease")')
+def expiry(service, path="expiry", lease="lease"):
+    found = service.poison(path, f'the activation or expiry of Lease("{lease}")')
     service.restart("fixed")
     run(*service.state("quarantine", "release", found))
     wait_until(lambda: "Lease" not in run(*service.state("ls")), "the grain has expired")
+
+
+def farewell(service):
+    """The hook commits a change and a post before it ends the process."""
+    expiry(service, "farewell", "farewell")
 
 
 def key(service):
@@ -179,7 +184,7 @@ def check(scenario):
     service.stop()
 
 
-scenarios = [post, returned, reminder, dropped, activation, expiry, backlog]
+scenarios = [post, returned, reminder, dropped, activation, expiry, farewell, backlog]
 scenarios += [] if MODE == "single" else [key]
 chosen = [one for one in scenarios if one.__name__ in sys.argv[2:]]
 server = Server().create().start() if MODE == "postgresql" else None

@@ -103,6 +103,8 @@ public:
     virtual bool keeps_active() const { return false; }
     /// Returns true if the part has work that runs the grain's code, and so needs its hooks first.
     virtual bool needs_code() const { return false; }
+    /// Returns true if the part will need that code as soon as the others have finished their work.
+    virtual bool postpones_code() const { return false; }
     /// Returns true if the part would lose something if the grain hibernated or released its cell.
     virtual bool needs_cell() const { return false; }
     /// Returns true while the part lets the row stay overdue on purpose.

@@ -31,7 +31,7 @@ Attempt::Attempt(GrainContext const& grain, RecoveredWork const& work)
         return;
     }
     grain.runtime().begin_pending();
-    ticket_.reset(
+    request_.reset(
         &quarantine->open(grain.cell(), {.subject = subject_of(row_of(grain), work.kind, work.name),
                                          .first = work.first,
                                          .last = work.last,
@@ -42,31 +42,39 @@ Attempt::Attempt(GrainContext const& grain, RecoveredWork const& work)
 
 AttemptVerdict Attempt::verdict() const
 {
-    return ticket_ ? ticket_->verdict.load() : AttemptVerdict::run;
+    return request_ ? request_->verdict.load() : AttemptVerdict::run;
 }
 
 bool Attempt::covers(std::int64_t number) const
 {
-    return ticket_ && number >= ticket_->entry.first &&
-           number <= (is_waiting() ? ticket_->entry.first : ticket_->entry.last);
+    return request_ && number >= request_->entry.first &&
+           number <= (is_waiting() ? request_->entry.first : request_->entry.last);
 }
 
 void Attempt::begin()
 {
     JANUS_ASSERT(!is_waiting());
-    if (ticket_) {
-        ticket_->has_begun = true;
-        remove_idle_marker(ticket_->entry.marker);
+    if (request_) {
+        request_->has_begun = true;
+        remove_idle_marker(request_->entry.marker);
     }
 }
 
-void Attempt::End::operator()(AttemptTicket* ticket) const
+void Attempt::abandon()
 {
-    if (ticket->has_begun) {
-        set_idle_marker(ticket->entry.marker);
+    if (request_ && std::exchange(request_->has_begun, false)) {
+        set_idle_marker(request_->entry.marker);
     }
-    Runtime& runtime = *ticket->cell->runtime;
-    runtime.get<Quarantine>().close(*ticket);
+    request_.reset();
+}
+
+void Attempt::End::operator()(AttemptRequest* request) const
+{
+    if (request->has_begun) {
+        set_idle_marker(request->entry.marker);
+    }
+    Runtime& runtime = *request->cell->runtime;
+    runtime.get<Quarantine>().close(*request);
     runtime.end_pending();
 }
 

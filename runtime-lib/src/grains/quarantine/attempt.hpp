@@ -10,7 +10,7 @@
 
 namespace janus::detail {
 
-struct AttemptTicket;
+struct AttemptRequest;
 
 struct RecoveredWork {
     WorkKind kind;
@@ -41,7 +41,7 @@ public:
     /// Asks for permission. The attempt is empty if no store keeps the grain's work.
     Attempt(GrainContext const& grain, RecoveredWork const& work);
 
-    bool is_empty() const { return ticket_ == nullptr; }
+    bool is_empty() const { return request_ == nullptr; }
     AttemptVerdict verdict() const;
     /// Returns true until the verdict is final.
     bool is_waiting() const { return verdict() < AttemptVerdict::run; }
@@ -49,13 +49,15 @@ public:
     bool covers(std::int64_t number) const;
     /// Reports that the work begins. Destroying the attempt then clears the work of suspicion.
     void begin();
+    /// Empties the attempt, and leaves the work as suspect as it was.
+    void abandon();
 
 private:
     struct End {
-        void operator()(AttemptTicket* ticket) const;
+        void operator()(AttemptRequest* request) const;
     };
 
-    std::unique_ptr<AttemptTicket, End> ticket_;
+    std::unique_ptr<AttemptRequest, End> request_;
 };
 
 } // namespace janus::detail

@@ -66,10 +66,10 @@ std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry&
     return found;
 }
 
-void announce_verdict(AttemptTicket& ticket, AttemptVerdict verdict)
+void announce_verdict(AttemptRequest& request, AttemptVerdict verdict)
 {
-    if (ticket.verdict.exchange(verdict) != verdict && ticket.cell != nullptr) {
-        wake(*ticket.cell);
+    if (request.verdict.exchange(verdict) != verdict && request.cell != nullptr) {
+        wake(*request.cell);
     }
 }
 
@@ -78,15 +78,16 @@ void announce_verdict(AttemptTicket& ticket, AttemptVerdict verdict)
 AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
 {
     std::erase_if(ledger, [this](LedgerEntry const& entry) { return is_own(entry); });
-    if (tickets_.empty()) {
+    if (requests_.empty()) {
         remove_stale_entries(ledger, now);
     }
     remove_ended(ledger);
     Load load = load_at(now.elapsed);
-    for (AttemptTicket& ticket : tickets_) {
-        if (ticket.verdict < AttemptVerdict::run) {
+    for (AttemptRequest& request : requests_) {
+        if (request.verdict < AttemptVerdict::run) {
             bool const must_wait = load.is_blocked || load.recent >= max_recent_attempts;
-            ticket.planned = must_wait ? AttemptVerdict::queued : judge(ticket, ledger, load, now);
+            request.planned =
+                must_wait ? AttemptVerdict::queued : judge(request, ledger, load, now);
         }
     }
     add_own_entries(ledger);
@@ -95,14 +96,14 @@ AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
 
 void AttemptQueue::remove_ended(AttemptLedger& ledger)
 {
-    for (auto next = tickets_.begin(); next != tickets_.end();) {
-        if (auto const ticket = next++; ticket->cell == nullptr) {
-            ended_.splice(ended_.end(), tickets_, ticket);
+    for (auto next = requests_.begin(); next != requests_.end();) {
+        if (auto const request = next++; request->cell == nullptr) {
+            ended_.splice(ended_.end(), requests_, request);
         }
     }
-    for (AttemptTicket const& ticket : ended_) {
-        if (ticket.has_begun) {
-            clear_suspicion(ledger, ticket.entry);
+    for (AttemptRequest const& request : ended_) {
+        if (request.has_begun) {
+            clear_suspicion(ledger, request.entry);
         }
     }
 }
@@ -110,22 +111,22 @@ void AttemptQueue::remove_ended(AttemptLedger& ledger)
 AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
 {
     Load load;
-    for (AttemptTicket const& ticket : tickets_) {
-        Duration const age = elapsed - ticket.granted_at;
-        if (ticket.verdict == AttemptVerdict::run && age < max_isolation_time) {
+    for (AttemptRequest const& request : requests_) {
+        Duration const age = elapsed - request.granted_at;
+        if (request.verdict == AttemptVerdict::run && age < max_isolation_time) {
             ++load.running;
             load.recent += age < recent_attempt_time ? 1 : 0;
-            load.is_blocked |= ticket.entry.marker != 0;
+            load.is_blocked |= request.entry.marker != 0;
         }
     }
     return load;
 }
 
 // This process hosts the grain, so another process that still lists the work has not survived it.
-AttemptVerdict AttemptQueue::judge(AttemptTicket& ticket, AttemptLedger& ledger, Load& load,
+AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledger, Load& load,
                                    Times const& now)
 {
-    LedgerEntry& work = ticket.entry;
+    LedgerEntry& work = request.entry;
     if (std::optional<LedgerEntry> const found = match_entry(ledger, work)) {
         if (found->state >= LedgerEntry::dropped) {
             return found->state == LedgerEntry::dropped ? AttemptVerdict::skip
@@ -153,7 +154,7 @@ AttemptVerdict AttemptQueue::judge(AttemptTicket& ticket, AttemptLedger& ledger,
     }
     ++load.running;
     ++load.recent;
-    ticket.granted_at = now.elapsed;
+    request.granted_at = now.elapsed;
     return AttemptVerdict::run;
 }
 
@@ -162,15 +163,15 @@ void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
 {
     std::optional<std::size_t> latest_suspect;
     Duration latest_grant;
-    for (AttemptTicket const& ticket : tickets_) {
-        if (ticket.planned != AttemptVerdict::run) {
+    for (AttemptRequest const& request : requests_) {
+        if (request.planned != AttemptVerdict::run) {
             continue;
         }
-        if (ticket.entry.marker != 0 && ticket.granted_at >= latest_grant) {
+        if (request.entry.marker != 0 && request.granted_at >= latest_grant) {
             latest_suspect = ledger.size();
-            latest_grant = ticket.granted_at;
+            latest_grant = request.granted_at;
         }
-        LedgerEntry& entry = ledger.emplace_back(ticket.entry);
+        LedgerEntry& entry = ledger.emplace_back(request.entry);
         entry.process = process_;
         entry.text = String();
     }
@@ -181,19 +182,19 @@ void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
 
 void AttemptQueue::confirm()
 {
-    for (AttemptTicket const& ticket : std::exchange(ended_, {})) {
-        remove_idle_marker(ticket.entry.marker);
+    for (AttemptRequest const& request : std::exchange(ended_, {})) {
+        remove_idle_marker(request.entry.marker);
     }
-    for (AttemptTicket& ticket : tickets_) {
-        announce_verdict(ticket, ticket.planned);
+    for (AttemptRequest& request : requests_) {
+        announce_verdict(request, request.planned);
     }
 }
 
 void AttemptQueue::postpone()
 {
-    for (AttemptTicket& ticket : tickets_) {
-        if (ticket.verdict == AttemptVerdict::recording) {
-            announce_verdict(ticket, AttemptVerdict::queued);
+    for (AttemptRequest& request : requests_) {
+        if (request.verdict == AttemptVerdict::recording) {
+            announce_verdict(request, AttemptVerdict::queued);
         }
     }
 }

@@ -13,8 +13,8 @@
 namespace janus::detail {
 
 /// What an Attempt shares with the queue. The entry no longer changes once the verdict is final.
-struct AttemptTicket {
-    AttemptTicket(Cell& grain, LedgerEntry work) : cell(&grain), entry(std::move(work)) {}
+struct AttemptRequest {
+    AttemptRequest(Cell& grain, LedgerEntry work) : cell(&grain), entry(std::move(work)) {}
 
     Cell* cell; ///< Is null once the Attempt has ended.
     LedgerEntry entry;
@@ -34,9 +34,9 @@ public:
 
     explicit AttemptQueue(Random& random) : random_(random), process_(random.next() | 1) {}
 
-    AttemptTicket& add(Cell& grain, LedgerEntry work)
+    AttemptRequest& add(Cell& grain, LedgerEntry work)
     {
-        return tickets_.emplace_back(grain, std::move(work));
+        return requests_.emplace_back(grain, std::move(work));
     }
     /// Returns what must replace the stored ledger.
     AttemptLedger plan(AttemptLedger ledger, Times const& now);
@@ -45,7 +45,7 @@ public:
     /// Tells the grains that wait for a write that it will take longer.
     void postpone();
 
-    bool is_empty() const { return tickets_.empty() && ended_.empty(); }
+    bool is_empty() const { return requests_.empty() && ended_.empty(); }
     bool is_own(LedgerEntry const& entry) const { return entry.process == process_; }
 
 private:
@@ -58,14 +58,14 @@ private:
 
     void remove_ended(AttemptLedger& ledger);
     Load load_at(Duration elapsed) const;
-    AttemptVerdict judge(AttemptTicket& ticket, AttemptLedger& ledger, Load& load,
+    AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, Load& load,
                          Times const& now);
     void add_own_entries(AttemptLedger& ledger) const;
 
     Random& random_;
     std::uint64_t const process_;
-    std::list<AttemptTicket> tickets_; // in the order of their arrival
-    std::list<AttemptTicket> ended_;   // the stored ledger may still list these
+    std::list<AttemptRequest> requests_; // in the order of their arrival
+    std::list<AttemptRequest> ended_;    // the stored ledger may still list these
 };
 
 } // namespace janus::detail

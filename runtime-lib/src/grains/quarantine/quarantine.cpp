@@ -120,21 +120,21 @@ void Quarantine::flush()
     }
 }
 
-AttemptTicket& Quarantine::open(Cell& grain, LedgerEntry work)
+AttemptRequest& Quarantine::open(Cell& grain, LedgerEntry work)
 {
-    AttemptTicket* ticket = nullptr;
+    AttemptRequest* request = nullptr;
     {
         LockGuard const guard(lock_);
-        ticket = &queue_.add(grain, std::move(work));
+        request = &queue_.add(grain, std::move(work));
     }
     refresh();
-    return *ticket;
+    return *request;
 }
 
-void Quarantine::close(AttemptTicket& ticket)
+void Quarantine::close(AttemptRequest& request)
 {
     LockGuard const guard(lock_);
-    ticket.cell = nullptr;
+    request.cell = nullptr;
     request_round();
 }
 

@@ -28,8 +28,8 @@ public:
     void flush();
 
     // -- For Attempt
-    AttemptTicket& open(Cell& grain, LedgerEntry work);
-    void close(AttemptTicket& ticket);
+    AttemptRequest& open(Cell& grain, LedgerEntry work);
+    void close(AttemptRequest& request);
 
     // -- The ledger as it was last read, without the attempts of this process
     bool has_entries() const { return has_entries_.load(); }

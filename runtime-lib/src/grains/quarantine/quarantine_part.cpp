@@ -1,5 +1,7 @@
 #include "quarantine/quarantine_part.hpp"
 
+#include <algorithm>
+
 #include <janus/error.hpp>
 
 #include "activation/grain_host.hpp"
@@ -59,8 +61,15 @@ public:
     }
     Step next_step(bool) override
     {
-        if (!attempts_.empty() && grain_.phase() == Phase::running &&
-            !grain_.parts.any(&GrainPart::discards_state)) {
+        if (attempts_.empty() || grain_.phase() != Phase::running) {
+            return Step::proceed;
+        }
+        // A hook that has committed a post before it ended its process runs again after the
+        // delivery. The activation for that delivery says nothing about the hook.
+        if (!grain_.is_in_use() && grain_.parts.any(&GrainPart::postpones_code)) {
+            std::ranges::for_each(attempts_, &Attempt::abandon);
+        }
+        if (!grain_.parts.any(&GrainPart::discards_state)) {
             attempts_.clear();
         }
         return Step::proceed;

@@ -54,6 +54,7 @@ public:
                 discards_state() && row.next_reminder != 0 && row.next_reminder <= now();
             state().must_write |= !has_expired_by_both;
         }
+        was_loaded_expired_ = discards_state() && !state().must_write;
     }
 
     void before_commit(Moment moment) override
@@ -72,11 +73,13 @@ public:
 
     void add_to_commit(Commit& commit) override
     {
+        was_loaded_expired_ = was_loaded_expired_ && discards_state();
         if (!commit.stores_fields()) {
             return;
         }
         StoreWrite& write = *commit.row;
-        if ((is_bookkeeping_ || is_expiring()) && state().row.stored_at.is_some()) {
+        if ((is_bookkeeping_ || was_loaded_expired_ || is_expiring()) &&
+            state().row.stored_at.is_some()) {
             write.stored_at = state().row.stored_at->millis();
         }
         if (!state().has_pending_work()) {
@@ -113,7 +116,7 @@ public:
     // A grain handles no message until it has expired, so a failing hook is tried only once.
     std::optional<Duration> on_end(IncarnationEnd const& end) override
     {
-        is_bookkeeping_ = false;
+        is_bookkeeping_ = was_loaded_expired_ = false;
         has_hook_failed_ = is_expiring() && state().row.stored_at.is_some() &&
                            which(end.error) == AskError::Case::ActorCrashed;
         if (has_hook_failed_) {
@@ -123,6 +126,10 @@ public:
     }
 
     bool needs_code() const override { return discards_state(); }
+    bool postpones_code() const override
+    {
+        return expires(grain_.type()) && is_stored() && now() >= deadline();
+    }
     bool discards_state() const override
     {
         return expires(grain_.type()) && can_expire() && now() >= deadline();
@@ -132,11 +139,15 @@ private:
     GrainState& state() const { return grain_.incarnation().state(); }
     std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
     std::int64_t deadline() const { return expiry_time(grain_, state().row.stored_at->millis()); }
+    // What `on_activate` posts for an expired grain is delivered after the erasure.
     bool can_expire() const
     {
-        return state().row.stored_at.is_some() && !state().is_erased() &&
-               !state().has_pending_work();
+        auto const keeps_alive = [this](HiddenField const& field) {
+            return field.has_pending_work() && !(was_loaded_expired_ && field.is_bookkeeping());
+        };
+        return is_stored() && !state().hidden.any(keeps_alive);
     }
+    bool is_stored() const { return state().row.stored_at.is_some() && !state().is_erased(); }
     bool is_expiring() const
     {
         return grain_.incarnation().idle().reason() == DeactivationReason::expired;
@@ -144,6 +155,7 @@ private:
 
     GrainActivation& grain_;
     bool is_bookkeeping_ = false; // the program has no share in the commit that is being prepared
+    bool was_loaded_expired_ = false;
     bool has_hook_failed_ = false;
 };
 
