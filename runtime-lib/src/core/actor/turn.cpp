@@ -261,6 +261,20 @@ bool has_reached_end_marker(Cell& cell) noexcept
     return cell.signals.load(std::memory_order_relaxed) != nullptr;
 }
 
+// Lets the behaviour continue although its condition is not met.
+Turn interrupt_wait(Cell& cell)
+{
+    if (ColdState const* const cold_state = cell.cold_state; cold_state && cold_state->strand) {
+        if (cold_state->task_effects != nullptr) {
+            cold_state->task_effects->note_running();
+        } else if (cold_state->grain != nullptr) {
+            cold_state->grain->task_effect_queue()->note_interrupted_wait();
+        }
+    }
+    cell.waiter = nullptr;
+    return Turn::continues;
+}
+
 // Handles a suspended behaviour, and resumes it if its condition is met.
 Turn wait_step(Cell& cell)
 {
@@ -270,18 +284,15 @@ Turn wait_step(Cell& cell)
     }
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
     if (waiter.asks && cell.request != 0 && is_request_abandoned(cell)) [[unlikely]] {
-        cell.waiter = nullptr;
-        return Turn::continues;
+        return interrupt_wait(cell);
     }
     if (cell.cold_state != nullptr) [[unlikely]] {
         ColdState& cold_state = *cell.cold_state;
         if (waiter.cancellable && must_cancel(cell)) {
-            cell.waiter = nullptr;
-            return Turn::continues;
+            return interrupt_wait(cell);
         }
         if (cold_state.stop_grace != nullptr && poll_stop_grace(cell, cold_state)) {
-            cell.waiter = nullptr;
-            return Turn::continues;
+            return interrupt_wait(cell);
         }
         if (waiter.receives && !cold_state.awaiting_marker.empty() &&
             has_reached_end_marker(cell)) {
@@ -461,6 +472,9 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
             now.effects = cell.cold_state->grain->effects();
         } else if (cell.cold_state->task_effects != nullptr) {
             now.effects = &cell.cold_state->task_effects->buffer();
+            if (cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
+                cell.cold_state->task_effects->note_running();
+            }
         }
     }
     cell.messages_left.store(single ? 1 : limits.messages, std::memory_order_relaxed);

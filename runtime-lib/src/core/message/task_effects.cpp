@@ -43,12 +43,40 @@ bool TaskEffectQueue::move_to(EffectBuffer& own)
     return true;
 }
 
-void TaskEffectQueue::begin_atomic_turn()
+void TaskEffectQueue::begin_atomic_turn(std::function<bool()> has_changes)
 {
+    isolation_.emplace(grain_, std::move(has_changes));
     LockGuard const guard(lock_);
     atomic_turn_ = std::make_shared<AtomicTurn>();
     has_message_of_turn_ = may_show_state_ = false;
     independent_.append(dependent_);
+}
+
+void TaskEffectQueue::end_atomic_turn()
+{
+    isolation_.reset();
+    LockGuard const guard(lock_);
+    wake_paused();
+}
+
+bool TaskEffectQueue::take_older_changes()
+{
+    bool const has_changes = isolation_ && isolation_->take_older_changes();
+    LockGuard const guard(lock_);
+    wake_paused();
+    return has_changes;
+}
+
+void TaskEffectQueue::note_interrupted_wait()
+{
+    if (isolation_) {
+        isolation_->admit_turn(false);
+    }
+}
+
+bool TaskEffectQueue::is_turn_isolated() const
+{
+    return !isolation_ || isolation_->writer() == TurnIsolation::Writer::turn;
 }
 
 bool TaskEffectQueue::try_defer()
@@ -96,6 +124,7 @@ void TaskEffectQueue::undo_atomic_turn(AskError const& reason)
 
 void TaskEffectQueue::close(AskError const& reason)
 {
+    isolation_.reset();
     {
         LockGuard const guard(lock_);
         if (closed_with_) {
@@ -150,8 +179,9 @@ void TaskEffects::pass_on()
             bool const is_of_turn = atomic_turn_ == queue.atomic_turn_;
             bool const is_first_of_turn = is_of_turn && buffer_.holds_message() &&
                                           !std::exchange(queue.has_message_of_turn_, true);
-            (is_of_turn || sees_state_ ? queue.dependent_ : queue.independent_).append(buffer_);
-            queue.may_show_state_ |= sees_state_;
+            bool const may_show_state = sees_changes_of_turn();
+            (is_of_turn || may_show_state ? queue.dependent_ : queue.independent_).append(buffer_);
+            queue.may_show_state_ |= may_show_state;
             must_wake =
                 is_first_of_turn || queue.size() == 1 || queue.size() == max_deferred_task_effects;
         }
@@ -169,11 +199,27 @@ Level TaskEffects::held_for(Address receiver)
     return queue_->dependent_.held_for(receiver) + queue_->independent_.held_for(receiver);
 }
 
+bool TaskEffects::sees_changes_of_turn() const
+{
+    auto const& isolation = queue_->isolation_;
+    return sees_state_ && !(isolation && isolation->writer() == TurnIsolation::Writer::older_tasks);
+}
+
+bool TaskEffects::enter_isolation(bool can_pause)
+{
+    if (!sees_state_ || !queue_->isolation_) {
+        return true;
+    }
+    return atomic_turn_ == queue_->atomic_turn_ ? queue_->isolation_->admit_turn(can_pause)
+                                                : queue_->isolation_->admit_older_task(can_pause);
+}
+
 bool TaskEffects::must_pause(Cell& task)
 {
+    bool const is_admitted = enter_isolation(true); // may encode the state, so it holds no lock
     LockGuard const guard(queue_->lock_);
     bool const is_full = !queue_->is_deferred_ && queue_->size() >= max_queued_task_effects;
-    if (!is_full && !(sees_state_ && queue_->is_state_frozen_)) {
+    if (is_admitted && !is_full && !(sees_state_ && queue_->is_state_frozen_)) {
         return false;
     }
     queue_->paused_.push_back(&task);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "message/effect_buffer.hpp"
+#include "message/turn_isolation.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
@@ -24,8 +25,16 @@ public:
     /// Moves the effects to the grain's buffer, in the order in which the grain and its tasks made
     /// them. Returns whether there were any.
     bool move_to(EffectBuffer& own);
-    /// Makes the tasks that start from now on count as tasks of the turn.
-    void begin_atomic_turn();
+    /// Makes the tasks that start from now on count as tasks of the turn. The tasks in the grain's
+    /// strand call `has_changes` until the turn ends; see TurnIsolation.
+    void begin_atomic_turn(std::function<bool()> has_changes);
+    void end_atomic_turn();
+    /// See `TurnIsolation::take_older_changes`. The paused tasks try again afterwards.
+    bool take_older_changes();
+    /// Reports that the handler continues without a call of `take_older_changes`.
+    void note_interrupted_wait();
+    /// Returns false if an older task has seen the changes of the atomic turn, or added to them.
+    bool is_turn_isolated() const;
     /// Leaves the effects here, because the atomic turn cannot commit yet. Returns false if the
     /// turn may be unable to end until they have left.
     bool try_defer();
@@ -52,6 +61,7 @@ private:
 
     Cell& grain_;
     std::atomic<std::uint64_t> clock_{1};
+    std::optional<TurnIsolation> isolation_; // guarded by the grain's strand
 
     Lock lock_;
     std::shared_ptr<AtomicTurn> atomic_turn_ = std::make_shared<AtomicTurn>();
@@ -82,11 +92,16 @@ public:
     void pass_on();
     /// Implements `EffectBuffer::held_for`.
     Level held_for(Address receiver);
-    /// Returns true if the queue is full or the state is frozen. The task's cell is then woken when
-    /// it may continue.
+    /// Returns true if the queue is full, or if the task may not use the grain's variables now. The
+    /// task's cell is then woken when it may continue.
     bool must_pause(Cell& task);
+    /// Reports that the task runs without having asked `must_pause`.
+    void note_running() { enter_isolation(false); }
 
 private:
+    bool enter_isolation(bool can_pause);
+    bool sees_changes_of_turn() const;
+
     std::shared_ptr<TaskEffectQueue> const queue_;
     std::shared_ptr<TaskEffectQueue::AtomicTurn> const atomic_turn_;
     bool const sees_state_;

@@ -85,9 +85,37 @@ void Committer::limit_deferral()
     }
 }
 
+// A state that cannot be encoded counts as changed. The grain's next commit reports the error.
+bool Committer::has_uncommitted_changes() noexcept
+try {
+    return state_.is_erased() || state_.has_changed(Moment::mid_turn) ||
+           parts_.any(&GrainPart::has_unwritten_changes);
+} catch (...) {
+    return true;
+}
+
+// The atomic turn has changed nothing yet, so this commit is not a part of it.
+void Committer::commit_for_older_tasks()
+{
+    if (!tasks_ || !tasks_->take_older_changes()) {
+        return;
+    }
+    take_task_effects();
+    AtomicEffects* const atomic = std::exchange(effects_.atomic, nullptr);
+    if (commit(Moment::mid_turn, true)) {
+        tasks_->set_state_frozen(true);
+    }
+    effects_.atomic = atomic;
+}
+
 void Committer::undo_turn(AskError const& reason)
 {
     JANUS_ASSERT(is_atomic());
+    if (tasks_ && !tasks_->is_turn_isolated()) {
+        panic("P004", "the handler of a post or of a call with a key cannot be undone, because it "
+                      "has changed the state and then waited while an older task of the grain "
+                      "used that state; do the waiting first");
+    }
     atomic_effects_->at_end.drop(reason); // ends the turn's tasks, which may refer to the state
     atomic_effects_->at_wait.drop(reason);
     atomic_effects_->at_commit.drop(reason);
@@ -138,7 +166,7 @@ void Committer::begin_atomic_turn()
     }
     effects_.atomic = atomic_effects_.get();
     if (tasks_) {
-        tasks_->begin_atomic_turn();
+        tasks_->begin_atomic_turn([this] { return has_uncommitted_changes(); });
     }
 }
 
@@ -151,6 +179,9 @@ void Committer::end_atomic_turn()
     atomic.at_commit.append(effects_);
     effects_.append(atomic.at_commit);
     deferral_limit_.reset();
+    if (tasks_) {
+        tasks_->end_atomic_turn();
+    }
 }
 
 bool Committer::is_commit_forbidden(Moment moment)
@@ -198,6 +229,7 @@ void Committer::end_message(Moment moment)
     }
     if (is_atomic()) [[unlikely]] {
         atomic_effects_->at_wait.release();
+        commit_for_older_tasks();
         if (parts_.any(&GrainPart::has_unwritten_changes)) {
             panic_at_partial_turn(); // another message would see changes that may be undone
         }
@@ -228,6 +260,7 @@ void Committer::settle_wait()
 {
     if (is_atomic()) {
         atomic_effects_->at_wait.release();
+        commit_for_older_tasks();
     }
     if (handling_ != Handling::nothing || !effects_.empty()) {
         note_values_seen();

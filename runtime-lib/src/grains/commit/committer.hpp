@@ -30,7 +30,8 @@ public:
     std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
     /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
     bool take_task_effects();
-    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
+    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`. Panics
+    /// if that would also undo the work of an older task.
     void undo_turn(AskError const& reason);
     /// Implements `erase()`.
     void erase();
@@ -78,6 +79,8 @@ private:
 
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
+    bool has_uncommitted_changes() noexcept;
+    void commit_for_older_tasks();
     bool take_task_effects_at_wait();
     void limit_deferral();
     bool take_due_save();
