@@ -7,7 +7,18 @@ set -uo pipefail
 mkdir old new
 cat >old/bank.jan <<'TEXT'
 struct Line { price: i32 }
-message AccountMsg { Pay { lines: [Line], old: i64 = 4, reply: Reply[i64] } }
+struct Text { json: String }
+message ShopMsg { Open }
+message AccountMsg {
+    Pay { lines: [Line], old: i64 = 4, reply: Reply[i64] },
+    Note { data: JsonValue, text: Text, rates: [f32], shop: GrainRef[ShopMsg] },
+}
+
+grain Shop(id: i64) implements ShopMsg do
+    receive do
+        | Open => do end
+    end
+end
 
 grain Account implements AccountMsg do
     var payments: i64
@@ -16,18 +27,37 @@ grain Account implements AccountMsg do
             payments += 1
             reply.send(payments)
         end
+        | Note => do end
     end
+end
+
+func note(key: String, data: String, text: String, rate: f32, shop: i64) -> bool do
+    Account().ask(.Note { data: json.parse(data).unwrap(), text: Text { json: text },
+        rates: [rate, 0.1], shop: Shop(shop) }, key: $"note {key}").is_ok()
+end
+
+func repeat_note(key: String) do
+    let first = "[{\"c\":1,\"a\":-0.0,\"b\":[1,2]}]"
+    let reordered = "[{\"b\":[1,2],\"c\":1,\"a\":0.0}]"
+    assert(note(key, first, first, -0.0, 1))
+    assert(note(key, reordered, first, 0.0, 1))
+    assert(not note(key, first.replace("1,2", "2,1"), first, 0.0, 1))
+    assert(not note(key, first, reordered, 0.0, 1))
+    assert(not note(key, first, first, 1.0, 1))
+    assert(not note(key, first, first, 0.0, 2))
 end
 
 func main() do
     for key in args() do
+        repeat_note(key)
         print(Account().ask(.Pay { lines: [Line { price: 30 }] }, key: key), " ")
     end
     print(Account().ask(.Pay { lines: [Line { price: 31 }] }, key: "a"), " ")
     println(Account().ask(.Pay { lines: [Line { price: 30 }], old: 5 }, key: "a"))
 end
 TEXT
-sed 's/price: i32/tax: i64 = 19, price: i64/; s/old:/added:/' old/bank.jan >new/bank.jan
+sed 's/price: i32/tax: i64 = 19, price: i64/; s/old:/added:/; s/f32/f64/; s/Shop(/Store(/
+    s/^grain Store/@was("bank.Shop")\n&/' old/bank.jan >new/bank.jan
 
 for step in 'old:a:Ok(1)' 'new:a b:Ok(1) Ok(2)' 'old:a b:Ok(1) Ok(2)'; do
     IFS=: read -r version keys replies <<<"$step"

@@ -25,11 +25,11 @@ UnpackedReply unpack_reply(std::string_view packed)
 
 } // namespace
 
-KeyedReply StoredReply::pack(KeyedReply reply, Bytes const& fingerprint)
+KeyedReply StoredReply::pack(KeyedReply reply, std::string_view fingerprint)
 {
     std::string bytes;
     append_varint(bytes, fingerprint_field_key);
-    append_counted(bytes, fingerprint.view());
+    append_counted(bytes, fingerprint);
     bytes += reply.value.view();
     reply.value = Bytes(std::string_view(bytes));
     return reply;
@@ -40,9 +40,9 @@ KeyedReply StoredReply::reply() const
     return {packed.error, Bytes(unpack_reply(packed.value.view()).value)};
 }
 
-Bytes StoredReply::fingerprint() const
+std::string_view StoredReply::fingerprint() const
 {
-    return Bytes(unpack_reply(packed.value.view()).fingerprint);
+    return unpack_reply(packed.value.view()).fingerprint;
 }
 
 } // namespace janus::detail

@@ -107,10 +107,10 @@ struct StoredReply {
     /// Janus refuse the row of a grain with `@evolve(.refuse)`.
     KeyedReply packed;
 
-    static KeyedReply pack(KeyedReply reply, Bytes const& fingerprint);
+    static KeyedReply pack(KeyedReply reply, std::string_view fingerprint);
     KeyedReply reply() const;
     /// Tells a repetition from another use of the same key. It is empty after an earlier Janus.
-    Bytes fingerprint() const;
+    std::string_view fingerprint() const;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

@@ -89,7 +89,7 @@ private:
     std::list<AcceptedKeyedCall> calls_;
     std::list<AcceptedKeyedCall> parked_; // these wait for their Attempt, and hold up no others
     OwnedEnvelope message_;               // of the first call, until its handler begins
-    Bytes fingerprint_;                   // of that message
+    std::string fingerprint_;             // of that message
     std::optional<InjectedAsk> turn_;
     Duration next_expiry_; // a time of `GrainContext::now`
     bool wants_call_ = false;
@@ -167,9 +167,11 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
         load_message(grain_.runtime(), call.message, protocols_of(*grain_.type().kind));
     if (Option<StoredReply> const known = state().stored().replies.get(call.key);
         known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
-        bool const is_repetition = loaded.envelope != nullptr && !known->fingerprint().is_empty()
-                                       ? matches_fingerprint(*loaded.envelope, known->fingerprint())
-                                       : known->message_hash == hash_of_message(call.message);
+        std::string_view const stored = known->fingerprint();
+        bool const is_repetition =
+            loaded.envelope != nullptr && !stored.empty()
+                ? matches_fingerprint(grain_.host(), *loaded.envelope, stored)
+                : known->message_hash == hash_of_message(call.message);
         auto const describe = [&] {
             return fmt::format("{} the key \"{}\"",
                                is_repetition ? "repeats its stored reply for"
@@ -192,7 +194,7 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
     } else if (verdict != AttemptVerdict::run) {
         return call.reply.fail(AskError{AskError::ActorCrashed{}});
     }
-    fingerprint_ = fingerprint_of(*loaded.envelope);
+    fingerprint_ = fingerprint_of(grain_.host(), *loaded.envelope);
     message_ = std::move(loaded.envelope);
 }
 
