@@ -51,12 +51,28 @@ Journal const* journal_since(std::uint64_t baseline, Part const& part)
     return journal != nullptr && journal->baseline() == baseline ? journal : nullptr;
 }
 
+// Removes the first of `Baseline::paths_` if it equals `path`.
+bool try_take_path(FieldPath& paths, Path const& path)
+{
+    if (paths.empty() || !std::ranges::equal(paths.subspan(1, paths.front()), path)) {
+        return false;
+    }
+    paths = paths.subspan(1 + path.size());
+    return true;
+}
+
 } // namespace
 
 void Baseline::advance(LiveState& state)
 {
+    std::size_t seen = 0;
     for_each_part(state, [&](Path const& path, Part const& part) {
-        Known& known = parts_[path];
+        if (seen == parts_.size()) {
+            parts_.emplace_back();
+            paths_.push_back(static_cast<std::uint32_t>(path.size()));
+            paths_.insert(paths_.end(), path.begin(), path.end());
+        }
+        Known& known = parts_[seen++];
         Journal const* const journal = journal_since(known.baseline, part);
         if (journal != nullptr && journal->noted().empty()) {
             return;
@@ -73,14 +89,16 @@ void Baseline::advance(LiveState& state)
 std::optional<std::string> Baseline::changes(LiveState& state) const
 {
     std::string operations;
-    std::size_t seen = 0; // a hand-written `serialize` may visit different fields each time
+    FieldPath paths = paths_; // a hand-written `serialize` may visit different fields each time
+    std::size_t seen = 0;
     bool failed = false;
     for_each_part(state, [&](Path const& path, Part const& part) {
-        ++seen;
-        auto const known = parts_.find(path);
-        if (known == parts_.end()) {
-            failed = true;
-        } else if (Journal const* const journal = journal_since(known->second.baseline, part)) {
+        failed = failed || !try_take_path(paths, path);
+        if (failed) {
+            return;
+        }
+        Known const& known = parts_[seen++];
+        if (Journal const* const journal = journal_since(known.baseline, part)) {
             for (Journal::Number const number : journal->noted()) {
                 StateWriter writer(nullptr, static_cast<int>(path.size()));
                 if (part.write_element(writer, part.value, number - journal->front())) {
@@ -93,7 +111,7 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
             }
         } else {
             StateWriter const writer = written_field(state, path, part);
-            if (writer.bytes() != known->second.field) {
+            if (writer.bytes() != known.field) {
                 append_replace(operations, path, writer.bytes());
             }
             failed = failed || writer.failed();

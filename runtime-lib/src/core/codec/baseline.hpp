@@ -3,9 +3,9 @@
 // each plain field, and starts a journal in each collection. Not thread-safe.
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <janus/detail/codec/state_parts.hpp>
 
@@ -40,7 +40,9 @@ private:
         std::string field;          // the encoded field, if the part has no journal
     };
 
-    std::map<StateParts::Path, Known> parts_;
+    // Both are in the order of the visit, because looking each path up would miss the CPU's cache.
+    std::vector<Known> parts_;
+    std::vector<std::uint32_t> paths_; // the length of each path, followed by its tags
 };
 
 } // namespace janus::detail

@@ -16,6 +16,8 @@ namespace {
 constexpr std::uint64_t change_key =
     std::uint64_t{field_tag("@change")} << 3 | static_cast<unsigned>(WireKind::bytes);
 
+constexpr std::size_t max_change_header_bytes = 11; // the key, the length and `supersedes`
+
 // Takes the place of `supersedes` in the change that holds a layout.
 constexpr unsigned holds_layout = 2;
 
@@ -171,10 +173,12 @@ void append_remove(std::string& operations, FieldPath path, std::int64_t number)
 std::string change_of(std::string_view operations, bool supersedes)
 {
     std::string change;
+    change.reserve(max_change_header_bytes + operations.size());
     append_varint(change, change_key);
     append_varint(change, operations.size() + 1);
     append_varint(change, supersedes ? 1 : 0);
-    return change += operations;
+    change += operations;
+    return change;
 }
 
 std::string layout_trailer(std::string_view layout)
