@@ -31,6 +31,25 @@ std::size_t size_of(StoredPost const& post)
     return post.message.bytes.view().size() + post.receiver.key.view().size();
 }
 
+// The part of StoredPosts that can change in a grain that has neither made nor handled a post.
+struct OnlyReplies {
+    HashMap<String, StoredReply>& replies;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("replies", replies, "#8");
+    }
+};
+
+bool has_only_replies(StoredPosts const& stored)
+{
+    // This fails to compile if a field is added, whose changes would otherwise be lost.
+    auto const& [sender_type, clock, recover_at, outbox, dead_letters, marks, floor, replies] =
+        stored;
+    return clock == 0 && floor == 0 && recover_at == 0 && sender_type.is_empty() &&
+           outbox.is_empty() && dead_letters.is_empty() && marks.is_empty();
+}
+
 } // namespace
 
 PostState::PostState(StoredPosts stored)
@@ -54,9 +73,15 @@ void PostState::write(StateWriter& writer) const
     }
 }
 
+// The first post changes the set of parts, and so causes a snapshot.
 void PostState::show(StateParts& parts) const
 {
-    if (!is_empty()) {
+    if (is_empty()) {
+        return;
+    }
+    if (has_only_replies(stored_)) {
+        parts.show(StoredPosts::tag, OnlyReplies{const_cast<StoredPosts&>(stored_).replies});
+    } else {
         parts.show(StoredPosts::tag, stored_);
     }
 }
