@@ -4,6 +4,7 @@
 
 #include "commit/completion_queue.hpp"
 #include "commit/grain_metrics.hpp"
+#include "commit/hidden_field.hpp"
 #include "commit/store_gate.hpp"
 #include "commit/write_retry.hpp"
 #include "message/runtime.hpp"
@@ -29,6 +30,7 @@ template <class Write> void merge_write(Write& earlier, Write later)
 void merge_commit(Commit& earlier, Commit later)
 {
     if (earlier.row && later.row) {
+        later.row->purge_at = earliest_due_time(earlier.row->purge_at, later.row->purge_at);
         merge_write(*earlier.row, *std::move(later.row));
     } else if (later.row) {
         earlier.row = std::move(later.row);

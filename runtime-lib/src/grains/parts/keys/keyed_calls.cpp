@@ -57,13 +57,7 @@ public:
     bool has_turn() const override { return message_ != nullptr; }
     Behaviour begin_turn() override;
     void end_turn() override;
-    void add_to_commit(Commit& commit) override
-    {
-        if (commit.row) {
-            auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
-            commit.row->purge_at = field != nullptr ? field->stored().next_reply_expiry() : 0;
-        }
-    }
+    void add_to_commit(Commit& commit) override;
     void before_last_commit() override
     {
         if (!committer().is_atomic()) {
@@ -92,6 +86,7 @@ private:
     std::string fingerprint_;             // of that message
     std::optional<InjectedAsk> turn_;
     Duration next_expiry_; // a time of `GrainContext::now`
+    std::int64_t written_purge_at_ = 0;
     bool wants_call_ = false;
 };
 
@@ -107,6 +102,19 @@ bool KeyedCalls::accept(Envelope& request, bool may_stay)
         calls_.push_back({std::move(call)});
     }
     return true;
+}
+
+// The row keeps its time, and setting the time costs the store a statement.
+void KeyedCalls::add_to_commit(Commit& commit)
+{
+    if (!commit.row) {
+        return;
+    }
+    auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+    std::int64_t const time = field != nullptr ? field->stored().next_reply_expiry() : 0;
+    if (std::exchange(written_purge_at_, time) != time) {
+        commit.row->purge_at = earliest_due_time(commit.row->purge_at, time);
+    }
 }
 
 void KeyedCalls::expire_replies()
@@ -267,6 +275,7 @@ std::optional<Duration> KeyedCalls::on_end(IncarnationEnd const& end)
         turn_.reset();
     }
     message_.reset();
+    written_purge_at_ = 0;
     return std::nullopt;
 }
 
