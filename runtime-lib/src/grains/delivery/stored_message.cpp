@@ -33,6 +33,32 @@ std::string why_not_stored(std::string const& encoding_error, NoReferences const
     return encoding_error;
 }
 
+std::string encode_stored_reply(void const* value, WireType const& type)
+{
+    NoReferences references;
+    ValueWriter writer(references);
+    writer.field(wire_field::content, const_cast<void*>(value), type);
+    writer.finish();
+    std::string const reason = writer.reason();
+    std::string bytes = writer.take_bytes();
+    if (std::string const problem =
+            why_not_stored(reason, references, bytes, max_stored_message_bytes);
+        !problem.empty()) {
+        panic("P004", fmt::format("the reply to a call with a key cannot be stored: {}", problem));
+    }
+    append_value_layout(bytes, value, type);
+    return bytes;
+}
+
+// Returns the reply to every message without a `Reply` field.
+std::string_view encoded_acknowledgement()
+{
+    static constexpr Unit nothing{};
+    static auto const* const bytes =
+        new std::string(encode_stored_reply(&nothing, wire_type<Unit>));
+    return *bytes;
+}
+
 } // namespace
 
 StoredMessage store_message(Envelope& message, std::size_t max_bytes)
@@ -82,23 +108,15 @@ LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
 
 Bytes store_reply(void const* value, WireType const& type)
 {
-    NoReferences references;
-    ValueWriter writer(references);
-    writer.field(wire_field::content, const_cast<void*>(value), type);
-    writer.finish();
-    std::string const reason = writer.reason();
-    std::string bytes = writer.take_bytes();
-    if (std::string const problem =
-            why_not_stored(reason, references, bytes, max_stored_message_bytes);
-        !problem.empty()) {
-        panic("P004", fmt::format("the reply to a call with a key cannot be stored: {}", problem));
-    }
-    append_value_layout(bytes, value, type);
-    return Bytes(std::string_view(bytes));
+    return &type == &wire_type<Unit> ? Bytes(encoded_acknowledgement())
+                                     : Bytes(std::string_view(encode_stored_reply(value, type)));
 }
 
 bool load_reply(std::string_view bytes, void* value, WireType const& type)
 {
+    if (&type == &wire_type<Unit> && bytes == encoded_acknowledgement()) {
+        return true;
+    }
     NoReferences references;
     ValueReader reader(bytes, references);
     if (reader.expect(wire_field::content)) {
