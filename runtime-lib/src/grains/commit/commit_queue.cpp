@@ -18,7 +18,7 @@ namespace {
 constexpr std::uint32_t max_queued_turns = 256;
 constexpr std::size_t max_queued_bytes = std::size_t{1} << 20;
 
-template <class Write> void merge_write(Write& earlier, Write later)
+template <class Write> void merge_write(Write& earlier, Write&& later)
 {
     if (later.appends) {
         later.bytes = std::move(earlier.bytes) + later.bytes;
@@ -27,7 +27,7 @@ template <class Write> void merge_write(Write& earlier, Write later)
     earlier = std::move(later);
 }
 
-void merge_commit(Commit& earlier, Commit later)
+void merge_commit(Commit& earlier, Commit&& later)
 {
     if (earlier.row && later.row) {
         later.row->purge_at = earliest_due_time(earlier.row->purge_at, later.row->purge_at);
@@ -60,7 +60,7 @@ void fail_spans(Commit& commit, AskError const& error)
 
 } // namespace
 
-void CommitQueue::add(Commit commit, EffectBuffer& effects)
+void CommitQueue::add(Commit&& commit, EffectBuffer& effects)
 {
     {
         LockGuard const guard(lock_);
@@ -120,7 +120,7 @@ CommitQueue::Failure const& CommitQueue::failure() const
     return *failure_;
 }
 
-void CommitQueue::begin(Commit commit)
+void CommitQueue::begin(Commit&& commit)
 {
     in_flight_ = std::move(commit);
     if (in_flight_.row) {

@@ -37,7 +37,7 @@ public:
 
     /// Both overloads take over the effects, and release them in order once all commits so far have
     /// reached all of their destinations. If the queue has failed, they leave the effects alone.
-    void add(Commit commit, EffectBuffer& effects);
+    void add(Commit&& commit, EffectBuffer& effects);
     void add(EffectBuffer& effects);
 
     State state() const noexcept { return state_.load(std::memory_order_acquire); }
@@ -63,7 +63,7 @@ private:
         EffectBuffer effects;
     };
 
-    void begin(Commit commit);
+    void begin(Commit&& commit);
     void prepare_replicas(std::size_t first);
     void write_row();
     void end_request() const;

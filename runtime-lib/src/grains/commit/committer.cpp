@@ -378,10 +378,7 @@ bool Committer::commit(Moment moment, bool includes_changes)
     if (observer != nullptr && state_.is_erased()) [[unlikely]] {
         observer->on_erase(grain_, state_.erased_fields());
     }
-    Commit commit;
-    if (is_durable) {
-        commit.row = state_.take_write(moment, includes_changes);
-    }
+    Commit commit{is_durable ? state_.take_write(moment, includes_changes) : std::nullopt};
     if (commit.row) {
         complete_row_write(*commit.row);
     }

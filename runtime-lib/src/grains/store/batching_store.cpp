@@ -62,7 +62,17 @@ void BatchingStore::commit(StoreWrite write, Committed done)
                         name_, max_value_ >> 20);
         return done({StoreStatus::unavailable, 0, {text, true}});
     }
-    enqueue({.call = Call::commit, .write = std::move(write), .committed = std::move(done)});
+    // The conversion constructs the request in the queue, because a Request is expensive to move.
+    struct Arguments {
+        StoreWrite& write;
+        Committed& done;
+
+        operator Request() const
+        {
+            return {.call = Call::commit, .write = std::move(write), .committed = std::move(done)};
+        }
+    };
+    enqueue_in_place(Arguments{write, done});
 }
 
 void BatchingStore::release(StoreKey key)
@@ -92,9 +102,14 @@ void BatchingStore::edit(RowEdit change, Committed done)
 
 void BatchingStore::enqueue(Request&& request)
 {
+    enqueue_in_place(std::move(request));
+}
+
+template <class Source> void BatchingStore::enqueue_in_place(Source&& source)
+{
     {
         LockGuard const guard(lock_);
-        queue_.push_back(std::move(request));
+        queue_.emplace_back(std::forward<Source>(source));
         if (has_queued_.exchange(true) || is_polling_) {
             return; // the thread will see the request, so the system call can be saved
         }

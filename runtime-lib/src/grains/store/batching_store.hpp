@@ -95,6 +95,7 @@ protected:
 
 private:
     void enqueue(Request&& request);
+    template <class Source> void enqueue_in_place(Source&& source);
     bool run_once();
 
     std::string const name_;
