@@ -26,11 +26,13 @@ void bind_json(SqliteStatement& statement, int index, std::string_view json)
     }
 }
 
-// SQLite rewrites the entries of every index whose column is assigned, even if its value stays.
+// SQLite rewrites the entries of every index whose column is assigned, even if its value stays. It
+// assigns a parameter faster than it copies a column.
 std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields)
 {
-    return std::string("UPDATE OR FAIL grains SET etag = etag + 1, write_id = ?5, revision = ?6,"
-                       " stored_at = ?7, bytes = ?8, checksum = ?9, plain_fields = ?14") +
+    return std::string("UPDATE OR FAIL grains SET etag = ?11 + 1, epoch = ?3, owner = ?4,"
+                       " write_id = ?5, revision = ?6, stored_at = ?7, bytes = ?8, checksum = ?9,"
+                       " plain_fields = ?14") +
            (sets_indexed_fields ? ", indexed_fields = ?13 WHERE"
                                 : " WHERE indexed_fields IS ?13 AND") +
            " type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"
@@ -136,7 +138,8 @@ ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t l
 
 bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)
 {
-    bind_key(statement, write.key).bind(3, write.epoch).bind(4, own_number());
+    statement.bind(1, std::string_view(write.key.type)).bind_blob(2, write.key.key);
+    statement.bind(3, write.epoch).bind(4, own_number());
     statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
     statement.bind(7, write.stored_at).bind(9, write.checksum).bind(10, write.next_reminder);
     write.erase ? statement.bind_null(8)

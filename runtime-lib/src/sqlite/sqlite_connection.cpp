@@ -126,6 +126,7 @@ SqliteStatement::SqliteStatement(SqliteConnection& connection, char const* sql)
 {
     check(sqlite3_prepare_v3(connection.handle(), sql, -1, SQLITE_PREPARE_PERSISTENT, &statement_,
                              nullptr));
+    bindings_.resize(static_cast<std::size_t>(sqlite3_bind_parameter_count(statement_)) + 1);
 }
 
 SqliteStatement::~SqliteStatement()
@@ -135,6 +136,7 @@ SqliteStatement::~SqliteStatement()
 
 SqliteStatement& SqliteStatement::bind(int index, std::string_view text)
 {
+    binding(index) = {Binding::Kind::string};
     check(sqlite3_bind_text64(statement_, index, text.data(), text.size(), SQLITE_STATIC,
                               SQLITE_UTF8));
     return *this;
@@ -144,24 +146,26 @@ SqliteStatement& SqliteStatement::bind(int index, std::string_view text)
 SqliteStatement& SqliteStatement::bind_blob(int index, std::string_view bytes)
 {
     char const* const data = bytes.empty() ? "" : bytes.data();
+    binding(index) = {Binding::Kind::string};
     check(sqlite3_bind_blob64(statement_, index, data, bytes.size(), SQLITE_STATIC));
     return *this;
 }
 
 SqliteStatement& SqliteStatement::bind_null(int index)
 {
-    check(sqlite3_bind_null(statement_, index));
+    if (binding(index) != Binding()) {
+        check(sqlite3_bind_null(statement_, index));
+        binding(index) = {};
+    }
     return *this;
-}
-
-SqliteStatement& SqliteStatement::bind(int index, std::uint64_t number)
-{
-    return bind(index, static_cast<std::int64_t>(number));
 }
 
 SqliteStatement& SqliteStatement::bind(int index, std::int64_t number)
 {
-    check(sqlite3_bind_int64(statement_, index, number));
+    if (Binding const wanted{Binding::Kind::number, number}; binding(index) != wanted) {
+        check(sqlite3_bind_int64(statement_, index, number));
+        binding(index) = wanted;
+    }
     return *this;
 }
 

@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -69,7 +70,10 @@ public:
     SqliteStatement& bind(int index, std::string_view text);
     SqliteStatement& bind_blob(int index, std::string_view bytes);
     SqliteStatement& bind_null(int index);
-    SqliteStatement& bind(int index, std::uint64_t number);
+    SqliteStatement& bind(int index, std::uint64_t number)
+    {
+        return bind(index, static_cast<std::int64_t>(number));
+    }
     SqliteStatement& bind(int index, std::int64_t number);
 
     // Returns true if there is another result row.
@@ -82,10 +86,20 @@ public:
     void reset() noexcept;
 
 private:
+    // SQLite keeps a value until the next one is bound, so an equal value needs no call.
+    struct Binding {
+        enum class Kind : std::uint8_t { null, number, string } kind = Kind::null;
+        std::int64_t number = 0;
+
+        friend bool operator==(Binding const&, Binding const&) = default;
+    };
+
     void check(int code) const;
+    Binding& binding(int index) { return bindings_.at(static_cast<std::size_t>(index)); }
 
     SqliteConnection& connection_;
     sqlite3_stmt* statement_ = nullptr;
+    std::vector<Binding> bindings_; // by the index of the parameter
 };
 
 } // namespace janus::detail
