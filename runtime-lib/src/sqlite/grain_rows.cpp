@@ -28,7 +28,8 @@ void bind_json(SqliteStatement& statement, int index, std::string_view json)
 
 // SQLite rewrites the entries of every index whose column is assigned, even if its value stays. It
 // assigns a parameter faster than it copies a column.
-std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields)
+std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields,
+                            char const* bytes_condition = "bytes > x''")
 {
     return std::string("UPDATE OR FAIL grains SET etag = ?11 + 1, epoch = ?3, owner = ?4,"
                        " write_id = ?5, revision = ?6, stored_at = ?7, bytes = ?8, checksum = ?9,"
@@ -36,8 +37,8 @@ std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields)
            (sets_indexed_fields ? ", indexed_fields = ?13 WHERE"
                                 : " WHERE indexed_fields IS ?13 AND") +
            " type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"
-           " AND next_reminder = ?10 AND bytes > x'' AND ?12 = " +
-           row_id;
+           " AND next_reminder = ?10 AND " +
+           bytes_condition + " AND ?12 = " + row_id;
 }
 
 ListResult keys_of(SqliteStatement& statement)
@@ -77,6 +78,12 @@ GrainRows::GrainRows(StoreFile& file)
               " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
       update_plain_(file.connection(), fast_update_sql(row_id_, false).c_str()),
       update_indexed_(file.connection(), fast_update_sql(row_id_, true).c_str()),
+      update_with_pieces_(file.connection(),
+                          fast_update_sql(row_id_, false, "bytes = x''").c_str()),
+      extend_piece_(file.connection(),
+                    "UPDATE OR FAIL pieces SET bytes = CAST(bytes || ?3 AS BLOB) WHERE rowid ="
+                    " (SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2"
+                    " ORDER BY etag DESC LIMIT 1) AND length(bytes) < ?4"),
       copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
                                         " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
       empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
@@ -94,7 +101,13 @@ GrainRows::GrainRows(StoreFile& file)
       due_(file.connection(),
            "SELECT type, key, next_reminder, 0, 0 FROM grains WHERE next_reminder > 0"
            " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3")
-{}
+{
+    if (file.has_row_ids()) {
+        move_to_end_.emplace(file.connection(),
+                             "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains)"
+                             " WHERE type = ?1 AND key = ?2");
+    }
+}
 
 LoadResult GrainRows::load(StoreKey const& key)
 {
@@ -160,10 +173,13 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
     return row_ids_[StoreKeyHash()(key) % cached_row_ids];
 }
 
-bool GrainRows::try_fast_write(StoreWrite const& write)
+bool GrainRows::try_fast_write(StoreWrite const& write, bool is_piece)
 {
     std::int64_t& row_id = cached_row_id(write.key);
     auto const update = [&] {
+        if (is_piece) {
+            return write_row(update_with_pieces_.bind(12, row_id), write, true);
+        }
         return write_row(update_plain_.bind(12, row_id), write, false) ||
                (!columns_after(write).indexed.empty() &&
                 write_row(update_indexed_.bind(12, row_id), write, false));
@@ -180,25 +196,44 @@ CommitResult GrainRows::write(StoreWrite const& write)
 {
     bool const first = write.expect_etag == 0;
     bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
-    if (!first && !is_piece && try_fast_write(write)) {
-        return {StoreStatus::done, write.expect_etag + 1};
+    CommitResult const done{StoreStatus::done, write.expect_etag + 1};
+    bool const is_fast = !first && try_fast_write(write, is_piece);
+    if (is_fast && !is_piece) {
+        return done;
     }
     // The first write replaces the claim with a row.
-    bool const written = first ? release(write.key) && write_row(insert_, write, is_piece)
-                               : write_row(update_, write, is_piece);
-    if (written && !first && !write.appends) {
-        run(bind_key(drop_pieces_, write.key));
+    if (!is_fast && !(first ? release(write.key) && write_row(insert_, write, is_piece)
+                            : write_row(update_, write, is_piece))) {
+        return {StoreStatus::conflict, write.expect_etag};
     }
-    if (written && write.appends && run(bind_key(copy_to_piece_, write.key))) {
-        run(bind_key(empty_row_, write.key));
+    if (write.appends && try_extend_last_piece(write)) {
+        return done;
     }
-    if (written && is_piece) {
-        run(bind_key(add_piece_, write.key)
-                .bind(3, write.expect_etag + 1)
-                .bind_blob(4, write.bytes));
+    bool had_bytes_in_row = false;
+    if (write.appends) {
+        had_bytes_in_row = !is_fast && run(bind_key(copy_to_piece_, write.key)) &&
+                           run(bind_key(empty_row_, write.key));
+    } else if (!first) {
+        bind_key(drop_pieces_, write.key).run();
+        had_bytes_in_row = file_.connection().changes() == 0;
     }
-    return {written ? StoreStatus::done : StoreStatus::conflict,
-            write.expect_etag + (written ? 1 : 0)};
+    if (is_piece) {
+        run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, write.bytes));
+    }
+    // SQLite does not merge the pages of rows that have shrunk, so each would need its own write.
+    if (is_piece && had_bytes_in_row && move_to_end_) {
+        run(bind_key(*move_to_end_, write.key));
+    }
+    return done;
+}
+
+// A new piece also changes a page of the index, and costs the next snapshot a deletion.
+bool GrainRows::try_extend_last_piece(StoreWrite const& write)
+{
+    return write.bytes.size() < large_value &&
+           run(bind_key(extend_piece_, write.key)
+                   .bind_blob(3, write.bytes)
+                   .bind(4, std::uint64_t{large_value - write.bytes.size()}));
 }
 
 bool GrainRows::release(StoreKey const& key)

@@ -8,6 +8,7 @@
 // column changes.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -41,9 +42,10 @@ private:
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
     // Returns true if the statement has changed a row.
     bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
-    // Handles the usual write, which touches neither the reminder index nor the pieces. Returns
-    // false if the general path is needed.
-    bool try_fast_write(StoreWrite const& write);
+    // Updates a row whose next reminder stays, and whose bytes stay in the row or in pieces.
+    // Returns false if the general path is needed.
+    bool try_fast_write(StoreWrite const& write, bool is_piece);
+    bool try_extend_last_piece(StoreWrite const& write);
     std::int64_t& cached_row_id(StoreKey const& key);
     // Returns the owner and the epoch of a grain that was never stored, or zeros without a claim.
     StoreRow read_claim(StoreKey const& key);
@@ -61,6 +63,8 @@ private:
     SqliteStatement update_;
     SqliteStatement update_plain_;   // for a row without pieces whose next reminder is unchanged
     SqliteStatement update_indexed_; // like `update_plain_`, but also sets the indexed fields
+    SqliteStatement update_with_pieces_;
+    SqliteStatement extend_piece_;
     SqliteStatement copy_to_piece_;
     SqliteStatement empty_row_;
     SqliteStatement claimant_;
@@ -71,6 +75,7 @@ private:
     SqliteStatement drop_pieces_;
     SqliteStatement list_;
     SqliteStatement due_;
+    std::optional<SqliteStatement> move_to_end_; // empty if the table has no row ids
 };
 
 } // namespace janus::detail

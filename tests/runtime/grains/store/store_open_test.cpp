@@ -9,6 +9,7 @@
 
 #include <janus/store.hpp>
 
+#include "sqlite/sqlite_connection.hpp"
 #include "store_calls.hpp"
 #include "temporary_folder.hpp"
 
@@ -47,6 +48,11 @@ void run_sql(std::string const& path, char const* sql)
     REQUIRE(sqlite3_open(path.c_str(), &handle) == SQLITE_OK);
     CHECK(sqlite3_exec(handle, sql, nullptr, nullptr, nullptr) == SQLITE_OK);
     sqlite3_close(handle);
+}
+
+std::int64_t select_number(std::string const& path, char const* sql)
+{
+    return janus::detail::SqliteConnection(path).number(sql);
 }
 
 } // namespace
@@ -185,4 +191,27 @@ TEST_CASE("writes find their rows even if the row ids have changed or do not exi
     }
     CHECK(load(*store, {"t", "a"}).row.bytes == "a3");
     CHECK(load(*store, {"t", "b"}).row.bytes == "b3");
+}
+
+TEST_CASE("small changes share pieces, and their rows leave the large rows", "[store][sqlite]")
+{
+    TemporaryFolder const folder;
+    std::string const path = folder.file("pieces.db");
+    auto const store = janus::open_sqlite_store(path);
+    janus::StoreKey const key{"t", "grows"};
+    std::string value(900, 'x');
+    for (janus::StoreKey const& each : {key, janus::StoreKey{"t", "stays"}}) {
+        store_calls::load(*store, each);
+        store_calls::commit(*store, store_calls::write_of(each, 0, 1, value));
+    }
+    for (std::uint64_t etag = 1; etag <= 30; ++etag) {
+        std::string const change = std::string(99, '\0') + static_cast<char>(0xE0 + etag);
+        janus::StoreWrite write = store_calls::write_of(key, etag, 1, change);
+        write.appends = true;
+        store_calls::commit(*store, write);
+        value += change;
+    }
+    CHECK((store_calls::load(*store, key).row.bytes == value));
+    CHECK(select_number(path, "SELECT count(*) FROM pieces WHERE typeof(bytes) = 'blob'") == 4);
+    CHECK(select_number(path, "SELECT etag FROM grains ORDER BY rowid DESC") == 31);
 }
