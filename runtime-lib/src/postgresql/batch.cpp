@@ -13,6 +13,9 @@ namespace {
 
 using Array = Pipeline::Array;
 
+// For a larger write, the copies into and out of an array outweigh a statement of its own.
+constexpr std::size_t max_grouped_bytes = 16'384;
+
 StoreRow row_in(Pipeline::Rows const& found, int row)
 {
     return {.has_state = !found.is_null(7, row),
@@ -92,7 +95,7 @@ void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> 
 
 void Batch::queue_gathered()
 {
-    Group claims, loads, reads, commits, edits, scheduling;
+    Group claims, loads, reads, snapshots, changes, edits, scheduling;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
         if (request->loaded) {
@@ -106,9 +109,9 @@ void Batch::queue_gathered()
             edits.push_back(request);
         } else if (request->call == Call::claim || request->call == Call::load) {
             (request->call == Call::claim ? claims : loads).push_back(request);
-        } else if (request->committed && !write.appends && !write.restores &&
-                   write.bytes.size() < large_value) {
-            commits.push_back(request);
+        } else if (request->committed && !write.restores &&
+                   write.bytes.size() <= max_grouped_bytes) {
+            (write.appends ? changes : snapshots).push_back(request);
         } else if (!request->loaded) {
             queue_alone(*request);
         }
@@ -116,7 +119,8 @@ void Batch::queue_gathered()
     queue_claims(claims);
     queue_loads(loads);
     queue_reads(reads);
-    queue_commits(commits);
+    queue_commits("replace_all", snapshots);
+    queue_commits("append_all", changes);
     queue_purge_times(scheduling);
     queue_edits(std::move(edits));
 }
@@ -171,7 +175,7 @@ void Batch::queue_reads(Group const& reads)
     });
 }
 
-void Batch::queue_commits(Group const& commits)
+void Batch::queue_commits(char const* statement, Group const& commits)
 {
     if (constexpr std::size_t min_grouped = 8; commits.size() < min_grouped) {
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
@@ -194,7 +198,7 @@ void Batch::queue_commits(Group const& commits)
         plain.add(json_or_null(columns_after(write).plain));
         one->commit_result = result_of(write, false);
     }
-    queue("replace_all",
+    queue(statement,
           {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
            reminders, indexed, plain},
           [commits](Rows const& written) {

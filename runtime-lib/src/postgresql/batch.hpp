@@ -42,7 +42,7 @@ private:
     void queue_claims(Group const& claims);
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
-    void queue_commits(Group const& commits);
+    void queue_commits(char const* statement, Group const& commits);
     void queue_alone(Request& request);
     void refuse_if_elsewhere(Request& request) const;
 

@@ -112,25 +112,35 @@ void prepare_commits(Pipeline& server)
     server.prepare("replace", replace.c_str());
     server.prepare("restore", restore.c_str());
     server.prepare("append", append.c_str());
-    // In a FROM clause, `unnest` would copy each array into a tuple store first. An array of
-    // numbers needs no `unnest`, because it is indexed in constant time.
-    server.prepare("replace_all", R"(
+}
+
+// In a FROM clause, `unnest` would copy each array into a tuple store first. An array of numbers
+// needs no `unnest`, because it is indexed in constant time.
+void prepare_grouped_commits(Pipeline& server)
+{
+    constexpr char const* pattern = R"(
         WITH written AS (
             UPDATE janus_grains g SET etag = g.etag + 1, write_id = ($6::int8[])[place],
                 revision = ($7::int8[])[place], stored_at = ($8::int8[])[place],
-                checksum = ($9::int8[])[place], bytes = w.bytes,
-                next_reminder = ($11::int8[])[place], indexed_fields = w.indexed::jsonb,
-                plain_fields = w.plain::jsonb
+                checksum = ($9::int8[])[place], next_reminder = ($11::int8[])[place],
+                indexed_fields = w.indexed::jsonb, plain_fields = w.plain::jsonb {}
             FROM (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($10::bytea[]),
                          unnest($12::text[]), unnest($13::text[]),
                          generate_series(1, cardinality($1)))
                 AS w(type, key, bytes, indexed, plain, place)
             WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.owner = $3
                 AND g.etag = ($4::int8[])[place] AND g.epoch = ($5::int8[])[place]
-            RETURNING g.type, g.key, w.place),
-        dropped AS (DELETE FROM janus_changes c USING written w
-                    WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key)
-        SELECT place FROM written)");
+            RETURNING g.type, g.key, w.place {}),
+        changed AS ({})
+        SELECT place FROM written)";
+    std::string const replace = fmt::format(pattern, ", bytes = w.bytes", "", R"(
+        DELETE FROM janus_changes c USING written w
+        WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key)");
+    std::string const append = fmt::format(pattern, "", ", g.etag, w.bytes", R"(
+        INSERT INTO janus_changes (type, key, etag, bytes)
+        SELECT type, key, etag, bytes FROM written)");
+    server.prepare("replace_all", replace.c_str());
+    server.prepare("append_all", append.c_str());
 }
 
 void add_field_columns(Pipeline& server)
@@ -157,6 +167,7 @@ void prepare_statements(Pipeline& server)
     prepare_lookups(server);
     prepare_listings(server);
     prepare_commits(server);
+    prepare_grouped_commits(server);
 }
 
 void queue_creation_lock(Pipeline& server)

@@ -64,4 +64,36 @@ TEMPLATE_TEST_CASE("calls of all kinds in one batch keep their order", "[store]"
     CHECK(call_at_random(*batched.open(), true) == call_at_random(*reference.open(), false));
 }
 
+TEMPLATE_TEST_CASE("each append in a batch is guarded by its own etag", "[store]",
+                   DURABLE_PROVIDERS)
+{
+    constexpr unsigned rows = 20;
+    TestType provider;
+    auto const store = provider.open();
+    auto const key_of = [](unsigned row) { return janus::StoreKey{"t", std::to_string(row)}; };
+    std::promise<void> gate;
+    store->read({}, [opened = gate.get_future().share()](auto const&) { opened.wait(); });
+    for (unsigned row = 0; row < rows; ++row) {
+        store->load(key_of(row), [](auto const&) {});
+    }
+    std::vector<std::string> acknowledged(rows);
+    for (unsigned round = 0; round < 3; ++round) {
+        for (unsigned row = 0; row < rows; ++row) {
+            std::string const bytes{static_cast<char>(round), static_cast<char>(row)};
+            unsigned const etag = round == 2 ? round - row % 2 : round;
+            janus::StoreWrite write = store_calls::write_of(key_of(row), etag, 1, bytes);
+            write.appends = round != 0;
+            store->commit(write, [&, row, bytes](janus::CommitResult const& result) {
+                acknowledged[row] += result.status == janus::StoreStatus::done ? bytes : "";
+            });
+        }
+    }
+    gate.set_value();
+    for (unsigned row = 0; row < rows; ++row) {
+        std::string const stored = store_calls::load(*store, key_of(row)).row.bytes;
+        CHECK(stored == acknowledged[row]);
+        CHECK(stored.size() == (row % 2 == 0 ? 6 : 4));
+    }
+}
+
 } // namespace batch_test

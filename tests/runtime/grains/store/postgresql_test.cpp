@@ -157,7 +157,7 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
     janus::detail::prepare_statements(session);
     session.run();
     for (auto const& [name, parameters] :
-         {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 13}}) {
+         {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 13}, {"append_all", 13}}) {
         std::string sql = std::string("EXPLAIN (FORMAT YAML) EXECUTE ") + name + "(NULL";
         for (int i = 1; i < parameters; ++i) {
             sql += ", NULL";
