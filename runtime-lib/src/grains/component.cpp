@@ -73,6 +73,7 @@ private:
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
         runtime.slots.emplace<LayoutInference>(runtime.clock());
+        attach_column_encoders(runtime);
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         runtime.slots.emplace<Renames>(*host_);

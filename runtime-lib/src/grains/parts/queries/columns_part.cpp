@@ -1,17 +1,36 @@
 #include "parts/queries/columns_part.hpp"
 
+#include <map>
+
 #include "activation/incarnation.hpp"
+#include "message/runtime.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
 
 namespace {
 
+class ColumnEncoders {
+public:
+    ColumnEncoder const& ensure(GrainView const& view)
+    {
+        LockGuard const guard(lock_);
+        return encoders_.try_emplace(&view, view).first->second;
+    }
+
+private:
+    Lock lock_;
+    std::map<GrainView const*, ColumnEncoder> encoders_;
+};
+
 class ColumnsPart final : public GrainPart {
 public:
     static constexpr int rank = 60;
 
-    explicit ColumnsPart(GrainActivation& grain) : grain_(grain) {}
+    explicit ColumnsPart(GrainActivation& grain)
+        : grain_(grain),
+          encoder_(grain.runtime().get<ColumnEncoders>().ensure(grain.type().exposed->view))
+    {}
 
     void add_to_commit(Commit& commit) override
     {
@@ -20,12 +39,13 @@ public:
             ColumnValues values;
             values.reserve(view.columns.size());
             grain_.incarnation().state().object->expose(values);
-            commit.row->columns = encode_columns(view, std::move(values));
+            commit.row->columns = encoder_.encode(std::move(values));
         }
     }
 
 private:
     GrainActivation& grain_;
+    ColumnEncoder const& encoder_;
 };
 
 class ColumnsKind final : public PartKind {
@@ -38,6 +58,11 @@ public:
 };
 
 } // namespace
+
+void attach_column_encoders(Runtime& runtime)
+{
+    runtime.slots.emplace<ColumnEncoders>();
+}
 
 PartKind const& columns_kind()
 {

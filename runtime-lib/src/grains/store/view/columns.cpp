@@ -39,7 +39,7 @@ std::string_view json_type(ColumnType type)
 }
 
 // One NUL in a document makes PostgreSQL refuse it, and SQLite cuts a text there.
-ColumnValue as_storable(ColumnValue value)
+void make_storable(ColumnValue& value)
 {
     if (auto* const text = std::get_if<std::string>(&value)) {
         if (!is_utf8(*text) || text->find('\0') != std::string::npos) {
@@ -47,11 +47,16 @@ ColumnValue as_storable(ColumnValue value)
             *text = as_utf8(*text);
         }
     } else if (auto* const real = std::get_if<double>(&value)) {
-        if (!std::isfinite(*real)) {
-            return {};
-        }
         *real += 0.0; // turns -0.0 into 0.0, as PostgreSQL would
+        if (!std::isfinite(*real)) {
+            value = {};
+        }
     }
+}
+
+ColumnValue as_storable(ColumnValue value)
+{
+    make_storable(value);
     return value;
 }
 
@@ -174,7 +179,7 @@ bool has_failed_backfill(GrainView const& view, StoreColumns const& columns)
 
 ColumnValue as_indexed(ColumnValue value)
 {
-    value = as_storable(std::move(value));
+    make_storable(value);
     if (auto* const text = std::get_if<std::string>(&value);
         text != nullptr && text->size() > max_indexed_text) {
         std::size_t end = max_indexed_text;
@@ -208,43 +213,66 @@ std::string indexed_json(ColumnValue const& value)
     return column_json(value);
 }
 
-// A text that is cut for its index is also stored whole, among the plain fields. So is the decimal
-// form of an indexed float.
-StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::string_view mark_value)
+ColumnEncoder::ColumnEncoder(GrainView const& view, std::string_view mark_value)
+    : marks_(fmt::format("{{\"{}\":{}", completeness_mark(view), mark_value))
 {
-    JANUS_ASSERT(values.size() == view.columns.size());
-    constexpr std::size_t usual_size = 120; // saves the reallocations of a few short members
-    StoreColumns columns{"{}", "{}"};
-    columns.indexed.reserve(usual_size);
-    columns.plain.reserve(usual_size);
-    add_json_member(columns.indexed, completeness_mark(view), mark_value);
+    auto const head = [](std::string const& name) { return fmt::format(",\"{}\":", name); };
     std::optional<GrainView> const earlier = view_of_earlier_janus(view);
     if (earlier) {
-        add_json_member(columns.indexed, completeness_mark(*earlier), mark_value);
+        marks_.append(head(completeness_mark(*earlier))).append(mark_value);
     }
+    for (ViewColumn const& column : view.columns) {
+        columns_.push_back(
+            {column, {head(json_name(view, column))}, {head(indexed_name(view, column))}});
+        if (revision_of_column(view, column) != view.revision) {
+            columns_.back().plain_heads.push_back(head(json_name(*earlier, column)));
+            columns_.back().indexed_heads.push_back(head(indexed_name(*earlier, column)));
+        }
+    }
+}
+
+// A text that is cut for its index is also stored whole, among the plain fields. So is the decimal
+// form of an indexed float.
+StoreColumns ColumnEncoder::encode(ColumnValues values) const
+{
+    JANUS_ASSERT(values.size() == columns_.size());
+    fmt::memory_buffer indexed;
+    fmt::memory_buffer plain;
+    auto const add = [](fmt::memory_buffer& object, Heads const& heads, std::string const& json) {
+        for (std::string const& head : heads) {
+            object.append(head);
+            object.append(json);
+        }
+    };
+    indexed.append(marks_);
     for (std::size_t i = 0; i < values.size(); ++i) {
-        ViewColumn const& column = view.columns[i];
+        auto const& [column, plain_heads, indexed_heads] = columns_[i];
         if (column.type == ColumnType::opaque) {
             continue;
         }
-        using NameInView = std::string (*)(GrainView const&, ViewColumn const&);
-        auto const add = [&](std::string& object, NameInView name_in, std::string const& json) {
-            add_json_member(object, name_in(view, column), json);
-            if (revision_of_column(view, column) != view.revision) {
-                add_json_member(object, name_in(*earlier, column), json);
-            }
-        };
-        ColumnValue value = as_storable(std::move(values[i]));
+        ColumnValue& value = values[i];
+        make_storable(value);
         auto const* const text = std::get_if<std::string>(&value);
-        if (column.role != ColumnRole::indexed || is_indexed_by_bits(column) ||
-            (text != nullptr && text->size() > max_indexed_text)) {
-            add(columns.plain, json_name, column_json(value));
-        }
-        if (column.role == ColumnRole::indexed) {
-            add(columns.indexed, indexed_name, indexed_json(as_indexed(std::move(value))));
+        if (column.role != ColumnRole::indexed) {
+            add(plain, plain_heads, column_json(value));
+        } else if (is_indexed_by_bits(column) ||
+                   (text != nullptr && text->size() > max_indexed_text)) {
+            add(plain, plain_heads, column_json(value));
+            add(indexed, indexed_heads, indexed_json(as_indexed(std::move(value))));
+        } else {
+            add(indexed, indexed_heads, indexed_json(value));
         }
     }
-    return columns;
+    plain.resize(std::max<std::size_t>(plain.size(), 1));
+    plain[0] = '{'; // replaces the comma of the first member
+    plain.push_back('}');
+    indexed.push_back('}');
+    return {fmt::to_string(indexed), fmt::to_string(plain)};
+}
+
+StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::string_view mark_value)
+{
+    return ColumnEncoder(view, mark_value).encode(std::move(values));
 }
 
 void merge_columns(StoreColumns& columns, StoreColumns const& other)

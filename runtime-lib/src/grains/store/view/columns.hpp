@@ -57,6 +57,24 @@ std::string column_json(ColumnValue const& value);
 /// that is an integer with the same order.
 std::string indexed_json(ColumnValue const& value);
 
+/// Does what `encode_columns` does, and computes the names only once for many rows.
+class ColumnEncoder {
+public:
+    explicit ColumnEncoder(GrainView const& view, std::string_view mark_value = "0");
+    StoreColumns encode(ColumnValues values) const;
+
+private:
+    using Heads = std::vector<std::string>; // `,"name":` for each name of a column
+    struct Column {
+        ViewColumn column;
+        Heads plain_heads;
+        Heads indexed_heads;
+    };
+
+    std::string marks_; // the beginning of the indexed object
+    std::vector<Column> columns_;
+};
+
 /// Returns the columns of a row that has the given values. `mark_value` is the JSON value of the
 /// completeness mark.
 StoreColumns encode_columns(GrainView const& view, ColumnValues values,
