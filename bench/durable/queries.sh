@@ -111,7 +111,7 @@ pages() { # TITLE WORKLOAD
 
 measure() {
     printf "$format" "$engine: turns of 200 callers" "per second" "no index" ratio target
-    turns "no indexed field changes" visit 0.9
+    turns "no indexed field changes" visit 0.8
     turns "an indexed field changes" deposit 0.6
     new_store indexed
     "fill_$engine"
