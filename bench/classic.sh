@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares classic actor programs with their Go versions, in median seconds of interleaved runs.
-# Then it measures the cost of an iteration in each kind of loop. `./dev bench classic` calls this
-# script.
+# Go is shown with the better of its times on one thread and on all cores. Then the script measures
+# the cost of an iteration in each kind of loop. `./dev bench classic` calls it.
 #   classic.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
 
@@ -27,8 +27,12 @@ row() { # PROGRAM ARGUMENTS...
         for side in "${!builds[@]}" golang; do
             { time "$side/$1" "${@:2}" 2>/dev/null | tr -d , >"$side.out"; } 2>>"$side.figures"
         done
+        { time GOMAXPROCS=1 "golang/$1" "${@:2}" &>/dev/null; } 2>>one_thread.figures
         diff now.out golang.out
     done
+    if (($(compute "($(median <one_thread.figures) < $(median <golang.figures))"))); then
+        mv one_thread.figures golang.figures
+    fi
     for side in now golang before; do
         figures+=("$([[ -s $side.figures ]] && median <$side.figures || echo null)")
     done

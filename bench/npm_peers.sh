@@ -1,4 +1,4 @@
-# Helpers that install the systems from npm which the benchmarks compare with.
+# Helpers that install and start the systems from npm which the benchmarks compare with.
 
 restate_packages=(@restatedev/restate-server@1.8.1 @restatedev/restate-sdk@1.17.2)
 
@@ -21,4 +21,21 @@ provide_new_node() {
         echo "bench: Restate needs Node 22 or later, or micromamba, so the table omits it" >&2
     hash -r
     has_new_node
+}
+
+ask_restate() { curl --silent --fail "http://127.0.0.1:9070/$1" --json "$2"; } # PATH JSON
+
+# Serves SCRIPT through a new Restate server on port 8080, with the functions of nodes.sh. Restate
+# still syncs its log before it acknowledges. The other settings made it faster on two cores: one
+# partition makes larger batches, and no journal is kept of a finished call.
+run_restate() { # SCRIPT
+    rm -rf restate service.port
+    start_node service env RESTATE_LOGGING=ERROR node "$1" >service.port
+    start_node restate env RESTATE_DISABLE_TELEMETRY=true RESTATE_BIND_IP=127.0.0.1 \
+        RESTATE_DEFAULT_NUM_PARTITIONS=1 RESTATE_DEFAULT_JOURNAL_RETENTION=0s \
+        RESTATE_DISABLE_PROMETHEUS=true RESTATE_ROCKSDB_PERF_LEVEL=disable \
+        "$NODE_PATH"/@restatedev/restate-server-*/bin/restate-server --base-dir restate \
+        --log-filter warn >restate.out
+    await test -s service.port
+    await ask_restate deployments "{\"uri\": \"http://127.0.0.1:$(<service.port)\"}" >/dev/null
 }

@@ -30,7 +30,7 @@ if install_npm_peers "${builds[now]}/durable-packages" "${restate_packages[@]}" 
 fi
 
 empty_stores() {
-    rm -rf store.db* restate service.port
+    rm -rf store.db* service.port
     [[ ! -d data ]] || postgresql sql "SET client_min_messages = error;
         DROP SCHEMA IF EXISTS public, dbos CASCADE; CREATE SCHEMA public"
 }
@@ -74,21 +74,11 @@ start_janus() { # ENGINE
 }
 totals_of_janus() { curl --silent --fail "http://127.0.0.1:$port/totals"; }
 
-# Restate still syncs its log before it acknowledges. The other settings made it faster on two
-# cores: one partition makes larger batches, and no journal is kept of a finished call.
 start_restate() {
-    start_node service env RESTATE_LOGGING=ERROR node "$here/restate.js" >service.port
-    start_node restate env RESTATE_DISABLE_TELEMETRY=true RESTATE_BIND_IP=127.0.0.1 \
-        RESTATE_DEFAULT_NUM_PARTITIONS=1 RESTATE_DEFAULT_JOURNAL_RETENTION=0s \
-        RESTATE_DISABLE_PROMETHEUS=true RESTATE_ROCKSDB_PERF_LEVEL=disable \
-        "$NODE_PATH"/@restatedev/restate-server-*/bin/restate-server --base-dir restate \
-        --log-filter warn >restate.out
-    await test -s service.port
-    await ask_restate deployments "{\"uri\": \"http://127.0.0.1:$(<service.port)\"}" >/dev/null
+    run_restate "$here/restate.js"
     port=8080
     await curl --silent --fail --json 1 http://127.0.0.1:$port/Account/0/pay
 }
-ask_restate() { curl --silent --fail "http://127.0.0.1:9070/$1" --json "$2"; } # PATH JSON
 totals_of_restate() {
     ask_restate query '{"query": "SELECT value_utf8 FROM state"}' |
         grep -o -E '(balance|deposits)\\":-?[0-9]+' |

@@ -54,10 +54,10 @@ closed_loop() { # add|get SECONDS [KEYS] [CONNECTIONS]
 }
 
 # Appends the requests per second and the CPU microseconds per request to NAME.figures.
-measure() { # NAME add|get
+measure() { # NAME add|get [CONNECTIONS]
     local before succeeded failed elapsed
     before=$(cpu)
-    read -r succeeded failed elapsed < <(closed_loop "$2" "$seconds")
+    read -r succeeded failed elapsed < <(closed_loop "$2" "$seconds" 1000 "${3:-}")
     ((failed == 0)) || give_up "$failed requests have failed in the run '$1'"
     echo "$(compute "$succeeded / $elapsed") $(compute "($(cpu) - $before) * 1e6 / $succeeded" 1)" \
         >>"$1.figures"

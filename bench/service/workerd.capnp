@@ -12,7 +12,9 @@ const config :Workerd.Config = (
 const counter :Workerd.Worker = (
   modules = [(name = "workerd.js", esModule = embed "workerd.js")],
   compatibilityDate = "2026-06-01",
-  durableObjectNamespaces = [(className = "Counter", uniqueKey = "counter", enableSql = true)],
+  durableObjectNamespaces = [
+    (className = "Counter", uniqueKey = "counter", enableSql = true, preventEviction = true),
+  ],
   durableObjectStorage = (localDisk = "disk"),
   bindings = [(name = "C", durableObjectNamespace = "Counter")],
 );
