@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "../schema_diff.hpp"
+#include "codec/encoded_fields.hpp"
 #include "handover.hpp"
 #include "store/store_address.hpp"
 
@@ -72,12 +73,10 @@ bool is_row_of(Version const& version, Rows::value_type const& row)
         return false;
     }
     Type const state = schema->state();
-    for (detail::ByteCursor from(row.second.bytes); !from.at_end() && !from.failed();) {
-        u128 const key = from.varint();
-        if (member_with(state, static_cast<std::int64_t>(key >> 3)) != nullptr) {
+    for (detail::FieldCursor fields(row.second.bytes); auto const field = fields.next();) {
+        if (member_with(state, field->tag) != nullptr) {
             return true;
         }
-        from.skip(static_cast<detail::WireKind>(key & 7));
     }
     return state.members().empty() || row.second.revision < schema->revision();
 }

@@ -6,6 +6,7 @@
 
 #include <janus/detail/codec/codec_format.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -13,8 +14,9 @@ namespace janus::detail {
 namespace {
 
 // No field of a grain can have this name.
+constexpr std::uint32_t change_tag = field_tag("@change");
 constexpr std::uint64_t change_key =
-    std::uint64_t{field_tag("@change")} << 3 | static_cast<unsigned>(WireKind::bytes);
+    std::uint64_t{change_tag} << 3 | static_cast<unsigned>(WireKind::bytes);
 
 constexpr std::size_t max_change_header_bytes = 11; // the key, the length and `supersedes`
 
@@ -78,21 +80,18 @@ bool FieldChanges::add(std::string_view operations)
 
 bool FieldChanges::write_record(std::string& out, std::string_view record)
 {
-    ByteCursor from(record);
-    while (!from.at_end() && !from.failed()) {
-        std::string_view const before = from.rest();
-        u128 const key = from.varint();
-        from.skip(static_cast<WireKind>(key & 7));
-        auto const changed = fields.extract(key >> 3);
+    FieldCursor from(record);
+    while (auto const field = from.next()) {
+        auto const changed = fields.extract(field->tag);
         if (changed.empty()) {
-            out += passed(before, from);
-        } else if (!changed.mapped().write_field(out, passed(before, from))) {
+            out += field->bytes;
+        } else if (!changed.mapped().write_field(out, field->bytes)) {
             return false;
         }
     }
-    return !from.failed() && std::all_of(fields.begin(), fields.end(), [&](auto& added) {
-        return added.second.write_field(out, {});
-    });
+    return from.rest().empty() && std::all_of(fields.begin(), fields.end(), [&](auto& added) {
+               return added.second.write_field(out, {});
+           });
 }
 
 bool FieldChanges::write_field(std::string& out, std::string_view field)
@@ -195,14 +194,8 @@ std::string layout_trailer(std::string_view layout)
 
 bool has_layout_trailer(std::string_view stored)
 {
-    for (ByteCursor from(stored); !from.at_end() && !from.failed();) {
-        u128 const key = from.varint();
-        if (key == change_key) {
-            return ByteCursor(from.counted()).varint() == holds_layout;
-        }
-        from.skip(static_cast<WireKind>(key & 7));
-    }
-    return false;
+    auto const first_change = find_encoded_field(stored, change_tag).content;
+    return first_change && ByteCursor(*first_change).varint() == holds_layout;
 }
 
 Folded fold_changes(std::string& stored, std::string* layout)

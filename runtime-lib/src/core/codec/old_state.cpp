@@ -2,23 +2,13 @@
 
 #include <fmt/format.h>
 
+#include "codec/encoded_fields.hpp"
+
 namespace janus {
 
 std::string_view OldState::find(std::uint32_t tag) const
 {
-    detail::ByteCursor cursor(bytes_);
-    while (!cursor.at_end()) {
-        std::string_view const before = cursor.rest();
-        u128 const key = cursor.varint();
-        cursor.skip(static_cast<detail::WireKind>(key & 7));
-        if (cursor.failed()) {
-            break;
-        }
-        if (key >> 3 == tag) {
-            return before.substr(0, before.size() - cursor.rest().size());
-        }
-    }
-    return {};
+    return detail::find_encoded_field(bytes_, tag).bytes;
 }
 
 bool OldState::has(String const& name) const

@@ -6,6 +6,7 @@
 
 #include <janus/detail/wire/wire_type.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "codec/layout.hpp"
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
@@ -129,18 +130,6 @@ private:
     std::map<WireType const*, Layout::Id> ids_;
 };
 
-std::string_view find_value_layout(std::string_view bytes)
-{
-    for (ByteCursor from(bytes); !from.at_end() && !from.failed();) {
-        u128 const key = from.varint();
-        if (key == value_layout_key) {
-            return from.counted();
-        }
-        from.skip(static_cast<WireKind>(key & 7));
-    }
-    return {};
-}
-
 } // namespace
 
 void append_value_layout(std::string& bytes, void const* value, WireType const& type)
@@ -155,7 +144,8 @@ void append_value_layout(std::string& bytes, void const* value, WireType const& 
 
 std::string find_misread_part(std::string_view bytes, void const* value, WireType const& type)
 {
-    std::string_view const written = find_value_layout(bytes);
+    std::string_view const written =
+        find_encoded_field(bytes, value_layout_key >> 3).content.value_or("");
     if (written.empty()) {
         return {};
     }

@@ -6,26 +6,11 @@
 
 #include <janus/error.hpp>
 
+#include "codec/encoded_fields.hpp"
+
 namespace janus::detail {
 
 namespace {
-
-// Calls `visit(tag, field)`, where `field` includes its key. Returns false if the record is
-// damaged.
-template <class Visit> bool for_each_encoded_field(std::string_view record, Visit visit)
-{
-    for (ByteCursor from(record); !from.at_end();) {
-        std::string_view field = from.rest();
-        u128 const key = from.varint();
-        from.skip(static_cast<WireKind>(key & 7));
-        if (from.failed()) {
-            return false;
-        }
-        field.remove_suffix(from.rest().size());
-        visit(static_cast<std::uint32_t>(key >> 3), field);
-    }
-    return true;
-}
 
 std::string without_brackets(std::string place)
 {
@@ -53,10 +38,11 @@ RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow 
     std::optional<Layout> stored = Layout::decode(row.layout);
     throw_if_unreadable(type, stored ? "" : "this version of Janus does not know its layout");
     stored_ = *std::move(stored);
-    bool const is_whole = for_each_encoded_field(row.bytes, [&](std::uint32_t tag, auto) {
-        old_types_.emplace(tag, LayoutType(stored_).member(tag));
-    });
-    throw_if_unreadable(type, is_whole ? "" : "it is damaged");
+    FieldCursor fields(row.bytes);
+    while (auto const field = fields.next()) {
+        old_types_.emplace(field->tag, LayoutType(stored_).member(field->tag));
+    }
+    throw_if_unreadable(type, fields.rest().empty() ? "" : "it is damaged");
     // A layout that was inferred from several schemas may have more fields than the row.
     if (stored_.root >= Layout::first_node) {
         std::erase_if(stored_.members_of(stored_.root),
@@ -73,10 +59,11 @@ RowDecoder::KeptFields RowDecoder::find_kept_fields() const
     KeptFields kept;
     auto const steps = types_->steps_from(row_.revision);
     auto const own = LayoutType(types_->fields).members();
-    for_each_encoded_field(row_.bytes, [&](std::uint32_t tag, std::string_view bytes) {
+    for (FieldCursor from(row_.bytes); auto const stored = from.next();) {
+        std::uint32_t const tag = stored->tag;
         auto const field = std::ranges::find(own, tag, &Layout::Member::tag);
         if (field == own.end()) {
-            return;
+            continue;
         }
         bool is_read = false;
         bool is_written = false;
@@ -87,11 +74,11 @@ RowDecoder::KeptFields RowDecoder::find_kept_fields() const
         auto const conflict = find_conflict(old_types_.at(tag), {types_->fields, field->type},
                                             LayoutRule::readable, field->name);
         if (!conflict) {
-            (is_read ? kept.optional : kept.required) += bytes;
+            (is_read ? kept.optional : kept.required) += stored->bytes;
         } else if (!is_read && !is_written) {
             throw_if_unreadable(type_, conflict->text() + ", and no `migrate` step converts it");
         }
-    });
+    }
     return kept;
 }
 
@@ -130,12 +117,13 @@ std::string RowDecoder::take_results_of_step(std::uint32_t revision, std::string
         return std::string(fields);
     }
     std::string results;
-    for_each_encoded_field(fields, [&](std::uint32_t tag, std::string_view bytes) {
+    for (FieldCursor from(fields); auto const stored = from.next();) {
+        std::uint32_t const tag = stored->tag;
         if (!old_types_.contains(tag) || std::ranges::count(step->writes, tag) != 0) {
-            results += bytes;
+            results += stored->bytes;
             old_types_.insert_or_assign(tag, LayoutType(types_->fields).member(tag));
         }
-    });
+    }
     return results;
 }
 

@@ -7,6 +7,7 @@
 
 #include "activation/incarnation.hpp"
 #include "codec/change_log.hpp"
+#include "codec/encoded_fields.hpp"
 #include "commit/commit.hpp"
 #include "commit/grain_state.hpp"
 #include "parts/session/grain_session.hpp"
@@ -29,39 +30,18 @@ std::string encode_own_fields(GrainState const& state)
     return writer.take();
 }
 
-// Returns the content of an encoded field that is a record or a collection.
-std::string_view content_of_field(std::string_view field)
+// Returns a part without bytes if the record lacks the field.
+EncodedPart field_at_path(std::string_view record, FieldPath path)
 {
-    ByteCursor from(field);
-    from.varint();
-    return from.counted();
+    EncodedPart const field = find_encoded_field(record, path.front());
+    return path.size() == 1 ? field : field_at_path(field.content.value_or(""), path.subspan(1));
 }
 
-// Returns the key and the value of the field, or an empty view if the record lacks it.
-std::string_view field_at_path(std::string_view record, FieldPath path)
+std::vector<std::string_view> sorted_elements_of(EncodedPart const& field)
 {
-    for (ByteCursor from(record); !from.at_end() && !from.failed();) {
-        std::string_view field = from.rest();
-        u128 const key = from.varint();
-        from.skip(static_cast<WireKind>(key & 7));
-        field.remove_suffix(from.rest().size());
-        if (key >> 3 == path.front()) {
-            return path.size() == 1 ? field
-                                    : field_at_path(content_of_field(field), path.subspan(1));
-        }
-    }
-    return {};
-}
-
-std::vector<std::string_view> sorted_elements_of(std::string_view field)
-{
-    ByteCursor from(content_of_field(field));
-    auto const kind = static_cast<WireKind>(from.varint() & 7);
     std::vector<std::string_view> elements;
-    while (!from.at_end() && !from.failed()) {
-        elements.push_back(from.rest());
-        from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
-        elements.back().remove_suffix(from.rest().size());
+    for (EncodedPart const& element : encoded_elements(field.content.value_or(""))) {
+        elements.push_back(element.bytes);
     }
     std::ranges::sort(elements);
     return elements;
@@ -90,10 +70,10 @@ public:
 private:
     void visit(Path const& path, Part const& part) override
     {
-        std::string_view const left = field_at_path(left_, path);
-        std::string_view const right = field_at_path(right_, path);
-        if (!field.empty() || left == right ||
-            (archives_ == Archives::ignored && may_hold_archive(left))) {
+        EncodedPart const left = field_at_path(left_, path);
+        EncodedPart const right = field_at_path(right_, path);
+        if (!field.empty() || left.bytes == right.bytes ||
+            (archives_ == Archives::ignored && may_hold_archive(left.bytes))) {
             return;
         }
         // Changes append their elements, and a sorted collection orders them when it is loaded.

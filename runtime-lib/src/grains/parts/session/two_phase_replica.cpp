@@ -3,6 +3,7 @@
 #include <janus/bytes.hpp>
 #include <janus/codec.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::detail {
@@ -32,17 +33,15 @@ TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_vi
     : copies_(std::move(copies))
 {
     Option<PreparedSession> prepared;
-    for (ByteCursor from(found); !from.at_end() && !from.failed();) {
-        std::string_view field = from.rest();
-        u128 const key = from.varint();
-        from.skip(static_cast<WireKind>(key & 7));
-        field.remove_suffix(from.rest().size());
-        if (key >> 3 == PreparedSession::tag) {
-            StateReader(field, Unknown::skip).read_field(PreparedSession::tag, prepared);
+    FieldCursor fields(found);
+    while (auto const field = fields.next()) {
+        if (field->tag == PreparedSession::tag) {
+            StateReader(field->bytes, Unknown::skip).read_field(PreparedSession::tag, prepared);
         } else {
-            committed_ += field;
+            committed_ += field->bytes;
         }
     }
+    committed_ += fields.rest(); // so that the session's decoder reports the damage
     if (prepared.is_some() && prepared->write_id == write_id &&
         prepared->former_checksum == checksum_of(committed_)) {
         committed_ = prepared->fields.view();

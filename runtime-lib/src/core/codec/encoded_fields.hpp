@@ -1,0 +1,42 @@
+#pragma once
+// Splits encoded records and collections into their parts, without knowing their types. The input
+// may be untrusted, and must outlive the views that are returned. Any thread may use these.
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include <janus/detail/codec/codec_format.hpp>
+
+namespace janus::detail {
+
+/// A field of a record, or an element of a collection.
+struct EncodedPart {
+    std::uint32_t tag = 0;       ///< Is 0 for an element.
+    std::string_view bytes = {}; ///< The head and the value.
+    std::string_view head = {};  ///< The key of a field, and the kinds of nested options.
+    /// The bytes after the length prefix. A number and a null have none.
+    std::optional<std::string_view> content = {};
+};
+
+class FieldCursor {
+public:
+    explicit FieldCursor(std::string_view record) : rest_(record) {}
+
+    /// Returns the next field, or nothing at the end of the record and at a damaged field.
+    std::optional<EncodedPart> next();
+    /// Returns the bytes that `next` has not returned. If any remain at the end, they are damaged.
+    std::string_view rest() const { return rest_; }
+
+private:
+    std::string_view rest_;
+};
+
+/// Returns the first field with this tag, or a part without bytes.
+EncodedPart find_encoded_field(std::string_view record, std::uint32_t tag);
+
+/// Returns the elements in the content of a collection, up to the first damaged one.
+std::vector<EncodedPart> encoded_elements(std::string_view collection);
+
+} // namespace janus::detail
