@@ -38,6 +38,9 @@ bool names_secret(Expr const& value)
         return is_unwrap(*as<Call>(value).function) && names_secret(*as<Call>(value).arguments[0]);
     case ExprKind::intrinsic: {
         auto const& call = as<IntrinsicCall>(value);
+        if (call.intrinsic == Intrinsic::old_field) {
+            return true; // Only the former version knows whether the field is secret.
+        }
         return (call.intrinsic == Intrinsic::to_text || call.intrinsic == Intrinsic::format_text) &&
                names_secret(*call.arguments[0]);
     }
