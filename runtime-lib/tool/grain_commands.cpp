@@ -43,7 +43,7 @@ json::value json_of_unreadable_key(Schema const& schema, std::string const& key,
 {
     // A part of the key may also be a struct with a secret field.
     bool const may_be_secret =
-        schema.has_secret_key_part() ||
+        schema.has_secret_key_part() || may_hold_grain_ref(key) ||
         (!schema.facts.is_null() &&
          text_of(schema.facts.at("types")).find("\"secret\"") != std::string::npos);
     return secrets == Secrets::masked && may_be_secret ? json::value(secret_mask)

@@ -2,10 +2,12 @@
 
 #include "semantics/declare/columns.hpp"
 #include "semantics/program/containment.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace janus::semantics {
 
@@ -94,6 +96,27 @@ void read_secret_key(Environment& environment, Actor const& grain)
     }
 }
 
+/// The key in a `GrainRef` includes the keys of the references among its parts, at any depth.
+void mark_keys_with_secret_references(Declarations const& declarations)
+{
+    auto const refers_to_secret = [](Local const* parameter) {
+        return any_part(parameter->type, [](TypeRef part) {
+            return is_library_type(part, {"GrainRef"}) && reaches_secret_key(part->arguments[0]);
+        });
+    };
+    for (bool has_marked = true; std::exchange(has_marked, false);) {
+        for (auto const& declared : declarations.actors) {
+            Actor const& grain = *declared.entity;
+            if (!grain.grain || std::ranges::none_of(grain.parameters, refers_to_secret)) {
+                continue;
+            }
+            for (TypeRef const protocol : grain.protocols) {
+                has_marked |= !std::exchange(protocol->variants->reaches_secret_key, true);
+            }
+        }
+    }
+}
+
 } // namespace
 
 void read_secrets(Environment& environment, Declarations const& declarations)
@@ -121,6 +144,7 @@ void read_secrets(Environment& environment, Declarations const& declarations)
             }
         }
     }
+    mark_keys_with_secret_references(declarations);
     for (auto const& declared : declarations.supervisors) {
         mark_secret_parameters(environment, declared.entity->parameters,
                                declared.syntax->parameters);

@@ -106,6 +106,13 @@ bool holds_secret(Local const* parameter)
            ContainmentSearch(declares_one, true).finds(parameter->type, false);
 }
 
+bool reaches_secret_key(TypeRef message)
+{
+    return message->kind == TypeKind::one_of
+               ? std::ranges::any_of(message->arguments, reaches_secret_key)
+               : message->kind == TypeKind::variants && message->variants->reaches_secret_key;
+}
+
 bool holds_reply(TypeRef type)
 {
     std::function<bool(TypeRef)> const is_reply = [](TypeRef part) {

@@ -23,6 +23,9 @@ bool may_contain(TypeRef whole, TypeRef part);
 /// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field at any depth.
 bool holds_secret(Local const* parameter);
 
+/// Returns whether a grain whose key holds a secret receives messages of this type.
+bool reaches_secret_key(TypeRef message);
+
 /// Returns whether the type is a `Reply`, or has one among its parts.
 bool holds_reply(TypeRef type);
 

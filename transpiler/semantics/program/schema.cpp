@@ -1,6 +1,7 @@
 #include "semantics/program/schema.hpp"
 
 #include "diagnostics/render.hpp"
+#include "semantics/program/containment.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/stored_spelling.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -40,13 +41,6 @@ std::string stored_member(std::string_view name, std::string const& type,
 std::string declared_name(Entity const& entity)
 {
     return (entity.module ? entity.module->path + "." : "") + std::string(entity.name);
-}
-
-bool reaches_secret_key(TypeRef message)
-{
-    return message->kind == TypeKind::one_of
-               ? std::ranges::any_of(message->arguments, reaches_secret_key)
-               : message->kind == TypeKind::variants && message->variants->reaches_secret_key;
 }
 
 class SchemaWriter {

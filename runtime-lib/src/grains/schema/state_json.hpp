@@ -35,6 +35,9 @@ std::optional<std::string> omitted_field(Member const& field);
 // Throws if the new value of a secret field is `secret_mask`, which would overwrite the secret.
 void refuse_mask(std::string_view field, json::value const& value);
 
+// Returns whether bytes of an unknown type may contain a `GrainRef`, whose key may be secret.
+bool may_hold_grain_ref(std::string_view bytes);
+
 std::string hexadecimal(std::string_view bytes);
 std::string from_hexadecimal(std::string const& digits);
 

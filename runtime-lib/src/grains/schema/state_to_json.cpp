@@ -133,9 +133,10 @@ private:
         // The mark on the field says that some grain which accepts these messages has a secret key.
         bool const is_marked = type.members()[1].is_secret;
         Schema const& target = known->second;
-        std::optional<json::value> parts = parts_of_key(target, from_hexadecimal(string_of(*key)));
-        bool const may_be_secret =
-            target.facts.is_null() ? is_marked : target.has_secret_key_part() || !parts;
+        std::string const encoded = from_hexadecimal(string_of(*key));
+        std::optional<json::value> parts = parts_of_key(target, encoded);
+        bool const may_be_secret = target.facts.is_null() ? is_marked || may_hold_grain_ref(encoded)
+                                                          : target.has_secret_key_part() || !parts;
         if (masks_ && may_be_secret && *name != "") {
             *key = json::value(secret_mask);
         } else if (parts) {
@@ -191,6 +192,9 @@ private:
                 return json::value(secret_mask);
             }
         }
+        if (masks_ && form != "String" && form != "Bytes" && may_hold_grain_ref(bytes)) {
+            return json::value(secret_mask);
+        }
         bool const is_text =
             form == "String" || (form != "Bytes" && std::ranges::all_of(bytes, [](char c) {
                                      return c >= ' ' && c <= '~';
@@ -243,6 +247,17 @@ private:
 };
 
 } // namespace
+
+bool may_hold_grain_ref(std::string_view bytes)
+{
+    auto const has_field = [&](std::string_view name) {
+        std::string key;
+        detail::append_varint(key, u128{detail::field_tag(name)} << 3 |
+                                       static_cast<unsigned>(Kind::bytes));
+        return bytes.find(key) != std::string_view::npos;
+    };
+    return has_field("type") && has_field("key");
+}
 
 json::value json_of_record(Type const& type, std::string_view fields, Secrets secrets)
 {
