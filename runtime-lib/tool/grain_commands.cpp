@@ -133,7 +133,7 @@ int get(Command const& command)
 {
     Schema schema = command.store.schema_of(command.words[0]);
     StoreRow const row = with_state(command.store.read(key_of(schema, command.words)));
-    schema = command.store.schema_of(command.words[0], row.layout);
+    schema = command.store.schema_of(command.words[0], row);
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
             parse(R"(["@reminders", ["list", ["tuple", "String", "i64", "i64"]]])"));
@@ -168,15 +168,18 @@ int set(Command const& command)
             words[0]));
     }
     StoreKey const key = key_of(schema, words.first(words.size() - 2));
-    std::string const layout = command.store.read(key).layout;
-    schema = command.store.schema_of(words[0], layout);
+    StoreRow const found = command.store.read(key);
+    std::string const& layout = found.layout;
+    schema = command.store.schema_of(words[0], found);
     Type type = schema.state();
     std::vector<std::uint32_t> path;
     std::istringstream names(words[words.size() - 2] + '.');
     for (std::string name; std::getline(names, name, '.');) {
         Member const* const field = type.form() == "struct" ? member_named(type, name) : nullptr;
         if (field == nullptr) {
-            throw Problem(fmt::format("there is no field '{}'; `get` shows the fields", name));
+            throw Problem(fmt::format(
+                "there is no field '{}'; `get` shows the fields, which are those of revision {}",
+                name, schema.revision()));
         }
         if (field->is_secret) {
             refuse_mask(name, parse(words.back()));

@@ -117,24 +117,32 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
     return found[0].failure.empty() ? found[0] : throw Problem(found[0].failure);
 }
 
-Schema OpenStore::schema_of(std::string const& type, std::string_view layout)
+Schema OpenStore::schema_of(std::string const& type, StoreRow const& row)
 {
     auto const found = std::ranges::find(schemas_, type, &Schema::name);
     if (found == schemas_.end()) {
         return {};
     }
-    auto const fitting = std::find_if(found, schemas_.end(), [&](Schema version) {
-        return version.name() == type && !detail::remove_conflicting_fields(version, layout);
-    });
+    auto const fits = [&](Schema version) {
+        return version.name() == type && !detail::remove_conflicting_fields(version, row.layout);
+    };
+    auto const fitting = std::find_if(found, schemas_.end(), fits);
     // After a rollback, the running program is not the one with the newest schema.
     Schema newest = fitting != schemas_.end() ? *fitting : *found;
+    auto const writer = std::find_if(fitting, schemas_.end(), [&](Schema const& version) {
+        return row.has_fields() && version.revision() == row.revision && fits(version);
+    });
+    if (writer != schemas_.end()) {
+        newest = *writer;
+        newest.mask_fields_missing_in(*fitting);
+    }
     newest.lookup = [this](std::string const& target) { return schema_of(target); };
     for (Schema const& version : schemas_) {
         if (version.name() == type || version.was_called(type)) {
             newest.add_secrets_of(version);
         }
     }
-    detail::remove_conflicting_fields(newest, layout);
+    detail::remove_conflicting_fields(newest, row.layout);
     return newest;
 }
 

@@ -47,8 +47,9 @@ public:
     std::vector<std::string> find_lock_holders();
 
     // Returns the newest schema of the type.
-    // Given the layout of a row, it skips the schemas and fields that would misread that row.
-    Schema schema_of(std::string const& type, std::string_view layout = {});
+    // Given a row, it skips the schemas and fields that would misread that row, and prefers the
+    // schemas of the row's revision.
+    Schema schema_of(std::string const& type, StoreRow const& row = {});
     // Returns true if the row belongs to a grain that was renamed (`@was`), and then erased under
     // its new name.
     bool is_erased_later(StoreKey const& key, StoreRow const& older);

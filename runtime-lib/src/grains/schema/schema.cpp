@@ -252,6 +252,16 @@ void Schema::add_secrets_of(Schema const& other)
     facts.as_object()["secret_key"] = std::move(positions);
 }
 
+void Schema::mask_fields_missing_in(Schema const& later)
+{
+    Type const kept = later.state();
+    for (json::value& member : std::span(facts.at("state").as_array()).subspan(1)) {
+        if (member_with(kept, detail::field_tag(string_of(stored_name_of(member)))) == nullptr) {
+            member = json::array{member.at(0), member.at(1), stored_name_of(member), "secret"};
+        }
+    }
+}
+
 std::vector<MigrationStep> Schema::steps() const
 {
     auto const tags_of = [](json::value const& names) {

@@ -138,6 +138,8 @@ struct Schema {
     bool has_secret_key_part() const;
     // Also treats as secret what `other`, another version of this schema, marks as secret.
     void add_secrets_of(Schema const& other);
+    // Treats the variables that `later` lacks as secret, because they may have become secret ones.
+    void mask_fields_missing_in(Schema const& later);
     Type state() const { return part("state"); }
     // Schemas in a store, and those that an earlier Janus has saved, describe no messages.
     bool has_messages() const { return facts.as_object().contains("messages"); }
