@@ -38,7 +38,7 @@ try {
 int diff(std::string const& older, std::string const& newer, bool as_json)
 {
     std::vector<Difference> const found = differences(schemas_in(older), schemas_in(newer));
-    for (auto const& [loses_data, place, text] : found) {
+    for (auto const& [loses_data, place, text, refusal] : found) {
         std::cout << (as_json
                           ? text_of({{"loses_data", loses_data}, {"place", place}, {"text", text}})
                           : fmt::format("{}: {}: {}", loses_data ? "error" : "note", place, text))

@@ -134,6 +134,7 @@ void compare_sessions(Schema const& before, Schema const& now, std::vector<Diffe
         }
         all.push_back(one);
     }
+    find_rollback_limits(before, place, before.session(), now.session(), all);
 }
 
 std::string_view without_module(std::string_view name)

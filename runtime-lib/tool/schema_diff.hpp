@@ -13,6 +13,8 @@ struct Difference {
     bool loses_data; // stored data or messages would be lost, misread or unreadable
     std::string place;
     std::string text;
+    // Says whether the old version has code that would be refused because of a new field.
+    enum class Refusal { none, possible, expected } refusal = Refusal::none;
 };
 
 // Both arguments are arrays of schemas.

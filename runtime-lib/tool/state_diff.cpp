@@ -147,6 +147,57 @@ private:
     std::set<std::int64_t> written_;
 };
 
+// Mirrors UnknownFieldKeeper. `path` leads to a struct that the old version changes in place.
+struct RollbackLimits {
+    void add_struct(std::string const& outer, Type const& before, Type const& now)
+    {
+        for (Member const& field : before.members()) {
+            Member const* const same = member_with(now, field.tag);
+            if (same == nullptr) {
+                continue;
+            }
+            path.push_back(static_cast<std::uint32_t>(field.tag));
+            Type const type = same->type.form() == "option" && field.type.form() != "option"
+                                  ? same->type.element()
+                                  : same->type;
+            if (is_listed_in("in_place") && type.form() == "struct") {
+                add_struct(outer + '.' + same->name, field.type, type);
+            } else {
+                add_value(outer + '.' + same->name, field.type, same->type);
+            }
+            path.pop_back();
+        }
+    }
+
+    void add_value(std::string const& place, Type const& before, Type const& now)
+    {
+        using enum Difference::Refusal;
+        TypeComparison upgrade;
+        upgrade.compare(place, before, now);
+        for (std::string const& field : upgrade.new_fields) {
+            found.push_back({false, field,
+                             "the old version keeps it, but cannot change, replace or move a value "
+                             "that has it",
+                             is_listed_in("edited") ? expected : possible});
+        }
+        for (std::string const& collection : upgrade.extended_keys) {
+            found.push_back({false, collection,
+                             "the old version cannot read a state in which two keys differ only in "
+                             "new fields",
+                             possible});
+        }
+    }
+
+    bool is_listed_in(std::string_view member) const
+    {
+        return std::ranges::count(old.places(member), path) != 0;
+    }
+
+    Schema const& old;
+    std::vector<Difference>& found;
+    std::vector<std::uint32_t> path = {};
+};
+
 // Returns what the old version does with the rows of the new one, unless it reads them all.
 std::string describe_rollback(Schema const& before, Schema const& now)
 {
@@ -186,20 +237,34 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
         }
         check.finish();
     }
+    std::string const rollback = describe_rollback(before, now);
+    if (!rollback.starts_with("the old version refuses")) {
+        find_rollback_limits(before, now.name(), before.state(), now.state(), found);
+    }
     bool const needs_new_nodes = std::ranges::any_of(
         found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
-    if (needs_new_nodes && now.revision() == before.revision()) {
-        found.push_back({false, now.name(),
-                         "in a cluster, raise its @revision so that old nodes do not host a state "
-                         "that they cannot read"});
+    bool const limits_old_nodes = std::ranges::any_of(
+        found, [](Difference const& one) { return one.refusal != Difference::Refusal::none; });
+    if ((needs_new_nodes || limits_old_nodes) && now.revision() == before.revision()) {
+        found.push_back(
+            {false, now.name(),
+             fmt::format("in a cluster, raise its @revision so that old nodes do not host a state "
+                         "that they cannot {}",
+                         needs_new_nodes ? "read" : "change")});
     }
-    if (std::string const rollback = describe_rollback(before, now); !rollback.empty()) {
+    if (!rollback.empty()) {
         found.push_back({false, now.name(), rollback});
     }
     return found;
 }
 
 } // namespace
+
+void find_rollback_limits(Schema const& old, std::string const& place, Type const& before,
+                          Type const& now, std::vector<Difference>& all)
+{
+    RollbackLimits{old, all}.add_struct(place, before, now);
+}
 
 void compare_fields(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {

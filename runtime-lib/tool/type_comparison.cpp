@@ -37,6 +37,10 @@ void TypeComparison::compare(std::string const& place, Type const& before, Type 
 
 void TypeComparison::compare_parts(std::string const& place, Type const& before, Type const& now)
 {
+    if (!is_inside_key_ && before.form() == now.form() &&
+        (now.form() == "set" || now.form() == "map")) {
+        compare_element_keys(place, before, now);
+    }
     if (now.form() == "option" || now.is_sequence()) {
         return compare(place + (now.is_sequence() ? "[]" : ""), before.element(), now.element());
     }
@@ -48,6 +52,21 @@ void TypeComparison::compare_parts(std::string const& place, Type const& before,
         } else {
             compare_members(place, before, now);
         }
+    }
+}
+
+// This takes a comparison of its own, because the type of the keys may have appeared before.
+void TypeComparison::compare_element_keys(std::string const& place, Type const& before,
+                                          Type const& now)
+{
+    auto const key_type = [](Type const& all) {
+        return all.form() == "set" ? all.element() : Type(all.element().members().at(0).type);
+    };
+    TypeComparison keys;
+    keys.is_inside_key_ = true;
+    keys.compare(place, key_type(before), key_type(now));
+    if (!keys.new_fields.empty()) {
+        extended_keys.push_back(place);
     }
 }
 
@@ -103,6 +122,9 @@ void TypeComparison::compare_members(std::string const& outer, Type const& befor
         path_ = outer_path;
     }
     for (Member const& one : now.members()) {
+        if (are_fields && !member_with(before, one.tag)) {
+            new_fields.push_back(outer + '.' + one.name);
+        }
         if (!member_with(before, one.tag) && !member_named(before, one.name)) {
             found.push_back(
                 {false, outer + '.' + one.name,

@@ -30,16 +30,20 @@ public:
     std::vector<Difference> found;
     std::vector<Difference> unreadable; ///< The entries of `found` that may make loading fail.
     std::vector<UnreadField> unread;
+    std::vector<std::string> new_fields;    ///< The places of the fields that the old type lacks.
+    std::vector<std::string> extended_keys; ///< The sets and maps whose keys have such fields.
     bool changes_bytes = false; ///< A value that both types can hold is encoded differently.
     bool renumbers_cases = false;
     std::vector<std::string> new_numbers; ///< The places of new cases that are encoded as numbers.
 
 private:
     void compare_parts(std::string const& place, Type const& before, Type const& now);
+    void compare_element_keys(std::string const& place, Type const& before, Type const& now);
     void compare_numbers(std::string const& outer, Type const& before, Type const& now);
     void compare_members(std::string const& outer, Type const& before, Type const& now);
 
     std::string path_;
+    bool is_inside_key_ = false;
     std::set<std::pair<std::string, std::string>> seen_;
 };
 

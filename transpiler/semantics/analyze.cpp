@@ -4,6 +4,7 @@
 #include "semantics/analyse/global_order.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/recursion.hpp"
+#include "semantics/analyse/replaced_state.hpp"
 #include "semantics/analyse/shared_variables.hpp"
 #include "semantics/analyse/stack_use.hpp"
 #include "semantics/analyse/stored_objects.hpp"
@@ -28,6 +29,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);
         find_unchanged_state(*program);
+        find_replaced_state(*program);
         find_varying_state(*program);
         find_shared_variables(*program);
     }

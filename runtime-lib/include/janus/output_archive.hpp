@@ -116,7 +116,7 @@ template <class T> detail::WireKind OutputArchive::write_value(T const& value)
         constexpr Kind content = archived_kind<typename T::value_type>();
         return content == Kind::mixed ? Kind::some : content;
     } else if constexpr (is_janus_value<T> && !StdTuple<T> && !FixedArray<T>) {
-        StateWriter writer(nullptr, depth_);
+        StateWriter writer(depth_);
         writer.write_field(1, value);
         return append_value_of(writer);
     } else {

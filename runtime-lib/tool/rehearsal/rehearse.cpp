@@ -127,13 +127,7 @@ public:
         if (!report_.fails_upgrade()) {
             note_unseen_types();
         }
-        for (Difference const& one : differences_) {
-            if (one.loses_data && !report_.has_finding_at(one.place)) {
-                report_.add(Direction::upgrade,
-                            {DefectKind::schema, one.place, one.place + ": " + one.text},
-                            "by comparing the schemas");
-            }
-        }
+        report_schema_differences();
         if (report_.totals.handovers == 0 && !report_.fails_upgrade() &&
             std::ranges::any_of(old_.schemas, &Schema::stores)) {
             throw Problem("nothing was rehearsed, because no selected test stores a grain; write "
@@ -148,6 +142,22 @@ private:
         std::size_t index;
         std::string title;
     };
+
+    void report_schema_differences()
+    {
+        std::string const origin = "by comparing the schemas";
+        for (Difference const& one : differences_) {
+            std::string const text = one.place + ": " + one.text;
+            if (one.loses_data && !report_.has_finding_at(one.place)) {
+                report_.add(Direction::upgrade, {DefectKind::schema, one.place, text}, origin);
+            } else if (one.refusal == Difference::Refusal::expected) {
+                report_.add(Direction::rollback, {DefectKind::refused_change, one.place, text},
+                            origin);
+            } else if (one.refusal == Difference::Refusal::possible) {
+                report_.note(one.place, text);
+            }
+        }
+    }
 
     void rehearse_store(Snapshot const& snapshot)
     {

@@ -42,6 +42,8 @@ std::string_view advice_for_upgrade(DefectKind kind)
     case DefectKind::stuck_reminder:
     case DefectKind::idle_reminder:
         return "keep handling the reminder in `on_reminder`, under the name that is stored";
+    case DefectKind::refused_change:
+        return "keep the field, or raise @revision and drop it in a `migrate`";
     case DefectKind::forgotten_key:
         return "a client's retry must be the same message; add a case instead of changing this one";
     }
@@ -59,6 +61,8 @@ std::string_view advice_for_rollback(DefectKind kind)
         return "give a field a new name when its meaning changes; keep a renamed grain's @name";
     case DefectKind::ended_process:
         return advice_for_upgrade(kind);
+    case DefectKind::refused_change:
+        return "keep the new data in a new variable, or roll back to a version that declares it";
     default:
         return "first release a version that understands the new data without writing it";
     }
@@ -72,7 +76,7 @@ bool Report::Finding::is_refusal() const
     return direction == Direction::rollback &&
            (first.kind == unreadable_grain || first.kind == unreadable_post ||
             first.kind == stranded_post || first.kind == stuck_reminder ||
-            first.kind == forgotten_key);
+            first.kind == forgotten_key || first.kind == refused_change);
 }
 
 bool Report::add(Direction direction, Defect const& defect, std::string const& origin)

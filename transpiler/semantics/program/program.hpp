@@ -331,6 +331,10 @@ struct Actor : Entity {
     bool posts = false;         // calls `post`, or has the hook `on_returned`
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
     std::vector<ExposedField> columns;
+    /// The fields that lead to each struct in the state that no code replaces as a whole.
+    std::vector<std::vector<Field const*>> in_place;
+    /// The fields that lead to each other value in which some code changes or replaces a struct.
+    std::vector<std::vector<Field const*>> edited;
     StateVariation state_variation = StateVariation::none;
     Struct* row = nullptr; // holds the key and the columns; null if the grain exposes no field
 

@@ -364,6 +364,21 @@ std::string secret_key_member(Actor const& grain)
     return positions.empty() ? "" : fmt::format("\n  \"secret_key\": {},", json_array(positions));
 }
 
+/// Returns the member with this name, followed by a comma, or nothing if there are no places.
+std::string places_member(std::string_view name,
+                          std::vector<std::vector<Field const*>> const& places)
+{
+    Texts paths;
+    for (auto const& place : places) {
+        Texts names;
+        for (Field const* const field : place) {
+            names.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
+        }
+        paths.push_back(json_array(names));
+    }
+    return paths.empty() ? "" : fmt::format("\n  \"{}\": {},", name, json_array(paths));
+}
+
 bool may_reach(IntrinsicCall const& post, Actor const& grain)
 {
     if (Actor const* const receiver = named_receiver(post)) {
@@ -402,6 +417,7 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 {
     Texts const state = writer.fields(actor.state, {});
     more += session_member(actor, writer);
+    more += places_member("in_place", actor.in_place);
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
     Texts older, migrates, steps, key, types;
@@ -464,7 +480,8 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain)
     std::string const messages = writer.reference(grain.message, {});
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
-                                    stores_something(grain), work_of(program, grain), messages));
+                                    stores_something(grain), work_of(program, grain), messages) +
+                            places_member("edited", grain.edited));
 }
 
 std::vector<std::string> wire_names_of(Variants const& message)

@@ -7,6 +7,7 @@
 //!               work: ["reminders" | "posts" | "posted_to"…],
 //!               view: {name, columns: [[name, column type, role, since]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
+//!               in_place: [[stored name…]…], edited: [[stored name…]…],
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
 //!   step     = {from, to, reads: ["struct", member…], tests: [stored name…],
 //!               writes: [stored name…]}
@@ -19,7 +20,8 @@
 //!   protocol = [type, name, former name…]
 //!
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
-//! whether some grain may post to it.
+//! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`
+//! also accompanies `messages`.
 #pragma once
 
 #include "semantics/program/program.hpp"

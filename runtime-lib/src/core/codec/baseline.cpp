@@ -1,6 +1,7 @@
 #include "codec/baseline.hpp"
 
 #include "codec/change_log.hpp"
+#include "codec/unknown_field_keeper.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -21,9 +22,9 @@ template <class F> void for_each_part(LiveState& state, F function)
     state.show(visitor);
 }
 
-UnknownFields* unknown_at(LiveState& state, FieldPath path)
+UnknownFields const* unknown_at(UnknownFields const& all, FieldPath path)
 {
-    UnknownFields* fields = &state.unknown_fields();
+    UnknownFields const* fields = &all;
     for (std::uint32_t const tag : path) {
         auto const found = fields->nested.find(tag);
         if (found == fields->nested.end()) {
@@ -34,13 +35,19 @@ UnknownFields* unknown_at(LiveState& state, FieldPath path)
     return fields;
 }
 
-StateWriter written_field(LiveState& state, Path const& path, Part const& part)
+// Returns an empty string if the part cannot be encoded.
+std::string written_field(UnknownFields const& all, Path const& path, Part const& part)
 {
     JANUS_ASSERT(!path.empty());
     FieldPath const record = FieldPath(path).first(path.size() - 1);
-    StateWriter writer(unknown_at(state, record), static_cast<int>(record.size()));
+    StateWriter writer(static_cast<int>(record.size()));
     part.write(writer, path.back(), part.value);
-    return writer;
+    if (writer.failed()) {
+        return {};
+    }
+    UnknownFields const* const unknown = all.nested.empty() ? nullptr : unknown_at(all, record);
+    return unknown == nullptr ? writer.take()
+                              : with_nested_unknown_fields(writer.bytes(), *unknown);
 }
 
 // Returns the part's journal, or null if the collection has been replaced since the baseline.
@@ -66,6 +73,7 @@ bool try_take_path(FieldPath& paths, Path const& path)
 void Baseline::advance(LiveState& state)
 {
     std::size_t seen = 0;
+    UnknownFields const& all_unknown = state.unknown_fields();
     for_each_part(state, [&](Path const& path, Part const& part) {
         if (seen == parts_.size()) {
             parts_.emplace_back();
@@ -79,10 +87,10 @@ void Baseline::advance(LiveState& state)
         }
         // Unknown fields inside elements are matched to their elements only when the whole
         // collection is written, so such a collection gets no journal.
-        UnknownFields const* const unknown = unknown_at(state, path);
+        UnknownFields const* const unknown = unknown_at(all_unknown, path);
         bool const by_elements = part.begin_journal && (unknown == nullptr || unknown->is_empty());
         known.baseline = by_elements ? part.begin_journal(part.value, journal == nullptr) : 0;
-        known.field = known.baseline == 0 ? written_field(state, path, part).take() : std::string();
+        known.field = known.baseline == 0 ? written_field(all_unknown, path, part) : std::string();
     });
 }
 
@@ -92,6 +100,7 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
     FieldPath paths = paths_; // a hand-written `serialize` may visit different fields each time
     std::size_t seen = 0;
     bool failed = false;
+    UnknownFields const& all_unknown = state.unknown_fields();
     for_each_part(state, [&](Path const& path, Part const& part) {
         failed = failed || !try_take_path(paths, path);
         if (failed) {
@@ -100,7 +109,7 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
         Known const& known = parts_[seen++];
         if (Journal const* const journal = journal_since(known.baseline, part)) {
             for (Journal::Number const number : journal->noted()) {
-                StateWriter writer(nullptr, static_cast<int>(path.size()));
+                StateWriter writer(static_cast<int>(path.size()));
                 if (part.write_element(writer, part.value, number - journal->front())) {
                     JANUS_ASSERT(writer.failed() || !writer.bytes().empty()); // empty means removed
                     append_put(operations, path, number, writer.bytes());
@@ -110,11 +119,11 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
                 failed = failed || writer.failed();
             }
         } else {
-            StateWriter const writer = written_field(state, path, part);
-            if (writer.bytes() != known.field) {
-                append_replace(operations, path, writer.bytes());
+            std::string const field = written_field(all_unknown, path, part);
+            if (field != known.field) {
+                append_replace(operations, path, field);
             }
-            failed = failed || writer.failed();
+            failed = failed || field.empty();
         }
     });
     return failed || seen != parts_.size() ? std::nullopt : std::optional(std::move(operations));

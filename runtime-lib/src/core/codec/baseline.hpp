@@ -8,16 +8,18 @@
 #include <vector>
 
 #include <janus/detail/codec/state_parts.hpp>
+#include <janus/detail/codec/unknown_fields.hpp>
 
 namespace janus::detail {
 
 // The decoded state that the program works on.
 class LiveState {
 public:
-    // Throws if the state nests too deeply to be stored.
+    // Throws if the state nests too deeply to be stored, or has a change that must be refused.
     virtual std::string encoded() = 0;
     virtual void show(StateParts& parts) = 0;
-    virtual UnknownFields& unknown_fields() = 0;
+    // Returns the unknown fields of the present state. Throws like `encoded`.
+    virtual UnknownFields const& unknown_fields() = 0;
 
 protected:
     ~LiveState() = default;

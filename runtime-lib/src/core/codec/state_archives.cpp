@@ -39,22 +39,6 @@ std::string_view kind_name(detail::WireKind kind)
 
 } // namespace
 
-UnknownFields* StateWriter::nested_in(UnknownFields* fields, std::uint32_t tag)
-{
-    if (!fields) {
-        return nullptr;
-    }
-    auto const found = fields->nested.find(tag);
-    return found == fields->nested.end() ? nullptr : &found->second;
-}
-
-void StateWriter::write_kept()
-{
-    if (kept_) {
-        bytes_ += kept_->bytes;
-    }
-}
-
 // The key of a grain holds only the name and the text, because its bytes must never change.
 void StateWriter::save_error(detail::ErrorValue const& error, String const& known_text)
 {
@@ -91,20 +75,7 @@ bool StateWriter::descend()
     return !failed_;
 }
 
-// Another version of the program may have given the case fields, which are written back.
-void StateWriter::write_enum(detail::EnumNames const& names, std::uint64_t bits)
-{
-    UnknownFields const* const fields = kept_ ? nested_in(kept_, names.tag_of(bits)) : nullptr;
-    if (fields == nullptr) {
-        names.append(bytes_, bits);
-        return;
-    }
-    std::size_t const start = bytes_.size();
-    detail::append_varint(bytes_, names.tag_of(bits));
-    bytes_ += fields->bytes;
-    close_counted(start);
-}
-
+// Another version of the program may have given the case fields.
 std::uint64_t StateReader::read_enum_name(detail::EnumNames const& names, std::string_view body)
 {
     detail::ByteCursor from(body);
@@ -114,13 +85,8 @@ std::uint64_t StateReader::read_enum_name(detail::EnumNames const& names, std::s
         return 0;
     }
     if (!from.at_end()) {
-        UnknownFields fields;
-        UnknownFields* const outer = std::exchange(kept_, &fields);
         read_nested(from.rest(), [] {});
-        kept_ = outer;
-        if (!fields.is_empty()) {
-            kept_->nested[names.tag_of(bits)] = std::move(fields);
-        }
+        kept_->wrap_in_case(names.tag_of(bits));
     }
     return bits;
 }

@@ -97,7 +97,7 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     if (reader.saw_unknown()) {
         report_unknown_fields(grain, reader);
     }
-    state.unknown = reader.take_unknown();
+    state.keep_unknown_fields(reader);
     return type.upgraded_state_varies && !reader.absent_field().empty();
 }
 

@@ -65,7 +65,9 @@ std::unique_ptr<TransferredState> state_to_transfer(GrainActivation const& grain
     GrainState& state = grain.incarnation().state();
     std::optional<std::string> bytes = try_encode(state);
     if (!bytes) {
-        report_lost_state(grain, "that state nests deeper than 64 levels");
+        report_lost_state(grain, state.unknown.limits_changes()
+                                     ? "it has changed a value with fields of another version"
+                                     : "that state nests deeper than 64 levels");
     }
     if (!bytes || (bytes->empty() && grain.type().persist == Persist::never)) {
         return nullptr;

@@ -5,6 +5,7 @@
 #include <janus/error.hpp>
 
 #include "codec/change_log.hpp"
+#include "commit/kept_fields.hpp"
 #include "schema/state_types.hpp"
 
 namespace janus::detail {
@@ -16,8 +17,9 @@ std::string GrainState::encoded()
 
 std::string GrainState::encode(Bookkeeping bookkeeping)
 {
-    StateWriter writer(&unknown);
+    StateWriter writer;
     object->encode(writer);
+    std::size_t const own_size = writer.bytes().size();
     for (auto const& field : hidden) {
         if (bookkeeping == Bookkeeping::included || !field->is_bookkeeping()) {
             field->write(writer);
@@ -28,7 +30,32 @@ std::string GrainState::encode(Bookkeeping bookkeeping)
             Error("StorageFailed",
                   "the state nests too deep to be stored, or holds an error of more than 64 MiB"));
     }
-    return writer.take();
+    if (unknown.is_empty()) {
+        return writer.take();
+    }
+    std::string_view const own = std::string_view(writer.bytes()).substr(0, own_size);
+    follow_or_refuse(unknown, own, types);
+    return with_unknown_fields(own, unknown.fields()) + writer.bytes().substr(own_size);
+}
+
+UnknownFields const& GrainState::unknown_fields()
+{
+    if (unknown.limits_changes()) {
+        StateWriter writer;
+        object->encode(writer);
+        follow_or_refuse(unknown, writer.bytes(), types);
+    }
+    return unknown.fields();
+}
+
+void GrainState::keep_unknown_fields(StateReader& reader)
+{
+    UnknownFields read = reader.take_unknown();
+    StateWriter writer;
+    if (!read.nested.empty()) {
+        object->encode(writer);
+    }
+    unknown = make_keeper(std::move(read), writer.take(), types);
 }
 
 void GrainState::show(StateParts& parts)
@@ -74,6 +101,9 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         newer_revision = 0;
         includes_changes |= hidden.any(
             [](HiddenField const& field) { return field.is_bookkeeping() && !field.is_empty(); });
+    }
+    if (!includes_changes && unknown.limits_changes()) [[unlikely]] {
+        encode(Bookkeeping::omitted); // refuses a change now, before the grain acknowledges it
     }
     std::optional<StoreWrite> write;
     bool const has_seen_values = unstored_values == UnstoredValues::seen;
@@ -136,7 +166,7 @@ void GrainState::reload()
         field->roll_back(reader);
     }
     object->decode(reader);
-    unknown = reader.take_unknown();
+    keep_unknown_fields(reader);
     note_unstored_fields();
 }
 

@@ -8,10 +8,10 @@
 #include <optional>
 #include <string>
 
-#include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/store.hpp>
 
+#include "codec/unknown_field_keeper.hpp"
 #include "commit/hidden_field.hpp"
 #include "commit/ranked_list.hpp"
 #include "commit/stored_state.hpp"
@@ -40,7 +40,9 @@ class GrainState final : public LiveState {
 public:
     std::string encoded() override;
     void show(StateParts& parts) override;
-    UnknownFields& unknown_fields() override { return unknown; }
+    UnknownFields const& unknown_fields() override;
+    /// Takes the unknown fields from the reader that has just decoded `object`.
+    void keep_unknown_fields(StateReader& reader);
 
     bool has_changed(Moment moment);
     /// Returns true from `erase` until the next write.
@@ -91,7 +93,7 @@ public:
     Grain* object = nullptr;
     StateTypes const* types = nullptr; ///< Null for a grain without a schema.
     RankedList<HiddenField> hidden;
-    UnknownFields unknown;
+    UnknownFieldKeeper unknown;
     KnownRow row;
     std::string kept_layout; ///< See `RowDecoder::layout_to_keep`.
     /// Is set while the row exists only for bookkeeping. It then holds the encoding of the user's

@@ -262,6 +262,20 @@ void Schema::mask_fields_missing_in(Schema const& later)
     }
 }
 
+std::vector<std::vector<std::uint32_t>> Schema::places(std::string_view member) const
+{
+    std::vector<std::vector<std::uint32_t>> all;
+    if (json::value const* const paths = facts.as_object().if_contains(member)) {
+        for (json::value const& path : paths->as_array()) {
+            std::vector<std::uint32_t>& tags = all.emplace_back();
+            for (json::value const& name : path.as_array()) {
+                tags.push_back(detail::field_tag(string_of(name)));
+            }
+        }
+    }
+    return all;
+}
+
 std::vector<MigrationStep> Schema::steps() const
 {
     auto const tags_of = [](json::value const& names) {

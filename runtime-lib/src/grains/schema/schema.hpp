@@ -151,6 +151,8 @@ struct Schema {
     /// Returns false for a schema of an earlier Janus, which does not describe its migrations.
     bool has_steps() const { return facts.as_object().contains("steps"); }
     std::vector<MigrationStep> steps() const;
+    /// Returns the tags that lead to each place in the member `in_place` or `edited`.
+    std::vector<std::vector<std::uint32_t>> places(std::string_view member) const;
     /// Maps each type parameter of a generic grain, in order, to its arguments in the program.
     json::object type_arguments() const;
     /// Makes a type parameter stand for one of its arguments.

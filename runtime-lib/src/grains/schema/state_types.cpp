@@ -68,7 +68,8 @@ private:
 StateTypes::StateTypes(schema::Schema const& schema)
     : revision(static_cast<std::uint32_t>(schema.revision())),
       fields(SchemaLayoutBuilder().run(schema.state())),
-      session(schema.has_session() ? SchemaLayoutBuilder().run(schema.session()) : Layout())
+      session(schema.has_session() ? SchemaLayoutBuilder().run(schema.session()) : Layout()),
+      in_place(schema.places("in_place"))
 {
     for (schema::MigrationStep const& step : schema.steps()) {
         steps.push_back({step.from, step.to, SchemaLayoutBuilder().run(step.reads), step.writes});

@@ -32,6 +32,8 @@ struct StateTypes {
     std::uint32_t revision;
     Layout fields;
     Layout session;
+    /// The tags that lead to each struct that the program never replaces as a whole.
+    std::vector<std::vector<std::uint32_t>> in_place;
     std::vector<Step> steps; ///< In the order of the schema.
     Layout::EnumCases enum_cases;
     std::string encoded_fields; ///< `fields`, as a row holds them.

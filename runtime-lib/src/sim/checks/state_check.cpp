@@ -21,13 +21,14 @@ namespace {
 constexpr std::int64_t initial_check_budget_bytes = 4 << 20;
 constexpr std::int64_t check_budget_bytes_per_commit = 256;
 
-// Encoding realigns the unknown fields, so it gets a copy of them.
+// The check must not change the grain, so it uses a copy of the unknown fields.
 std::string encode_own_fields(GrainState const& state)
 {
-    UnknownFields unknown = state.unknown;
-    StateWriter writer(&unknown);
+    UnknownFieldKeeper unknown = state.unknown;
+    StateWriter writer;
     state.object->encode(writer);
-    return writer.take();
+    bool const is_refused = unknown.follow(writer.bytes()).has_value();
+    return is_refused ? writer.take() : with_unknown_fields(writer.bytes(), unknown.fields());
 }
 
 // Returns a part without bytes if the record lacks the field.

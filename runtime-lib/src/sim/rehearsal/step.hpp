@@ -57,6 +57,7 @@ enum class DefectKind : std::uint8_t {
     changed_effect,
     stuck_reminder,
     idle_reminder,
+    refused_change, ///< A value has fields that only the other version knows.
     forgotten_key,
 };
 

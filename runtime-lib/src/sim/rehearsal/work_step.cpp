@@ -8,6 +8,7 @@
 #include "activation/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "commit/grain_state.hpp"
+#include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "sim/message_text.hpp"
 #include "sim/rehearsal/steps.hpp"
@@ -259,8 +260,10 @@ private:
     void on_warning(StoredGrain const& grain, std::string_view line) override
     {
         if (line.starts_with("crash: ")) {
-            report(grain.defect(DefectKind::crash, fmt::format("{} crashes: {}", grain.title(),
-                                                               cause_in(line, grain))));
+            bool const is_refusal = line.find(refused_change_reason) != std::string_view::npos;
+            report(
+                grain.defect(is_refusal ? DefectKind::refused_change : DefectKind::crash,
+                             fmt::format("{} crashes: {}", grain.title(), cause_in(line, grain))));
         }
     }
 

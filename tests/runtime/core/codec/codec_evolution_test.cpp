@@ -1,11 +1,15 @@
 // Tests reading rows that another version of the program stored. No data may be lost, and an error
 // must name the part that cannot be read.
 
+#include <functional>
+#include <random>
+
 #include <catch2.hpp>
 
 #include <janus/codec.hpp>
 
 #include "../values/sample_types.hpp"
+#include "codec/unknown_field_keeper.hpp"
 
 using janus::Deque;
 using janus::HashMap;
@@ -13,6 +17,7 @@ using janus::List;
 using janus::Option;
 using janus::Set;
 using janus::String;
+using janus::detail::UnknownFieldKeeper;
 
 namespace {
 
@@ -58,15 +63,23 @@ template <class Line> struct Cart {
     }
 };
 
-template <class T> std::string stored(T const& value, janus::UnknownFields* kept = nullptr)
+struct ChangeRefused {};
+
+template <class T> std::string stored(T const& value, UnknownFieldKeeper* kept = nullptr)
 {
-    janus::StateWriter writer(kept);
+    janus::StateWriter writer;
     writer.write_record(value);
     REQUIRE_FALSE(writer.failed());
-    return writer.take();
+    if (kept == nullptr) {
+        return writer.take();
+    }
+    if (kept->follow(writer.bytes())) {
+        throw ChangeRefused();
+    }
+    return janus::detail::with_unknown_fields(writer.bytes(), kept->fields());
 }
 
-template <class T> T loaded(std::string const& bytes, janus::UnknownFields* kept = nullptr)
+template <class T> T loaded(std::string const& bytes, UnknownFieldKeeper* kept = nullptr)
 {
     janus::StateReader reader(bytes);
     T value;
@@ -74,7 +87,7 @@ template <class T> T loaded(std::string const& bytes, janus::UnknownFields* kept
     INFO(reader.reason());
     REQUIRE_FALSE(reader.failed());
     if (kept != nullptr) {
-        *kept = reader.take_unknown();
+        *kept = {reader.take_unknown(), stored(value)};
     }
     return value;
 }
@@ -108,10 +121,37 @@ struct OldList {
 template <class Change> List<NewLine> after(Change change)
 {
     NewList const before{{{"cup", 1, "red"}, {"pot", 2, "blue"}, {"jug", 3, "green"}}};
-    janus::UnknownFields kept;
+    UnknownFieldKeeper kept;
     OldList old = loaded<OldList>(stored(before), &kept);
     change(old.lines, [&] { (void)stored(old, &kept); });
     return loaded<NewList>(stored(old, &kept)).lines;
+}
+
+void change_at_random(Cart<NewLine>& cart, std::mt19937& random)
+{
+    NewLine const fresh{janus::to_text(std::uint64_t{random()}), 0, ""};
+    List<NewLine>& lines = random() % 4 == 0 ? cart.nested[0] : cart.lines;
+    if (lines.is_empty()) {
+        lines.push(fresh);
+    }
+    auto const at = static_cast<std::int64_t>(random() % static_cast<unsigned>(lines.len()));
+    std::function<void()> const ways[] = {
+        [&] { lines.push(fresh); },
+        [&] { lines.insert(at, fresh); },
+        [&] { lines.remove(at); },
+        [&] { lines.reverse(); },
+        [&] { lines[at] = fresh; },
+        [&] { ++lines[at].count; },
+        [&] { cart.set.insert(lines.remove(at)); },
+        [&] { cart.by_name.set(fresh.name, fresh); },
+        [&] { std::swap(cart.by_name[String("x")], cart.by_name[String("y")]); },
+        [&] { std::swap(cart.fixed[0], cart.fixed[1]); },
+        [&] { std::swap(cart.fixed[0], lines[at]); },
+        [&] { cart.queue[0] = janus::none; },
+        [&] { cart.queue[0] = fresh; },
+        [&] { cart.nested.reverse(); },
+    };
+    ways[random() % std::size(ways)]();
 }
 
 struct Counts {
@@ -155,7 +195,7 @@ TEST_CASE("a field that the program does not know is kept in every collection", 
     before.pairs = {{7, {cup, true}}};
     before.set = {cup, pot};
     std::string const bytes = stored(before);
-    janus::UnknownFields kept;
+    UnknownFieldKeeper kept;
     auto const old = loaded<Cart<OldLine>>(bytes, &kept);
     CHECK(old.nested[2][1].name == "cup");
     CHECK(stored(old, &kept) == bytes);
@@ -175,25 +215,74 @@ TEST_CASE("an unknown field stays with its element when the element moves", "[co
           List<NewLine>{pan, cup, pot, jug});
     CHECK(after([](Lines& lines, auto) { lines.remove(0); }) == List<NewLine>{pot, jug});
     CHECK(after([](Lines& lines, auto) { lines.reverse(); }) == List<NewLine>{jug, pot, cup});
-    CHECK(after([](Lines& lines, auto) { lines[1].count = 9; }) ==
-          List<NewLine>{cup, {"pot", 9, "blue"}, jug});
-    CHECK(after([](Lines& lines, auto) { lines[1].name = "can"; }) ==
-          List<NewLine>{cup, {"can", 2, "blue"}, jug});
-    CHECK(after([](Lines& lines, auto) {
-              lines[2].count = 9;
-              lines.push({"pan", 0});
-          }) == List<NewLine>{cup, pot, {"jug", 9, "green"}, pan});
     CHECK(after([](Lines& lines, auto store) {
-              lines[0].name = "can";
+              lines.remove(2);
               store();
-              lines[0].count = 5;
+              lines.push({"jug", 3});
               store();
-              lines.remove(1);
-          }) == List<NewLine>{{"can", 5, "red"}, jug});
+              lines[2].count = 5;
+          }) == List<NewLine>{cup, pot, {"jug", 5, ""}});
     CHECK(after([](Lines& lines, auto) { lines = Lines{}; }).is_empty());
 }
 
-TEST_CASE("set elements that differ only in an unknown field are equal", "[codec]")
+TEST_CASE("an element with an unknown field can be neither edited nor replaced", "[codec]")
+{
+    using Lines = List<OldLine>;
+    CHECK_THROWS_AS(after([](Lines& lines, auto) { lines[1].count = 9; }), ChangeRefused);
+    CHECK_THROWS_AS(after([](Lines& lines, auto) { lines[1].name = "can"; }), ChangeRefused);
+    CHECK_THROWS_AS(after([](Lines& lines, auto) { lines[1] = OldLine(lines[0]); }), ChangeRefused);
+    CHECK_THROWS_AS(after([](Lines& lines, auto) { lines = Lines{{"pan", 0}}; }), ChangeRefused);
+}
+
+TEST_CASE("elements that look equal keep their unknown fields, or the change is refused", "[codec]")
+{
+    NewLine const red{"cup", 1, "red"};
+    NewLine const blue{"cup", 1, "blue"};
+    UnknownFieldKeeper kept;
+    OldList old = loaded<OldList>(stored(NewList{{red, blue}}), &kept);
+    CHECK_THROWS_AS(stored(OldList{{{"cup", 1}}}, &kept), ChangeRefused);
+    old.lines.push({"cup", 1});
+    old.lines.push({"pot", 2});
+    (void)stored(old, &kept);
+    old.lines.remove(0);
+    CHECK(loaded<NewList>(stored(old, &kept)).lines ==
+          List<NewLine>{blue, {"cup", 1, ""}, {"pot", 2, ""}});
+}
+
+TEST_CASE("an older program stores what the newer one would have stored, or refuses", "[codec]")
+{
+    int accepted = 0;
+    int refused = 0;
+    for (unsigned seed = 0; seed < 500; ++seed) {
+        CAPTURE(seed);
+        std::mt19937 random(seed);
+        Cart<NewLine> cart;
+        cart.lines = {{"a", 0, "1"}, {"b", 0, "2"}, {"c", 0, "3"}};
+        cart.by_name = {{"x", {"d", 0, "4"}}, {"y", {"e", 0, "5"}}};
+        cart.fixed = {NewLine{"f", 0, "6"}, NewLine{"g", 0, "7"}};
+        cart.queue = {Option<NewLine>(NewLine{"h", 0, "8"})};
+        cart.nested = {{{"i", 0, "9"}}, {}};
+        UnknownFieldKeeper kept;
+        (void)loaded<Cart<OldLine>>(stored(cart), &kept);
+        for (int turn = 0; turn < 3; ++turn) {
+            Cart<NewLine> next = cart;
+            change_at_random(next, random);
+            change_at_random(next, random);
+            try {
+                std::string const row = stored(loaded<Cart<OldLine>>(stored(next)), &kept);
+                REQUIRE(stored(loaded<Cart<NewLine>>(row)) == stored(next));
+                cart = next;
+                ++accepted;
+            } catch (ChangeRefused const&) {
+                ++refused;
+            }
+        }
+    }
+    CHECK(accepted > 200);
+    CHECK(refused > 200);
+}
+
+TEST_CASE("set elements that differ only in an unknown field are refused", "[codec]")
 {
     HashMap<String, Set<NewLine>> const sets{{"x", {{"cup", 1, "red"}, {"cup", 1, "blue"}}}};
     auto const bytes = janus::encode(sets);
@@ -202,8 +291,7 @@ TEST_CASE("set elements that differ only in an unknown field are equal", "[codec
     janus::StateReader reader(*bytes);
     HashMap<String, Set<OldLine>> old;
     reader.read_field(1, old);
-    CHECK_FALSE(reader.failed());
-    CHECK(old.get("x")->len() == 1);
+    CHECK(reader.reason().ends_with("differs from another only in unknown fields"));
 }
 
 TEST_CASE("an error names the field and both types", "[codec]")

@@ -6,6 +6,7 @@
 #include <janus/codec.hpp>
 
 #include "../values/sample_types.hpp"
+#include "codec/unknown_field_keeper.hpp"
 
 using janus::Bytes;
 using janus::Deque;
@@ -133,9 +134,9 @@ struct Version2 {
     }
 };
 
-template <class T> std::string record_of(T const& value, janus::UnknownFields* kept = nullptr)
+template <class T> std::string record_of(T const& value)
 {
-    janus::StateWriter writer(kept);
+    janus::StateWriter writer;
     writer.write_record(value);
     CHECK_FALSE(writer.failed());
     return writer.take();
@@ -234,9 +235,9 @@ TEST_CASE("a newer program reads older state, an older one keeps what it does no
     CHECK(back.saw_unknown());
     CHECK(older.count == 8);
     older.count = 9;
-    janus::UnknownFields kept = back.take_unknown();
     Version2 again;
-    std::string const written = record_of(older, &kept);
+    std::string const written =
+        janus::detail::with_unknown_fields(record_of(older), back.take_unknown());
     janus::StateReader last(written);
     last.read_record(again);
     CHECK_FALSE(last.failed());

@@ -2,6 +2,7 @@
 
 #include <janus/codec.hpp>
 
+#include "codec/unknown_field_keeper.hpp"
 #include "message/program_types.hpp"
 #include "two_nodes.hpp"
 #include "two_versions.hpp"
@@ -117,10 +118,9 @@ TEST_CASE("a stored enum keeps the fields that a later version has given its cas
     OldAction action{};
     reader.read_field(1, action);
     CHECK(action == OldAction::Refund);
-    janus::UnknownFields kept = reader.take_unknown();
-    janus::StateWriter writer(&kept);
+    janus::StateWriter writer;
     writer.write_field(1, action);
-    CHECK(writer.bytes() == stored);
+    CHECK(janus::detail::with_unknown_fields(writer.bytes(), reader.take_unknown()) == stored);
 }
 
 TEST_CASE("a field may be missing from a message only if it has a default")

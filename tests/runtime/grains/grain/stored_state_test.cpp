@@ -7,6 +7,7 @@
 #include <janus/sorted_map.hpp>
 
 #include "codec/change_log.hpp"
+#include "codec/unknown_field_keeper.hpp"
 #include "commit/stored_state.hpp"
 #include "sim/seeded_random.hpp"
 #include "store/memory_row.hpp"
@@ -83,24 +84,35 @@ public:
     std::string encoded() override
     {
         ++encodings;
-        janus::StateWriter writer(&unknown_);
+        return with_unknown_fields(known_fields(), unknown_fields());
+    }
+    void show(StateParts& parts) override { values.serialize(parts, 0); }
+    janus::UnknownFields const& unknown_fields() override
+    {
+        if (unknown_.limits_changes()) {
+            REQUIRE_FALSE(unknown_.follow(known_fields()));
+        }
+        return unknown_.fields();
+    }
+
+private:
+    std::string known_fields() const
+    {
+        janus::StateWriter writer;
         writer.write_record(values);
         return writer.take();
     }
-    void show(StateParts& parts) override { values.serialize(parts, 0); }
-    janus::UnknownFields& unknown_fields() override { return unknown_; }
-
-private:
     void read(std::string_view bytes)
     {
         janus::StateReader reader(bytes);
         reader.read_record(values);
         REQUIRE(reader.reason() == "");
-        unknown_ = reader.take_unknown();
+        std::vector<std::uint32_t> const in_place[] = {{field_tag("inner")}};
+        unknown_ = {reader.take_unknown(), known_fields(), in_place};
     }
 
     StoredState stored_;
-    janus::UnknownFields unknown_;
+    UnknownFieldKeeper unknown_;
 };
 
 // Makes one random change. The choices cover every way to modify or replace a collection.
@@ -241,14 +253,15 @@ TEST_CASE("an older program reads the changes of a newer one and loses none", "[
     older.row = newer.row;
     older.wake();
     for (std::int64_t n = 0; n < 3; ++n) {
-        older.values.map[n].list.push(9);
+        older.values.map.set(n + 3, {{9}});
         older.values.inner.list.push(9);
         older.commit();
     }
     REQUIRE((newer.appends == 2 && older.appends == 2));
     newer.row = older.row;
     newer.wake();
-    CHECK(janus::to_text(newer.values.map.at(2)) == R"( { list: [2, 9], text: "unknown" })");
+    CHECK(janus::to_text(newer.values.map.at(2)) == R"( { list: [2], text: "unknown" })");
+    CHECK(janus::to_text(newer.values.map.at(5)) == R"( { list: [9], text: "" })");
     CHECK(janus::to_text(newer.values.inner) == R"( { list: [2, 9, 9, 9], text: "unknown" })");
     CHECK(newer.values.set.len() == 3);
 }
@@ -338,12 +351,12 @@ TEST_CASE("unknown fields stay with entries that are stored out of order", "[gra
     REQUIRE(newer.appends == 2);
     older.row = newer.row;
     older.wake();
-    older.values.map[3].list.push(9);
+    older.values.map.set(2, {{9}});
     older.commit();
     newer.row = older.row;
     newer.wake();
     CHECK(newer.values.map.values().map([](Inner const& one) { return one.text; }) ==
-          janus::List<String>{"1", "3", "5"});
+          janus::List<String>{"1", "", "3", "5"});
 }
 
 TEST_CASE("any damaged byte and any lost change is noticed", "[grain][changes]")

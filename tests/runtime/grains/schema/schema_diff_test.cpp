@@ -83,6 +83,7 @@ struct Outcome {
     bool loads_some = false;
     bool refuses_some = false;
     bool loses_data = false;
+    bool limits_changes = false;
     std::string misread;
 
     void compare(Record const& written, Object const& loaded, bool is_migrated)
@@ -125,6 +126,7 @@ Outcome load_samples(Version const& writer, Version const& reader)
             bool const is_migrated = decoder.migrate(object);
             if (janus::StateReader fields{std::string_view(row.bytes)}; !is_migrated) {
                 decoder.decode(object, fields);
+                outcome.limits_changes |= !fields.take_unknown().nested.empty();
             }
             outcome.compare(sample, object, is_migrated);
         } catch (janus::EscapedError const&) {
@@ -214,6 +216,9 @@ std::string check_verdict(Version const& older, Version const& newer)
         return "unsafe";
     }
     REQUIRE((report.find("the old version cannot read") != report.npos) == rollback.refuses_some);
+    if (!rollback.refuses_some || rollback.limits_changes) {
+        REQUIRE((report.find("cannot change, replace") != report.npos) == rollback.limits_changes);
+    }
     return rollback.refuses_some ? "limited rollback" : "safe";
 }
 

@@ -141,7 +141,6 @@ private:
     template <class T> void read_sequence(std::string_view body, T& value);
     template <class T> void read_ordered(std::string_view body, T& value);
     template <class T> void read_array(std::string_view body, T& value);
-    // `add` returns whether it has inserted the element, which a set does not do for a duplicate.
     template <class T, class Add> void read_elements(std::string_view body, Add add);
     template <class T> void read_sum(std::string_view body, T& value);
     template <class T> void read_result(std::string_view body, T& value);

@@ -270,7 +270,6 @@ template <class T, class Add> void StateReader::read_elements(std::string_view b
     UnknownFields* const outer = kept_;
     UnknownFields below; // the unknown fields of one element
     kept_ = &below;
-    std::size_t taken = 0;
     for (std::size_t i = 0; i < count && !failed_; ++i) {
         if (mixed) {
             kind = static_cast<Kind>(std::min<u128>(from.varint(), 7));
@@ -285,18 +284,19 @@ template <class T, class Add> void StateReader::read_elements(std::string_view b
         }
         if (from.failed()) {
             fail("is damaged");
-        } else if (detail::in_own_frame([&] { return add(std::move(element.value)); })) {
-            if (!below.is_empty()) {
-                outer->elements.resize(taken);
-                outer->elements.push_back(std::exchange(below, {}));
-            }
-            ++taken;
+        } else {
+            detail::in_own_frame([&] { add(std::move(element.value)); });
+        }
+        if (!below.is_empty()) {
+            outer->elements.resize(i);
+            outer->elements.push_back(std::exchange(below, {}));
         }
         step_ = step.outer;
     }
     kept_ = outer;
-    if (!outer->elements.empty()) {
-        outer->elements.resize(taken);
+    if (!failed_ && !outer->elements.empty()) {
+        outer->elements.resize(static_cast<std::size_t>(count));
+        outer->form = UnknownFields::Form::sequence;
     }
     if (!failed_ && !from.at_end()) {
         fail("is damaged");
@@ -311,34 +311,40 @@ template <class T> void StateReader::read_sequence(std::string_view body, T& val
     read_elements<typename T::value_type>(body, [&](auto&& element) {
         detail::add_element(made, std::move(element));
         bool const is_new = made.len() != count;
-        // Two elements of a set can become equal when a field that this program does not know is
-        // left out.
-        if (!is_new && !(detail::SetShape<T> && saw_unknown_)) {
-            fail("has a duplicate key");
+        // Two keys can become equal when a field that this program does not know is left out.
+        if (!is_new) {
+            fail(saw_unknown_ ? "has a key that differs from another only in unknown fields"
+                              : "has a duplicate key");
         }
         count = made.len();
-        return is_new;
     });
     saw_unknown_ = saw_unknown_ || saw_unknown_before;
-    if (!kept_->elements.empty()) {
-        kept_->fingerprints = StateWriter::fingerprints_of(made);
+    if (detail::MapShape<T> && !kept_->elements.empty()) {
+        kept_->form = UnknownFields::Form::map;
     }
     value = std::move(made);
 }
 
-// Stored changes append their elements, so the stored order may differ from the collection's. The
-// fingerprints must be in the stored order, like the unknown fields that they belong to.
+// Stored changes append their elements, so the stored order may differ from the collection's.
 template <class T> void StateReader::read_ordered(std::string_view body, T& value)
 {
-    using Stored = List<typename T::value_type>;
-    Stored stored;
+    List<typename T::value_type> stored;
     read_sequence(body, stored);
-    if (!kept_->elements.empty()) {
-        kept_->fingerprints = StateWriter::fingerprints_of<Stored, T>(stored);
-    }
     value = T::from(stored);
     if (value.len() != stored.len()) {
         fail("has a duplicate key");
+    }
+    if (!failed_ && !kept_->elements.empty()) {
+        StateWriter before;
+        StateWriter after;
+        before.write_element(stored);
+        after.write_element(value);
+        if (!kept_->reorder(before.bytes(), after.bytes())) {
+            fail("has a field that the program does not know");
+        }
+        if constexpr (detail::MapShape<T>) {
+            kept_->form = UnknownFields::Form::map;
+        }
     }
 }
 
@@ -350,13 +356,9 @@ template <class T> void StateReader::read_array(std::string_view body, T& value)
             value[count] = std::move(element);
         }
         ++count;
-        return true;
     });
     if (!failed_ && count != value.size()) {
         fail_in_length(count, value.size());
-    }
-    if (!kept_->elements.empty()) {
-        kept_->fingerprints = StateWriter::fingerprints_of(value);
     }
 }
 
@@ -386,18 +388,12 @@ template <class T> void StateReader::read_sum(std::string_view body, T& value)
     constexpr std::size_t count = detail::CasesOf<decltype(value.value)>::count;
     detail::ByteCursor from(body);
     u128 const tag = from.varint();
-    UnknownFields* const outer = kept_;
-    UnknownFields below;
-    kept_ = &below;
     if (from.failed() || tag > 0x1FFFFFFF ||
         !read_case(static_cast<std::uint32_t>(tag), from.rest(), value,
                    std::make_index_sequence<count>{})) {
         fail("is a case that the program does not know");
     }
-    kept_ = outer;
-    if (!below.is_empty()) {
-        outer->nested[static_cast<std::uint32_t>(tag)] = std::move(below);
-    }
+    kept_->wrap_in_case(static_cast<std::uint32_t>(tag));
 }
 
 template <class T> void StateReader::read_result(std::string_view body, T& value)
@@ -415,6 +411,7 @@ template <class T> void StateReader::read_result(std::string_view body, T& value
     } else {
         fail("is damaged");
     }
+    kept_->wrap_in_case(static_cast<std::uint32_t>(side));
 }
 
 } // namespace janus

@@ -17,7 +17,6 @@
 #include <janus/detail/codec/codec_format.hpp>
 #include <janus/detail/codec/enum_names.hpp>
 #include <janus/detail/codec/stored_field.hpp>
-#include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/values.hpp>
 #include <janus/values/value_shape.hpp>
 
@@ -68,10 +67,8 @@ public:
     using is_saving = std::true_type;
     using is_loading = std::false_type;
 
-    // `kept` holds unknown fields, which are written back after the known ones, and must outlive
-    // the writer. `depth` is the nesting depth of the place where the output will be inserted.
-    explicit StateWriter(UnknownFields* kept = nullptr, int depth = 0) : kept_(kept), depth_(depth)
-    {}
+    // `depth` is the nesting depth of the place where the output will be inserted.
+    explicit StateWriter(int depth = 0) : depth_(depth) {}
     explicit StateWriter(detail::Enums enums) : enums_(enums) {}
 
     template <class T> StateWriter& operator&(boost::serialization::nvp<T> const& field)
@@ -96,19 +93,15 @@ public:
         if constexpr (detail::Record<T>) {
             const_cast<T&>(record).serialize(*this, 0u);
         }
-        write_kept();
     }
     // A field named by a number, as in tuples.
     template <class T> void write_field(std::uint32_t tag, T const& value)
     {
-        UnknownFields* const outer = kept_;
-        kept_ = nested_in(outer, tag);
         std::size_t const key = bytes_.size();
         detail::append_varint(bytes_, std::uint64_t{tag} << 3);
         // The kind occupies the three low bits of the key's first byte.
         auto const kind = static_cast<unsigned>(write_value(value));
         bytes_[key] = static_cast<char>(static_cast<unsigned char>(bytes_[key]) | kind);
-        kept_ = outer;
     }
 
     // See `ErrorValue::serialize_with`.
@@ -117,11 +110,6 @@ public:
     // Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& element);
 
-    // Returns a fingerprint for each element; see UnknownFields. `As` is the field's declared type,
-    // if `collection` is only a list of its elements. If `As` is a map, only the keys are hashed.
-    template <class T, class As = T>
-    static std::vector<ElementFingerprint> fingerprints_of(T const& collection);
-
     bool failed() const { return failed_; }
     std::string const& bytes() const { return bytes_; }
     std::string take() { return std::move(bytes_); }
@@ -129,14 +117,11 @@ public:
 private:
     using Kind = detail::WireKind;
 
-    static UnknownFields* nested_in(UnknownFields* fields, std::uint32_t tag);
-    void write_kept();
     // Inserts a length prefix before the bytes that were appended since `start`.
     void close_counted(std::size_t start);
     bool descend();
     void ascend() { --depth_; }
 
-    void write_enum(detail::EnumNames const& names, std::uint64_t bits);
     template <class T> Kind write_value(T const& value);
     template <class T> void write_body(T const& value);
     template <class T> void write_sequence(T const& elements);
@@ -146,7 +131,6 @@ private:
     template <class T> void write_case(std::uint32_t tag, T const& payload);
 
     std::string bytes_;
-    UnknownFields* kept_ = nullptr; // the unknown fields of the value being written
     int depth_ = 0;
     detail::Enums enums_ = detail::Enums::by_name;
     bool failed_ = false;
@@ -158,7 +142,7 @@ template <class T> detail::WireKind StateWriter::write_value(T const& value)
     if constexpr (std::is_enum_v<T>) {
         if constexpr (NamedEnum<T>) {
             if (enums_ == Enums::by_name) {
-                write_enum(enum_names<T>, enum_bits(value));
+                enum_names<T>.append(bytes_, enum_bits(value));
                 return Kind::bytes;
             }
         }
@@ -219,37 +203,13 @@ template <class T> void StateWriter::write_body(T const& value)
     } else {
         static_assert(Record<T>, "this type cannot be stored");
         const_cast<T&>(value).serialize(*this, 0u);
-        write_kept();
     }
-}
-
-template <class T, class As>
-std::vector<ElementFingerprint> StateWriter::fingerprints_of(T const& collection)
-{
-    using Element = typename T::value_type;
-    std::vector<ElementFingerprint> fingerprints;
-    for (Element const& element : collection) {
-        StateWriter writer;
-        if constexpr (detail::MapShape<As>) {
-            (void)writer.write_value(std::get<0>(element));
-            fingerprints.push_back(fingerprint_of(writer.bytes(), false));
-        } else {
-            (void)writer.write_value(element);
-            fingerprints.push_back(fingerprint_of(writer.bytes(), detail::Record<Element>));
-        }
-    }
-    return fingerprints;
 }
 
 template <class T> void StateWriter::write_sequence(T const& elements)
 {
     using Element = typename T::value_type;
     Kind const kind = detail::static_kind<Element>(enums_);
-    UnknownFields* const outer = kept_;
-    bool const keeps = outer && !outer->elements.empty();
-    if (keeps) {
-        outer->realign(fingerprints_of(elements));
-    }
     std::size_t count = 0;
     if constexpr (detail::ArrayShape<T>) {
         count = elements.size();
@@ -257,12 +217,9 @@ template <class T> void StateWriter::write_sequence(T const& elements)
         count = static_cast<std::size_t>(elements.len());
     }
     detail::append_varint(bytes_, (static_cast<u128>(count) << 3) | static_cast<unsigned>(kind));
-    std::size_t place = 0;
     for (Element const& element : elements) {
-        kept_ = keeps ? &outer->elements[place++] : nullptr;
         write_element(element);
     }
-    kept_ = outer;
 }
 
 template <class T> void StateWriter::write_element(T const& element)
@@ -280,19 +237,14 @@ template <class T> void StateWriter::write_tuple(T const& tuple)
 {
     std::uint32_t tag = 0;
     std::apply([&](auto const&... parts) { (write_field(++tag, parts), ...); }, tuple);
-    write_kept();
 }
 
 template <class T> void StateWriter::write_case(std::uint32_t tag, T const& payload)
 {
     detail::append_varint(bytes_, tag);
-    UnknownFields* const outer = kept_;
-    kept_ = nested_in(outer, tag);
     if constexpr (detail::Record<T>) {
         const_cast<T&>(payload).serialize(*this, 0u);
     }
-    write_kept();
-    kept_ = outer;
 }
 
 template <class T> void StateWriter::write_sum(T const& sum)

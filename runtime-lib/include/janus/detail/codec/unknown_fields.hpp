@@ -1,7 +1,6 @@
 #pragma once
-// UnknownFields holds the fields that another version of the program has stored and this version
-// does not know. They are kept while the grain is active, and written back to the same places in
-// its state. Not thread-safe.
+// UnknownFields holds the fields of one value that another version of the program has stored and
+// this version does not know. StateReader collects them. Not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -11,36 +10,30 @@
 
 namespace janus {
 
-// Identifies an element of a collection after other elements were added, removed or reordered. The
-// hashes cover only the fields that the program knows.
-struct ElementFingerprint {
-    std::uint64_t whole = 0; // hashes the element, or only the key of a map entry
-    // Hashes a struct's first field, often its name; otherwise equals `whole`
-    std::uint64_t first = 0;
+struct UnknownFields {
+    enum class Form : std::uint8_t {
+        record,
+        in_place_record, // the program changes its fields, but never replaces it as a whole
+        sum,
+        sequence,
+        map,
+    };
 
-    friend bool operator==(ElementFingerprint const&, ElementFingerprint const&) = default;
-};
-
-// `encoded` is the element as the codec writes it.
-ElementFingerprint fingerprint_of(std::string_view encoded, bool is_struct);
-
-class UnknownFields {
-public:
+    Form form = Form::record;
     // Complete fields with their keys, in the order in which they were read.
     std::string bytes;
-    // The unknown fields of nested records, by the tag of the field or case that holds the record.
+    // The unknown fields of nested values, by the tag of the field or case that holds the value.
     std::map<std::uint32_t, UnknownFields> nested;
-    // For a collection, one entry per element, in the order in which the collection was last read
-    // or written. Both vectors are empty if no element has unknown fields.
+    // For a collection, one entry per element. It is empty if no element has unknown fields.
     std::vector<UnknownFields> elements;
-    std::vector<ElementFingerprint> fingerprints;
 
     bool is_empty() const { return bytes.empty() && nested.empty() && elements.empty(); }
 
-    // Reorders `elements` to match the collection as it is now. An unchanged element is recognised
-    // by its whole hash, and a changed one by its first field or its neighbours. The unknown fields
-    // of removed elements are dropped.
-    void realign(std::vector<ElementFingerprint> now);
+    // Turns the unknown fields of a case into those of the sum that holds this case.
+    void wrap_in_case(std::uint32_t tag);
+    // Reorders `elements`. The arguments encode the same elements in their former and new order.
+    // Returns false if an encoding differs, as that of a copied C++ object may.
+    bool reorder(std::string_view before, std::string_view after);
 };
 
 } // namespace janus

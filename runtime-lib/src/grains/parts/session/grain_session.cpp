@@ -8,6 +8,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "commit/grain_metrics.hpp"
+#include "commit/kept_fields.hpp"
 #include "message/simulation_observer.hpp"
 #include "parts/session/two_phase_replica.hpp"
 #include "task/completion.hpp"
@@ -20,7 +21,7 @@ namespace {
 // limit also applies outside a cluster, so that a program does not start to fail when it joins one.
 constexpr std::size_t max_session_bytes = std::size_t{16} << 20;
 
-// Writing or reading this as a record handles only the fields that the program does not know.
+// Reading this as a record handles only the fields that the program does not know.
 struct NoKnownFields {};
 
 class SessionKind final : public PartKind {
@@ -88,10 +89,16 @@ std::string GrainSession::decode(std::string_view bytes)
     if (std::string conflict = layout_.read(grain_.type(), bytes, reader); !conflict.empty()) {
         return conflict;
     }
-    grain_.incarnation().state().object->decode_session(reader);
+    GrainState const& state = grain_.incarnation().state();
+    state.object->decode_session(reader);
     NoKnownFields rest;
     reader.read_record(rest);
-    unknown_ = reader.take_unknown();
+    UnknownFields read = reader.take_unknown();
+    StateWriter writer;
+    if (!reader.failed() && !read.nested.empty()) {
+        state.object->encode_session(writer);
+    }
+    unknown_ = make_keeper(std::move(read), writer.take(), state.types);
     return reader.reason();
 }
 
@@ -132,16 +139,22 @@ void GrainSession::on_resume()
 
 std::string GrainSession::encoded()
 {
-    StateWriter writer(&unknown_);
+    StateWriter writer;
     layout_.write(grain_.type(), !unknown_.is_empty(), writer);
-    grain_.incarnation().state().object->encode_session(writer);
-    writer.write_record(NoKnownFields());
+    std::size_t const layout_size = writer.bytes().size();
+    GrainState const& state = grain_.incarnation().state();
+    state.object->encode_session(writer);
     if (writer.failed()) {
         throw EscapedError(Error(
             "StorageFailed",
             "the session nests too deep to be replicated, or holds an error of more than 64 MiB"));
     }
-    return writer.take();
+    if (unknown_.is_empty()) {
+        return writer.take();
+    }
+    follow_or_refuse(unknown_, std::string_view(writer.bytes()).substr(layout_size), state.types);
+    // The layout changes when the last value with unknown fields is removed.
+    return unknown_.is_empty() ? encoded() : with_unknown_fields(writer.bytes(), unknown_.fields());
 }
 
 // The changes of an atomic turn wait for its end, because the turn may be undone or repeated.

@@ -9,10 +9,10 @@
 #include <optional>
 #include <string>
 
-#include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/detail/message/timer.hpp>
 
 #include "activation/part_kind.hpp"
+#include "codec/unknown_field_keeper.hpp"
 #include "commit/commit.hpp"
 #include "commit/grain_context.hpp"
 #include "parts/session/session_layout.hpp"
@@ -61,7 +61,8 @@ public:
     bool has_unwritten_changes() override { return encoded() != written_; }
     bool needs_cell() const override;
 
-    /// Encodes the session fields. Throws `StorageFailed` if they nest too deeply.
+    /// Encodes the session fields. Throws `StorageFailed` if they nest too deeply, or have a
+    /// change that UnknownFieldKeeper refuses.
     std::string encoded();
     /// Returns the bytes of the last write.
     std::string const& written() const { return written_; }
@@ -80,7 +81,7 @@ private:
     std::shared_ptr<LocalReplica> local_; // null in a cluster
     Timer local_expiry_;  // wakes the inactive grain, which can then release its cell
     std::string written_; // the bytes of the last write
-    UnknownFields unknown_;
+    UnknownFieldKeeper unknown_;
     SessionLayout layout_;
     bool is_in_doubt_ = false; // the copies are still prepared, and depend on the row's last write
 };
