@@ -2,6 +2,8 @@
 
 #include "semantics/program/walk.hpp"
 
+#include <algorithm>
+
 namespace janus::semantics {
 
 namespace {
@@ -43,6 +45,17 @@ Actor const* named_receiver(IntrinsicCall const& call)
     Expr const& target = *call.arguments[0];
     Expr const& named = target.kind == ExprKind::convert ? *as<Convert>(target).operand : target;
     return named.kind == ExprKind::intrinsic ? as<IntrinsicCall>(named).actor : nullptr;
+}
+
+bool may_reach(IntrinsicCall const& post, Actor const& grain)
+{
+    if (Actor const* const receiver = named_receiver(post)) {
+        return receiver == &grain;
+    }
+    TypeRef const message = post.arguments[1]->type;
+    return std::ranges::any_of(grain.protocols, [&](TypeRef protocol) {
+        return protocol == message || std::ranges::count(message->arguments, protocol) != 0;
+    });
 }
 
 } // namespace janus::semantics

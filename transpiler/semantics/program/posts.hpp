@@ -18,4 +18,7 @@ bool is_keyed_ask(IntrinsicCall const& call);
 /// the receiver is any other expression.
 Actor const* named_receiver(IntrinsicCall const& call);
 
+/// Returns whether the post may be addressed to a grain of this type.
+bool may_reach(IntrinsicCall const& post, Actor const& grain);
+
 } // namespace janus::semantics

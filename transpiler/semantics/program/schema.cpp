@@ -379,17 +379,6 @@ std::string places_member(std::string_view name,
     return paths.empty() ? "" : fmt::format("\n  \"{}\": {},", name, json_array(paths));
 }
 
-bool may_reach(IntrinsicCall const& post, Actor const& grain)
-{
-    if (Actor const* const receiver = named_receiver(post)) {
-        return receiver == &grain;
-    }
-    TypeRef const message = post.arguments[1]->type;
-    return std::ranges::any_of(grain.protocols, [&](TypeRef protocol) {
-        return protocol == message || std::ranges::count(message->arguments, protocol) != 0;
-    });
-}
-
 std::string work_of(Program const& program, Actor const& grain)
 {
     Texts work;
