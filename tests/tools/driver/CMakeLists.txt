@@ -62,6 +62,7 @@ if(TARGET janus_runtime)
     janus_add_driver_test(modes)
     janus_add_driver_test(upgraded_values)
     janus_add_driver_test(stored_types)
+    janus_add_driver_test(unknown_fields)
     janus_add_driver_test(upgraded_queries)
     janus_add_driver_test(rehearsal)
     janus_add_driver_test(rehearsal_wallet)
@@ -69,6 +70,7 @@ if(TARGET janus_runtime)
     set_tests_properties("${JANUS_TEST_PREFIX}driver/upgraded_values"
       "${JANUS_TEST_PREFIX}driver/rehearsal" "${JANUS_TEST_PREFIX}driver/rehearsal_wallet"
       "${JANUS_TEST_PREFIX}driver/stored_types" "${JANUS_TEST_PREFIX}driver/upgraded_queries"
+      "${JANUS_TEST_PREFIX}driver/unknown_fields"
       PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   endif()
 endif()
