@@ -5,16 +5,18 @@ set -uo pipefail
 export JANUS_STORE=shop.db
 
 # A struct with these fields reads and writes the bytes that an earlier Janus did for an `Error`.
+# It is changed in place, so that it keeps an unknown field as that Janus did.
 cat >earlier.jan <<'TEXT'
 struct Plain { name: String, text: String }
 message JobMsg { Replace(Reply[String]) }
 @name("shop.Job")
 grain Job(tags: [String]) implements JobMsg do
-    var last: ?Plain
+    var last = Plain { name: "none", text: "" }
     receive do
         | Replace(reply) => do
-            reply.send(last?.name ?? "none")
-            last = Plain { name: "Declined", text: "Declined" }
+            reply.send(last.name)
+            last.name = "Declined"
+            last.text = "Declined"
         end
     end
 end
