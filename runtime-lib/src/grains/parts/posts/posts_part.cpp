@@ -128,6 +128,7 @@ private:
         return active_ && std::holds_alternative<InjectedAsk>(active_->turn);
     }
     bool may_send(Moment moment) const;
+    bool counts_as_crash(IncarnationEnd const& end) const;
     void repair_dead_letter(DeadLetterCommand& command);
 
     GrainActivation& grain_;
@@ -285,10 +286,21 @@ bool PostsPart::needs_cell() const
                         needs_pruning(active_->state)));
 }
 
-std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
+// A handler can also end its grain with `kill()`, `stop()` or a link, and would do so again. The
+// post is not to blame if the store fails, or if the node ends or gives the grain away.
+bool PostsPart::counts_as_crash(IncarnationEnd const& end) const
 {
     auto const* const failure = get_if<ExitReason::error>(&end.reason.value);
-    if (is_in_post() && failure != nullptr && failure->item0.view() == repeated_turn_failed) {
+    if (failure != nullptr && failure->item0.view() == repeated_turn_failed) {
+        return true;
+    }
+    return which(end.error) == AskError::Case::ActorCrashed && !grain_.host().is_stopping() &&
+           get_if<ExitReason::migrated>(&end.reason.value) == nullptr;
+}
+
+std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
+{
+    if (is_in_post() && counts_as_crash(end)) {
         active_->receiver.report_crash();
     }
     // A crash leaves the row of an emptied outbox due, and a store in memory may have no scan.
