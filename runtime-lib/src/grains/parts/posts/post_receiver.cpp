@@ -110,9 +110,11 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
         return give_up();
     }
     // The oldest post of the whole cluster passes this check everywhere, so a cycle of full
-    // outboxes cannot deadlock.
+    // outboxes cannot deadlock. It takes the rest of its delivery along, because two outboxes with
+    // alternating numbers would otherwise advance by one post in each backoff.
+    PostNumber const first = deliveries_.front().posts.begin()->number;
     if (state_.is_full(grain_.type()) &&
-        (post.number > std::get<0>(*state_.stored().outbox.begin()) ||
+        (first > std::get<0>(*state_.stored().outbox.begin()) ||
          grain_.runtime().should_inject(bugs::blocks_oldest_post))) {
         return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
     }

@@ -24,7 +24,7 @@ constexpr Duration max_delivery_timeout = minutes(60);
 // A migration delays a post only briefly, and a receiver that is away costs one attempt a minute.
 constexpr Duration min_delivery_backoff = milliseconds(50);
 constexpr Duration max_delivery_backoff = minutes(1);
-// In a cycle of full outboxes, only the oldest post can advance. Each step then takes one backoff.
+// In a cycle of full outboxes, only the oldest delivery can advance, and each takes one backoff.
 constexpr Duration max_backoff_while_full = seconds(1);
 constexpr Duration min_logged_delay = minutes(1);
 
@@ -37,6 +37,7 @@ PostSequence::PostSequence(GrainContext const& grain, PostState& state, Delivery
 
 PolledTask<> PostSequence::deliver_all()
 {
+    bool is_receiver_full = false;
     while (!pending_.empty()) {
         report_delay();
         if (Duration const left = time_until(grain_, oldest().retry_at); left > Duration()) {
@@ -45,20 +46,17 @@ PolledTask<> PostSequence::deliver_all()
         }
         Option<String> failure;
         bool is_undeliverable = false;
-        Duration max_backoff = max_delivery_backoff;
         {
-            PostDelivery delivery = next_delivery();
+            PostDelivery delivery = next_delivery(backoff_.has_begun() && !is_receiver_full);
             PostNumber const last = delivery.posts.last()->number;
             RuntimeAsk<PostReceipt> const ask(grain_, oldest().receiver, std::move(delivery),
                                               timeout_);
             co_await until([&] { return ask.is_done(); });
             Result<PostReceipt> const receipt = ask.result();
+            is_receiver_full = receipt.is_ok() && receipt->kind == PostReceipt::full;
             if (receipt.is_ok()) {
                 failure = on_receipt(*receipt, last);
                 is_undeliverable = receipt->kind == PostReceipt::blocked;
-                if (receipt->kind == PostReceipt::full) {
-                    max_backoff = max_backoff_while_full;
-                }
             } else {
                 failure = on_failure(receipt.error());
                 is_undeliverable = which(receipt.error()) == AskError::Case::ActorDead ||
@@ -70,6 +68,8 @@ PolledTask<> PostSequence::deliver_all()
             co_await returning;
         }
         if (failure.is_some() && !pending_.empty()) {
+            Duration const max_backoff =
+                is_receiver_full ? max_backoff_while_full : max_delivery_backoff;
             Countdown const pause(grain_.cell(), next_backoff(*failure, max_backoff));
             report_delay();
             co_await until_end_of(pause);
@@ -118,7 +118,7 @@ void PostSequence::acknowledge(PostNumber number, Option<AskError> const& error)
 }
 
 // A post that has crashed its handler travels alone, and so does the first one after a failure.
-PostDelivery PostSequence::next_delivery() const
+PostDelivery PostSequence::next_delivery(bool follows_failure) const
 {
     StoredPosts const& stored = state_.stored();
     GrainId const sender{stored.sender_type, Bytes(std::string_view(grain_.key()))};
@@ -127,7 +127,7 @@ PostDelivery PostSequence::next_delivery() const
     if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
         delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
     }
-    bool const is_alone = backoff_.has_begun() || oldest().crashes != 0;
+    bool const is_alone = follows_failure || oldest().crashes != 0;
     std::size_t bytes = 0;
     for (PostNumber const number : pending_) {
         StoredPost const& post = stored.outbox.at(number);

@@ -40,7 +40,7 @@ public:
 
 private:
     PolledTask<> deliver_all();
-    PostDelivery next_delivery() const;
+    PostDelivery next_delivery(bool follows_failure) const;
     StoredPost const& oldest() const { return state_.stored().outbox.at(pending_.front()); }
     Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
     String on_failure(AskError const& error);
