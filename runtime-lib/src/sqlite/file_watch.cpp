@@ -1,7 +1,9 @@
 #include "sqlite/file_watch.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <utility>
 
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -15,6 +17,8 @@ namespace {
 
 // The first three pages hold the header and the numbers of the processes that have used the store.
 constexpr int watched_head_bytes = 3 * 4'096;
+// A table's only row is at the end of its page, and no page is smaller than this.
+constexpr int watched_stamp_bytes = 512;
 
 // No checkpoint takes a file out of WAL mode or lowers its schema cookie, which is big-endian. The
 // offsets are those of https://sqlite.org/fileformat.html.
@@ -33,7 +37,8 @@ bool can_checkpoint_lead_to(std::string_view head, std::string_view former_head)
 FileWatch::FileWatch(SqliteConnection& connection, std::string const& path)
     : connection_(connection), path_(path),
       resolved_path_(sqlite3_db_filename(connection.handle(), "main")),
-      log_path_(resolved_path_ + "-wal")
+      log_path_(resolved_path_ + "-wal"),
+      stamp_(connection, "REPLACE INTO stamp (rowid, value) VALUES (1, randomblob(8))")
 {
     sqlite3_file_control(connection.handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file_);
     connection.try_run("PRAGMA wal_checkpoint(PASSIVE)");
@@ -76,12 +81,38 @@ std::optional<FileWatch::Status> FileWatch::status_of(std::string const& path)
 // It reads through SQLite's descriptor, because closing another one would release SQLite's locks.
 std::optional<std::string> FileWatch::read_head() const
 {
-    std::string head(watched_head_bytes, '\0');
-    int const code = file_->pMethods->xRead(file_, head.data(), watched_head_bytes, 0);
-    if (code != SQLITE_OK && code != SQLITE_IOERR_SHORT_READ) {
+    std::string head(watched_head_bytes + watched_stamp_bytes, '\0');
+    auto const read = [this](char* target, int size, std::int64_t offset) {
+        int const code = file_->pMethods->xRead(file_, target, size, offset);
+        return code == SQLITE_OK || code == SQLITE_IOERR_SHORT_READ;
+    };
+    if (!read(head.data(), watched_head_bytes, 0) ||
+        !read(head.data() + watched_head_bytes, watched_stamp_bytes, stamp_offset_)) {
         return std::nullopt;
     }
     return head;
+}
+
+void FileWatch::locate_stamp()
+{
+    std::int64_t const page_end = connection_.number(
+        "SELECT rootpage * page_size FROM sqlite_master, pragma_page_size WHERE name = 'stamp'");
+    std::int64_t const offset = std::max<std::int64_t>(page_end - watched_stamp_bytes, 0);
+    if (std::exchange(stamp_offset_, offset) != offset) {
+        checkpoints_.reset(); // `head_` has the bytes of another page
+    }
+}
+
+void FileWatch::stamp_after_checkpoint()
+try {
+    std::optional<Checkpoints> const present = finished_checkpoints();
+    if (!is_stamp_damaged_ && (std::exchange(stamped_at_, present) != present || !present)) {
+        stamp_.run();
+    }
+} catch (SqliteError const& error) {
+    // A damaged page must fail only the requests that need it, so the next attempt has no stamp.
+    is_stamp_damaged_ = error.code() == SQLITE_CORRUPT;
+    throw;
 }
 
 std::string FileWatch::find_change()
@@ -107,7 +138,8 @@ std::string FileWatch::find_change()
     return has_log ? "" : "its write-ahead log was deleted";
 }
 
-// In WAL mode, only a checkpoint writes to the file.
+// In WAL mode, only a checkpoint writes to the file. A new modification time alone proves nothing,
+// because `touch` and backup tools set it too.
 std::string FileWatch::find_overwrite()
 {
     std::optional<Checkpoints> const checkpoints = finished_checkpoints();
@@ -121,11 +153,6 @@ std::string FileWatch::find_overwrite()
     if (must_be_unchanged ? *head != head_ || status->size != status_.size
                           : !can_checkpoint_lead_to(*head, head_)) {
         return set_log_aside("its file was overwritten");
-    }
-    // The log stays, because the file may only have been touched.
-    if (must_be_unchanged && *status != status_) {
-        return "a program other than SQLite has modified its file; check it with "
-               "`janusc state verify`";
     }
     status_ = *status;
     head_ = *std::move(head);

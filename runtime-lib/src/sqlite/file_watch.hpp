@@ -27,6 +27,15 @@ public:
         return !checkpoints_ || finished_checkpoints() != checkpoints_;
     }
 
+    /// Writes a new random stamp if a checkpoint has run since the last one, so that a file with
+    /// the writes of this transaction differs from all earlier copies in a known place. Call it in
+    /// each transaction that commits states. Throws SqliteError.
+    void stamp_after_checkpoint();
+    /// Call it after a rollback, which may have undone the stamp.
+    void forget_stamp() { stamped_at_.reset(); }
+    /// Finds the page of the stamp. Call it whenever the schema version is new. Throws SqliteError.
+    void locate_stamp();
+
 private:
     struct Status {
         std::pair<std::uint64_t, std::uint64_t> identity; // the device and the inode; 0 if absent
@@ -48,10 +57,14 @@ private:
     std::string const path_;
     std::string const resolved_path_; // without symbolic links; the log is next to this path
     std::string const log_path_;
+    SqliteStatement stamp_;
+    std::int64_t stamp_offset_ = 0;
+    std::optional<Checkpoints> stamped_at_;
+    bool is_stamp_damaged_ = false;
     sqlite3_file* file_ = nullptr;
     Status log_;
     Status status_;
-    std::string head_;                       // the first pages of the file, as of `status_`
+    std::string head_;                       // the first pages and the stamp, as of `status_`
     std::optional<Checkpoints> checkpoints_; // as of `status_`; empty if one was running
 };
 

@@ -51,6 +51,9 @@ try {
         writes_.check(read_known_rows(), owner, now) != KnownWrites::Loss::none) {
         exit_for_replaced_store(log_, path_, KnownWrites::loss_text);
     }
+    if (version != schema_version_) {
+        watch_.locate_stamp();
+    }
     schema_version_ = version;
 } catch (SqliteError const& error) {
     read_schema_version_.reset();

@@ -19,6 +19,9 @@ public:
     void check_file();
     /// Call it at the start of each transaction.
     void check_rows();
+    /// Call it after `check_rows` in each transaction that commits states.
+    void before_writes() { watch_.stamp_after_checkpoint(); }
+    void after_rollback() { watch_.forget_stamp(); }
     /// Call it with the requests of each transaction that has been committed.
     void note(BatchingStore::Requests requests) { writes_.note(requests); }
     /// Checks the file again if the commit has caused a checkpoint, which would otherwise hide an

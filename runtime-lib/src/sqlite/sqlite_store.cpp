@@ -179,6 +179,9 @@ void SqliteStore::begin(Requests requests)
     (is_read_only ? begin_reading_ : begin_writing_).run();
     if (watch_) {
         watch_->check_rows();
+        if (syncs) {
+            watch_->before_writes();
+        }
     }
 }
 
@@ -237,6 +240,9 @@ void SqliteStore::run_one(Request& request)
 void SqliteStore::roll_back()
 {
     rows_.reset();
+    if (watch_) {
+        watch_->after_rollback();
+    }
     if (purging_) {
         purging_->reset();
     }

@@ -113,6 +113,7 @@ void StoreFile::prepare(std::string const& path)
         }
         add_field_columns();
         add_purge_index(connection_);
+        connection_.run("CREATE TABLE IF NOT EXISTS stamp (value BLOB)"); // see FileWatch
         connection_.run("COMMIT");
     } catch (...) {
         connection_.try_run("ROLLBACK");

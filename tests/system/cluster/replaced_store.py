@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure
 from postgresql import Server, find_programs
-from processes import Process, expect, expect_equal, expect_output, run
+from processes import Process, expect, expect_equal, expect_output, run, wait_until
 
 FILE = "data/shop.db"
 IN_CLUSTER = ["--cluster", "shop", "--listen", ANY_PORT]
@@ -43,6 +43,11 @@ def connect(path):
 def copy_database(source, target):
     with connect(source) as origin, connect(target) as copy:
         origin.backup(copy)
+
+
+def try_checkpoint():
+    with connect(FILE) as database:
+        return database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0] == 0
 
 
 def replace_folder():
@@ -81,7 +86,21 @@ for number, statement in enumerate(["VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)",
     with connect(FILE) as database:
         database.execute(statement)
     add(shop, "ann", f"item{number}")
+for number, command in enumerate([["touch"], ["touch", "-t", "200001010000"], ["chmod", "600"]]):
+    run(*command, FILE, FILE + "-wal", FILE + "-shm")
+    add(shop, "ann", f"touched{number}")
 shop.kill()
+
+# This copy has the size and the first pages of the file that it overwrites.
+shop = start_with_file()
+for item in "kept", "later":
+    run("cp", FILE, "backup/shop.db")
+    add(shop, "bob", item)
+    wait_until(try_checkpoint, "the file has all writes")
+add(shop, "ann", "pears")
+run("cp", "backup/shop.db", FILE)
+shop.await_log("its file was overwritten")
+shop.expect_exit(1)
 
 server = Server().create()
 (server.data / "postgresql.auto.conf").write_text("fsync = off\n")  # makes each restart quick
