@@ -66,6 +66,21 @@ std::string const& checked_path(std::string const& path)
     return path;
 }
 
+// A copy through SQL text, as `sqlite3 .dump` makes it, has lost the application id and the format
+// version. Returns the format that its tables show, or 0 if they are not those of a store.
+std::int64_t format_of_sql_copy(SqliteConnection& connection)
+{
+    return connection.number(R"(
+        SELECT 1 + EXISTS (SELECT 1 FROM pragma_table_info('pieces'))
+            + EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'index' AND name GLOB 'janus_*')
+        FROM pragma_application_id, pragma_user_version
+        WHERE application_id = 0 AND user_version = 0
+            AND (SELECT group_concat(name) FROM pragma_table_info('grains'))
+                GLOB 'type,key,etag,epoch,owner,write_id,revision,stored_at,bytes*'
+            AND (SELECT group_concat(name) FROM pragma_table_info('processes'))
+                GLOB 'number,process_id*')");
+}
+
 } // namespace
 
 StoreFile::StoreFile(std::string const& path)
@@ -84,9 +99,11 @@ void StoreFile::prepare(std::string const& path)
 {
     connection_.wait_when_busy();
     std::int64_t const tables = connection_.number("SELECT count(*) FROM sqlite_master");
+    // This comes before the id is read, because another process may be restoring the id.
+    bool const is_sql_copy = format_of_sql_copy(connection_) != 0;
     std::int64_t const owner = connection_.number("PRAGMA application_id");
     std::int64_t const version = connection_.number("PRAGMA user_version");
-    if (tables != 0 && owner != application_id) {
+    if (tables != 0 && owner != application_id && !is_sql_copy) {
         refuse(path, "it is the database of another program",
                "It was not changed. Choose another file with --store PATH.");
     }
@@ -104,7 +121,11 @@ void StoreFile::prepare(std::string const& path)
     connection_.run("PRAGMA fullfsync=ON");
     connection_.run("BEGIN IMMEDIATE");
     try {
-        if (connection_.number("PRAGMA user_version") == 0) {
+        if (std::int64_t const format = format_of_sql_copy(connection_); format != 0) {
+            connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",
+                                        application_id, format)
+                                .c_str());
+        } else if (connection_.number("PRAGMA user_version") == 0) {
             create_tables();
         }
         add_optional_columns();

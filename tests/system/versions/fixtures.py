@@ -20,3 +20,13 @@ for engine, change_log in ("sqlite", "pieces"), ("postgresql", "janus_changes"):
     expect_equal(store.count("payments = 2", "accounts"), 10)
     expect_output("returned with refused", "janusc", "state", "dead", "ls")
     expect_output("0 unverified, 0 damaged", "janusc", "state", "verify")
+
+# `sqlite3 .dump` leaves out the pragmas that identify a store.
+store = Store("sqlite", "dumped")
+store.execute(re.sub(r"(?m)^PRAGMA .*", "", store.fixture.read_text()))
+expect_output("0 damaged", "janusc", "state", "verify")
+store.finish_work(program)
+expect_report(program, paid=20, reminded=10, notes=24)
+expect_equal(store.count("user_version = 3", "pragma_user_version"), 1)
+Store("sqlite", "mill").execute("CREATE TABLE grains (type, key); CREATE TABLE processes (number)")
+expect_output("another program", "janusc", "state", "ls", code=2)
