@@ -11,6 +11,7 @@
 //   janus-state text rehearse WORD...
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
@@ -81,6 +82,18 @@ constexpr Action actions[] = {
     {"resume-rebalancing", 0, 0, &resume_rebalancing, "cluster"},
 };
 
+OpenStore::Access access_for(Action const& action, std::span<std::string const> arguments)
+{
+    constexpr std::array readers{&list,       &get,         &verify,    &dump,        &show_status,
+                                 &show_nodes, &show_grains, &show_host, &show_events, &diagnose};
+    constexpr std::array managers{&manage_outbox, &manage_dead_letters, &manage_quarantine};
+    if (std::ranges::count(readers, action.run) != 0 ||
+        (std::ranges::count(managers, action.run) != 0 && arguments[0] == "ls")) {
+        return OpenStore::Access::read;
+    }
+    return action.run == &restore ? OpenStore::Access::create : OpenStore::Access::write;
+}
+
 int run(std::span<std::string const> words)
 {
     bool const reveals = !words.empty() && words[0] == "--reveal";
@@ -110,7 +123,7 @@ int run(std::span<std::string const> words)
                           std::string(action.usage));
         }
         char const* const where = std::getenv("JANUS_STORE");
-        OpenStore store(where != nullptr ? where : "", action.run == &restore);
+        OpenStore store(where != nullptr ? where : "", access_for(action, words.subspan(2)));
         return action.run({store, words.subspan(2), words[0] == "json",
                            reveals ? Secrets::revealed : Secrets::masked});
     }

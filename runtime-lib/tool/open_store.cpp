@@ -61,7 +61,7 @@ bool is_any_elsewhere(std::vector<LoadResult> const& results)
 
 } // namespace
 
-OpenStore::OpenStore(std::string const& where, bool may_create)
+OpenStore::OpenStore(std::string const& where, Access access)
 {
     auto const [engine, location] = detail::parse_store_address(where);
     if (where.empty() || engine.kind == detail::StoreKind::memory) {
@@ -69,11 +69,13 @@ OpenStore::OpenStore(std::string const& where, bool may_create)
             "no store was given; name a file or postgresql://… with --store or JANUS_STORE, "
             "or in janus.toml");
     }
-    if (!may_create && engine.kind == detail::StoreKind::file &&
+    if (access != Access::create && engine.kind == detail::StoreKind::file &&
         !std::filesystem::exists(location)) {
         throw Problem(fmt::format("there is no store '{}'", where));
     }
-    store_ = open_store(where, "janusc");
+    store_ = access == Access::read && engine.open_for_reading != nullptr
+                 ? engine.open_for_reading(location)
+                 : open_store(where, "janusc");
     static StandardErrorLog log;
     if (StoreDiagnosis* const diagnosis = store_->features().diagnosis) {
         diagnosis->set_log(log);

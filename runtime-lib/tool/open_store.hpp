@@ -18,8 +18,10 @@ class OpenStore {
 public:
     using Keys = std::span<StoreKey const>;
 
-    // Creates a missing file only if `may_create`. Throws Problem or StoreError.
-    OpenStore(std::string const& where, bool may_create);
+    // `read` changes nothing, not even an old format. Only `create` makes a missing file.
+    enum class Access : std::uint8_t { read, write, create };
+    // Throws Problem or StoreError.
+    OpenStore(std::string const& where, Access access);
 
     enum class Rows : std::uint8_t { with_state, with_fields }; // see StoreRow
     // Visits the keys of the rows of `type` that have state. An empty `type` means all types.

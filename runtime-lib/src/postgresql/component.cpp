@@ -1,6 +1,7 @@
 #include "node/component.hpp"
 #include "postgresql/connection_url.hpp"
 #include "postgresql/postgresql_dialect.hpp"
+#include "postgresql/postgresql_store.hpp"
 #include "postgresql/row_export.hpp"
 #include "store/store_engine.hpp"
 
@@ -16,7 +17,8 @@ JANUS_COMPONENT(postgresql)
                       .open = open_postgresql_store,
                       .without_passwords = url_without_passwords,
                       .dialect = postgresql_dialect,
-                      .export_rows = export_postgresql_rows});
+                      .export_rows = export_postgresql_rows,
+                      .open_for_reading = open_postgresql_for_reading});
 }
 
 } // namespace janus::detail

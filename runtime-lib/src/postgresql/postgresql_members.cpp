@@ -100,6 +100,9 @@ public:
 
     TableResult run(TableRequest const& request)
     try {
+        if (!has_tables_) {
+            return {};
+        }
         // The session is opened even if no heartbeat may be sent, because finding a new primary
         // also frees the session for rows from waiting for the former one.
         if (!session_.is_usable()) {
@@ -107,7 +110,9 @@ public:
             is_restored_ = is_recovered_to_target(session_.server());
             session_.queue_takeover(number_);
             session_.server().run();
-            add_replica_identity(session_.server());
+            if (may_change_schema()) {
+                add_replica_identity(session_.server());
+            }
         }
         if (std::string failure = group_->rows_failure();
             request.heartbeat_node != 0 && !failure.empty()) {
@@ -119,12 +124,18 @@ public:
     }
 
 private:
+    bool may_change_schema() const { return group_->schema_changes == SchemaChanges::allowed; }
+
     void create_member_tables()
     {
         Pipeline& server = session_.server();
         server.queue("SELECT to_regclass('janus_members')");
         if (server.run().back().is_null(0)) {
             group_->search_path->require_unambiguous("janus_members");
+            if (!may_change_schema()) {
+                has_tables_ = false;
+                return;
+            }
             queue_creation_lock(server);
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_heartbeats (
@@ -134,7 +145,9 @@ private:
                 AS SELECT 0::bigint AS version, ''::bytea AS document)");
             server.run();
         }
-        add_replica_identity(server);
+        if (may_change_schema()) {
+            add_replica_identity(server);
+        }
         session_.queue_takeover(number_);
         server.queue("UPDATE janus_members SET version = 0 WHERE false"); // checks permission
         server.run();
@@ -203,6 +216,7 @@ private:
     Session session_;
     std::uint64_t number_ = 0; // the advisory lock that identifies this table's sessions
     bool is_restored_ = false; // see `TableResult::is_restored`
+    bool has_tables_ = true;   // false if a reader has found a store that no cluster has used
 };
 
 } // namespace

@@ -1,6 +1,8 @@
 // The store in a PostgreSQL server. It runs each batch as one transaction in one session, and opens
 // a new session when that one is lost. docs/internals/postgresql.md explains how the parts fit.
 
+#include "postgresql/postgresql_store.hpp"
+
 #include <optional>
 
 #include <fmt/format.h>
@@ -35,12 +37,15 @@ class PostgresqlStore final : public BatchingStore,
                               public StoreTimelines,
                               public StoreDiagnosis {
 public:
-    explicit PostgresqlStore(std::string const& url)
+    PostgresqlStore(std::string const& url, SchemaChanges changes)
         : BatchingStore(url_without_passwords(url), max_postgresql_value),
-          group_(std::make_shared<SessionGroup>(url)), session_(group_, rows_timeout)
+          group_(std::make_shared<SessionGroup>(url, changes)), session_(group_, rows_timeout)
     {
         try {
             session_.open();
+            if (changes == SchemaChanges::forbidden) {
+                require_tables(session_.server());
+            }
             if (create_tables(session_.server()) > postgresql_format_with_views) {
                 throw PostgresError("it was written by a newer Janus", PostgresError::Kind::refused,
                                     "It was not changed. Build the program with that Janus.");
@@ -367,9 +372,14 @@ private:
 
 } // namespace
 
+std::unique_ptr<Store> open_postgresql_for_reading(std::string const& url)
+{
+    return std::make_unique<PostgresqlStore>(url, SchemaChanges::forbidden);
+}
+
 } // namespace janus::detail
 
 std::unique_ptr<janus::Store> janus::open_postgresql_store(std::string const& url)
 {
-    return std::make_unique<detail::PostgresqlStore>(url);
+    return std::make_unique<detail::PostgresqlStore>(url, detail::SchemaChanges::allowed);
 }

@@ -212,6 +212,17 @@ std::uint64_t create_tables(Pipeline& server)
     return format;
 }
 
+void require_tables(Pipeline& server)
+{
+    server.queue("SELECT FROM pg_attribute WHERE attrelid = to_regclass('janus_grains')"
+                 " AND attname = 'plain_fields' AND to_regclass('janus_format') IS NOT NULL");
+    if (server.run().back().count() == 0) {
+        throw PostgresError("it is empty, or its format is too old to be read without an upgrade",
+                            PostgresError::Kind::refused,
+                            "It was not changed. Check the URL, or start the program on it first.");
+    }
+}
+
 // Makes a dummy write, because only a transaction that has written waits for the standbys.
 void wait_for_standbys(Pipeline& server, std::uint64_t owner)
 {

@@ -13,6 +13,8 @@ namespace janus::detail {
 void queue_creation_lock(Pipeline& server);
 // Creates the tables and columns that are missing, and returns their format version.
 std::uint64_t create_tables(Pipeline& server);
+// Throws PostgresError if `create_tables` would have to change anything.
+void require_tables(Pipeline& server);
 inline constexpr std::uint64_t postgresql_format = 1;
 // The format of a store in which some program exposes fields.
 inline constexpr std::uint64_t postgresql_format_with_views = 2;

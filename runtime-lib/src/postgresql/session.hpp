@@ -17,10 +17,15 @@
 
 namespace janus::detail {
 
+/// Says whether a store may create and alter its tables.
+enum class SchemaChanges : std::uint8_t { allowed, forbidden };
+
 /// Holds what the sessions of one store share. Any thread may use it.
 class SessionGroup {
 public:
-    explicit SessionGroup(std::string url) : finder(std::move(url)) {}
+    explicit SessionGroup(std::string url, SchemaChanges changes = SchemaChanges::allowed)
+        : finder(std::move(url)), schema_changes(changes)
+    {}
 
     /// Records why the session for rows cannot be opened, or an empty string once it is open.
     void set_rows_failure(std::string failure);
@@ -29,6 +34,7 @@ public:
     void warn(std::string const& line) const;
 
     PrimaryFinder finder;
+    SchemaChanges const schema_changes;
     /// The first session sets this before any other session exists.
     std::optional<SearchPath> search_path;
     std::atomic<Log*> log{nullptr};

@@ -2,6 +2,7 @@
 #include "sqlite/row_export.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
+#include "sqlite/sqlite_store.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {
@@ -16,7 +17,8 @@ JANUS_COMPONENT(sqlite)
                       .usage = "./NAME for a file",
                       .open = open_sqlite_store,
                       .dialect = sqlite_dialect,
-                      .export_rows = export_sqlite_rows});
+                      .export_rows = export_sqlite_rows,
+                      .open_for_reading = open_sqlite_for_reading});
 }
 
 } // namespace janus::detail

@@ -3,7 +3,6 @@
 #include <filesystem>
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "sqlite/error_text.hpp"
 #include "sqlite/store_file.hpp"
@@ -39,18 +38,15 @@ void visit_sqlite_rows(SqliteConnection& connection, RowVisitor const& visit)
 
 } // namespace
 
-// A read-only connection would leave the files of the write-ahead log behind. This one removes
-// them if it has made them, and otherwise leaves the log as it is.
 void export_sqlite_rows(std::string const& address, RowVisitor const& visit)
 try {
     if (!std::filesystem::is_regular_file(address)) {
         throw StoreError(fmt::format("there is no store '{}'", address));
     }
-    int const has_log = std::filesystem::exists(address + "-wal") ? 1 : 0;
     SqliteConnection connection(address);
-    sqlite3_db_config(connection.handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, has_log, nullptr);
     connection.wait_when_busy();
-    connection.run("PRAGMA query_only=ON; BEGIN");
+    connection.forbid_changes();
+    connection.run("BEGIN");
     if (connection.number("SELECT count(*) FROM sqlite_master"
                           " WHERE name IN ('grains', 'pieces')") != 2) {
         throw StoreError(fmt::format("'{}' is not a Janus store; it was not changed", address));

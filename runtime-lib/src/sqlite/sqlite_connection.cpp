@@ -4,6 +4,7 @@
 #include <memory>
 
 #include <sqlite3.h>
+#include <unistd.h>
 
 #include "memory/prefault.hpp"
 #include "seams/threads.hpp"
@@ -102,6 +103,16 @@ void SqliteConnection::wait_when_busy()
         return attempts < 5'000 ? 1 : 0;
     };
     sqlite3_busy_handler(handle_, nap, nullptr);
+}
+
+// With SQLITE_OPEN_READONLY, the files of the write-ahead log would stay behind. This connection
+// removes them if it has made them.
+void SqliteConnection::forbid_changes()
+{
+    std::string const log = std::string(sqlite3_db_filename(handle_, "main")) + "-wal";
+    int const has_log = ::access(log.c_str(), F_OK) == 0 ? 1 : 0;
+    sqlite3_db_config(handle_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, has_log, nullptr);
+    run("PRAGMA query_only=ON");
 }
 
 void SqliteConnection::read_blob(char const* table, char const* column, std::int64_t row_id,

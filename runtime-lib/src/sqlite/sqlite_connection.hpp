@@ -51,6 +51,8 @@ public:
     std::int64_t last_row_id() const;
     // Makes statements retry for about five seconds while another connection is writing.
     void wait_when_busy();
+    // Makes all writes fail, and leaves the log as it is. Call it before the first statement.
+    void forbid_changes();
     // Appends a large value to `to`, avoiding the extra copy that a statement would make.
     void read_blob(char const* table, char const* column, std::int64_t row_id, std::string& to);
     sqlite3* handle() const { return handle_; }

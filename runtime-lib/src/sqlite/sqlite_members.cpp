@@ -11,10 +11,16 @@ namespace {
 
 class SqliteMembers {
 public:
-    explicit SqliteMembers(std::string const& path)
+    SqliteMembers(std::string const& path, bool only_reads)
         : path_(path), connection_(path), processes_(path + ".processes")
     {
         connection_.wait_when_busy();
+        if (only_reads) {
+            connection_.forbid_changes();
+            has_tables_ =
+                connection_.number("SELECT count(*) FROM pragma_table_info('members')") != 0;
+            return;
+        }
         connection_.run(
             "PRAGMA synchronous=NORMAL; BEGIN IMMEDIATE;"
             "CREATE TABLE IF NOT EXISTS members AS SELECT 0 AS version, x'' AS document;"
@@ -28,7 +34,9 @@ public:
         bool const is_read_only = request.heartbeat_node == 0 && request.document.empty();
         connection_.run(is_read_only ? "BEGIN" : "BEGIN IMMEDIATE");
         TableResult result{.was_replaced = !is_read_only && write(request)};
-        read(result);
+        if (has_tables_) {
+            read(result);
+        }
         connection_.run("COMMIT");
         return result;
     } catch (SqliteError const& error) {
@@ -80,13 +88,14 @@ private:
     std::string const path_;
     SqliteConnection connection_;
     ProcessLock const processes_;
+    bool has_tables_ = true; // false if a reader has found a store that no cluster has used
 };
 
 } // namespace
 
 std::unique_ptr<MemberTable> SqliteStore::open_members()
 try {
-    return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name());
+    return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name(), file_.is_read_only());
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(name(), error));
 }

@@ -28,8 +28,8 @@ bool is_permanent(SqliteError const& error)
 
 } // namespace
 
-SqliteStore::SqliteStore(std::string const& path)
-    : BatchingStore(path, std::size_t{512} << 20), file_(path), rows_(file_)
+SqliteStore::SqliteStore(std::string const& path, StoreFile::Mode mode)
+    : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_)
 {
     start();
 }
@@ -251,9 +251,14 @@ void SqliteStore::roll_back()
     }
 }
 
+std::unique_ptr<Store> open_sqlite_for_reading(std::string const& path)
+{
+    return std::make_unique<SqliteStore>(path, StoreFile::Mode::read);
+}
+
 } // namespace janus::detail
 
 std::unique_ptr<janus::Store> janus::open_sqlite_store(std::string const& path)
 {
-    return std::make_unique<detail::SqliteStore>(path);
+    return std::make_unique<detail::SqliteStore>(path, detail::StoreFile::Mode::write);
 }

@@ -13,7 +13,7 @@ namespace janus::detail {
 
 class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
-    explicit SqliteStore(std::string const& path);
+    SqliteStore(std::string const& path, StoreFile::Mode mode);
     ~SqliteStore() override;
 
     StoreFeatures features() override
@@ -60,5 +60,8 @@ private:
     std::optional<AlarmThread> watch_alarm_;
     ViewThreads views_{[this] { return make_sqlite_views(name()); }};
 };
+
+/// Implements `StoreEngine::open_for_reading`.
+std::unique_ptr<Store> open_sqlite_for_reading(std::string const& path);
 
 } // namespace janus::detail

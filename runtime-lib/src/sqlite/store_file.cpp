@@ -83,8 +83,15 @@ std::int64_t format_of_sql_copy(SqliteConnection& connection)
 
 } // namespace
 
-StoreFile::StoreFile(std::string const& path)
-try : connection_(checked_path(path)), lock_((prepare(path), path + ".processes")) {
+StoreFile::StoreFile(std::string const& path, Mode mode)
+try : connection_(checked_path(path)) {
+    connection_.wait_when_busy();
+    if (mode == Mode::read) {
+        prepare_reading(path);
+        return;
+    }
+    prepare(path);
+    lock_.emplace(path + ".processes");
     take_number();
     delete_claims_of_dead_processes();
 } catch (SqliteError const& error) {
@@ -95,9 +102,8 @@ try : connection_(checked_path(path)), lock_((prepare(path), path + ".processes"
 }
 
 // The checks come before any write, so that a foreign or newer file stays unchanged.
-void StoreFile::prepare(std::string const& path)
+void StoreFile::check_format(std::string const& path)
 {
-    connection_.wait_when_busy();
     std::int64_t const tables = connection_.number("SELECT count(*) FROM sqlite_master");
     // This comes before the id is read, because another process may be restoring the id.
     bool const is_sql_copy = format_of_sql_copy(connection_) != 0;
@@ -115,6 +121,22 @@ void StoreFile::prepare(std::string const& path)
             "It was not changed. Build the program with that Janus, or choose another file with "
             "--store PATH.");
     }
+}
+
+void StoreFile::prepare_reading(std::string const& path)
+{
+    connection_.forbid_changes();
+    check_format(path);
+    if (connection_.number("SELECT count(*) FROM pragma_table_info('grains')"
+                           " WHERE name = 'plain_fields'") == 0) {
+        refuse(path, "it is empty, or its format is too old to be read without an upgrade",
+               "It was not changed. Start the program on it, or on a copy, and try again.");
+    }
+}
+
+void StoreFile::prepare(std::string const& path)
+{
+    check_format(path);
     use_write_ahead_log();
     connection_.run("PRAGMA synchronous=FULL");
     // On macOS, a plain fsync leaves the data in the cache of the disk. Other systems ignore this.
@@ -234,7 +256,7 @@ void StoreFile::take_number()
     for (int attempt = 0; attempt < 100; ++attempt) {
         connection_.run(insert.c_str());
         own_number_ = connection_.last_row_id();
-        if (lock_.hold(own_number_)) {
+        if (lock_->hold(own_number_)) {
             connection_.run("COMMIT");
             return;
         }
@@ -245,8 +267,8 @@ void StoreFile::take_number()
 void StoreFile::renew_number()
 {
     std::int64_t const next = own_number_ + (std::int64_t{1} << 32);
-    lock_.hold(next);
-    lock_.release(own_number_.exchange(next));
+    lock_.value().hold(next);
+    lock_->release(own_number_.exchange(next));
 }
 
 // Such claims are harmless, but would stay forever if their grains are never used again.

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "sqlite/process_lock.hpp"
@@ -16,8 +17,12 @@ inline constexpr std::int64_t sqlite_format_with_views = 3;
 
 class StoreFile {
 public:
-    explicit StoreFile(std::string const& path);
+    /// With `read`, the file stays as it is, and the process takes no number and can own no row.
+    enum class Mode : std::uint8_t { read, write };
 
+    StoreFile(std::string const& path, Mode mode);
+
+    bool is_read_only() const { return !lock_; }
     SqliteConnection& connection() { return connection_; }
     // Returns the number that identifies this process in the store.
     std::int64_t own_number() const { return own_number_; }
@@ -25,7 +30,7 @@ public:
     void renew_number();
     // Returns false if the store dates from before this process took its number.
     bool has_issued_own_number();
-    bool is_alive(std::int64_t number) const { return lock_.is_held(number); }
+    bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
     // Returns false for an older store whose table `grains` is WITHOUT ROWID. Such a table is not
     // converted, because copying it would take too long.
     bool has_row_ids();
@@ -33,6 +38,8 @@ public:
     std::int64_t process_id(std::int64_t number);
 
 private:
+    void check_format(std::string const& path);
+    void prepare_reading(std::string const& path);
     void prepare(std::string const& path);
     void use_write_ahead_log();
     void create_tables();
@@ -43,7 +50,7 @@ private:
     void delete_claims_of_dead_processes();
 
     SqliteConnection connection_;
-    ProcessLock lock_;
+    std::optional<ProcessLock> lock_;
     std::atomic<std::int64_t> own_number_{0};
 };
 

@@ -8,7 +8,7 @@ from contextlib import closing
 from pathlib import Path
 
 from nodes import ROOT, Node, configure
-from postgresql import Server
+from postgresql import Server, find_programs
 from processes import Process, Skip, attempt, expect, expect_equal, run, wait_until
 
 EARLIER_COMMIT = "d5fa9910"
@@ -40,6 +40,12 @@ class Store:
             return int(self.server.sql(query.replace(" grains", " janus_grains")))
         with self.connect() as database:
             return database.execute(query).fetchone()[0]
+
+    def contents(self):
+        if not self.server:
+            return Path(self.file).read_bytes(), Path(self.file + "-wal").exists()
+        dump = run(find_programs() / "pg_dump", self.server.url())
+        return re.sub(r"\\(un)?restrict .*", "", dump)  # these lines have a random key
 
     def await_no_work(self):
         soon = int(time.time() + 600) * 1000

@@ -3,12 +3,18 @@
 import re
 
 from bank import Store, build, expect_report
-from processes import expect, expect_equal, expect_output, run
+from processes import attempt, expect, expect_equal, expect_output, run
 
 program = build()
 for engine, change_log in ("sqlite", "pieces"), ("postgresql", "janus_changes"):
     store = Store(engine)
+    expect_output("store", "janusc", "state", "ls", code=2)
     store.execute(store.fixture.read_text())
+    untouched = store.contents()
+    for command in "ls", "get bank.Account 1", "dump", "verify", "dead ls", "quarantine ls":
+        run("janusc", "state", *command.split())
+    attempt("janusc", "cluster", "status")
+    expect(store.contents() == untouched, "a command that only reads has changed the store")
     expect(store.count("true", change_log) > 1, "the fixture has no change log")
     expect_equal(store.count("type = 'bank.Account' AND bytes IS NULL"), 1)
     expect_equal(store.count("type = 'bank.Visit' AND next_reminder > 0"), 1)

@@ -45,6 +45,9 @@ struct StoreEngine {
     /// Visits every row that was ever written, as of one moment, and changes nothing in the store.
     /// The rows lack their owner, epoch, write id and columns. Throws StoreError. It may be null.
     void (*export_rows)(std::string const& address, RowVisitor const& visit) = nullptr;
+    /// Works like `open` for a caller that only reads, but neither creates nor upgrades the store.
+    /// If it is null, such a caller uses `open`.
+    std::unique_ptr<Store> (*open_for_reading)(std::string const& address) = nullptr;
 };
 
 /// Registers an engine, whose name and schemes must be new. Call it before `main` begins.

@@ -12,7 +12,9 @@ namespace janus::detail {
 
 template <class Engine> class ThreadedMemberTable final : public MemberTable {
 public:
-    template <class Where> explicit ThreadedMemberTable(Where const& where) : engine_(where) {}
+    template <class... Arguments>
+    explicit ThreadedMemberTable(Arguments const&... arguments) : engine_(arguments...)
+    {}
 
     void exchange(TableRequest request, Done done) override
     {
