@@ -13,6 +13,7 @@
 #include "postgresql/locked_rows.hpp"
 #include "postgresql/postgresql_members.hpp"
 #include "postgresql/postgresql_views.hpp"
+#include "postgresql/primary_proof.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/session.hpp"
 #include "seams/threads.hpp"
@@ -132,7 +133,17 @@ public:
     void prepare_purging() override { purge_schema_.begin_upgrade(); }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
-        views_.submit(request, std::move(done));
+        if (!needs_proof() || !std::holds_alternative<SelectPage>(request.operation)) {
+            return views_.submit(request, std::move(done));
+        }
+        // The listing carries the proof, and concurrent queries share its commit.
+        list({}, 1, [this, request, done = std::move(done)](ListResult const& proof) {
+            if (proof.status == StoreStatus::done) {
+                views_.submit(request, done);
+            } else {
+                done({.failure = proof.failure});
+            }
+        });
     }
     std::uint64_t owner() const override { return renewed_owner_; }
     void renew_owner() override { renewed_owner_ = next_owner(renewed_owner_); }
@@ -151,6 +162,12 @@ public:
 private:
     // Tells whether a transaction is likely to meet a lock, and should therefore not wait for it.
     enum class Locks : std::uint8_t { unexpected, expected };
+
+    // A tool has no watch, and a member of a cluster stays on a timeline.
+    bool needs_proof() const
+    {
+        return proof_.is_possible() && watch_log_ != nullptr && wanted_timeline_ == 0;
+    }
 
     void run(Requests requests) override
     {
@@ -219,6 +236,9 @@ private:
     // Returns whether a batch that has failed at its guard should run again.
     bool check_database()
     try {
+        if (wanted_timeline_ == 0) {
+            proof_.check_standbys(session_);
+        }
         return watch_->check(owner_, wanted_timeline_ != 0);
     } catch (PostgresError const& error) {
         if (error.kind() != PostgresError::Kind::locked) {
@@ -235,6 +255,7 @@ private:
         DatabaseWatch::prepare(session_.server());
         session_.server().run();
         purge_schema_.check(session_.server());
+        proof_.check_standbys(session_);
         group_->rows_wait_for_standby = session_.waits_for_standby();
     }
 
@@ -267,6 +288,10 @@ private:
             }
             if (watch_) {
                 watch_->queue_guard();
+                batch.skip_result();
+            }
+            if (needs_proof() && PrimaryProof::is_wanted_by(requests)) {
+                PrimaryProof::queue(session_.server());
                 batch.skip_result();
             }
             batch.run(requests);
@@ -362,6 +387,7 @@ private:
     bool has_begun_snapshot_ = false;
     std::atomic<Log*> watch_log_{nullptr}; // makes the store's thread create `watch_`
     std::optional<DatabaseWatch> watch_;
+    PrimaryProof proof_;
     LockedRows locked_;
     SharedSession view_session_{group_};
     ViewThreads views_{

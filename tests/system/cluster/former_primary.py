@@ -4,7 +4,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure, join
 from postgresql import Server
-from processes import expect_equal, wait_until
+from processes import Process, expect_equal, wait_until
 
 FAILED = -1
 program = ["janusc", "run", Path(__file__).with_name("former_primary.jan"), "--"]
@@ -19,12 +19,24 @@ def execute(node, command):
 former = Server("former").create().start()
 standby = Server("standby").create_standby_of(former).start()
 former.await_standby(is_synchronous=True)
+both_hosts = f"{former.url()},{standby.host}"
+without_cluster = {
+    command: Process([*program, "--store", both_hosts], f"{command}.log", reads_input=True)
+    for command in ("query", "list")
+}
 configure(cluster="shop", listen=ANY_PORT, store_grace_period="1h")
-writer = join("writer", *program, "--store", f"{former.url()},{standby.host}", reads_input=True)
+writer = join("writer", *program, "--store", both_hosts, reads_input=True)
 expect_equal(execute(writer, "add"), 1)
 reader = join("reader", *program, "--store", former.url(), reads_input=True)
 wait_until(lambda: execute(reader, "query") == 1, "the index is ready")
+for command, process in without_cluster.items():
+    expect_equal(execute(process, command), 1)
 
 standby.promote()
 wait_until(lambda: execute(writer, "add") != FAILED, "the new primary has confirmed a write")
 expect_equal(execute(reader, "query"), FAILED)
+
+# A process without a cluster fails too, and then moves to the new primary.
+for command, process in without_cluster.items():
+    expect_equal(execute(process, command), FAILED)
+wait_until(lambda: execute(without_cluster["query"], "query") > 1, "the query sees the write")

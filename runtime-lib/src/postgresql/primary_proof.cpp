@@ -1,0 +1,29 @@
+#include "postgresql/primary_proof.hpp"
+
+#include <algorithm>
+
+namespace janus::detail {
+
+void PrimaryProof::check_standbys(Session& session)
+{
+    session.server().queue("SELECT current_setting('synchronous_standby_names') <> ''");
+    has_synchronous_standby_ =
+        session.server().run().back().number(0) != 0 && session.waits_for_standby();
+}
+
+// The types of the runtime's own rows begin with '@'.
+bool PrimaryProof::is_wanted_by(BatchingStore::Requests requests)
+{
+    return std::ranges::any_of(requests, [](BatchingStore::Request const& request) {
+        return request.call == BatchingStore::Call::list && request.limit != 0 &&
+               !request.write.key.type.starts_with('@');
+    });
+}
+
+// A row lock is logged like a write, but leaves no dead row and nothing for logical replication.
+void PrimaryProof::queue(Pipeline& server)
+{
+    server.queue("SELECT FROM janus_format LIMIT 1 FOR KEY SHARE");
+}
+
+} // namespace janus::detail
