@@ -1,5 +1,7 @@
 #include "sim/rehearsal/successor.hpp"
 
+#include <set>
+
 #include <janus/detail/scheduler/current.hpp>
 
 #include "activation/grain_host.hpp"
@@ -25,16 +27,39 @@ constexpr Duration time_for_hooks = seconds(6);
 // Makes the node treat the rows like those of a real store, which other processes have written.
 class Successor::SharedRows final : public ForwardingStore, public StoreViews {
 public:
-    explicit SharedRows(Successor& node) : ForwardingStore(node.rows_.open(1)), node_(node) {}
+    explicit SharedRows(Successor& node) : ForwardingStore(node.rows_.open(1)), node_(node)
+    {
+        for (auto const& [key, row] : node.rows()) {
+            if (row.next_reminder != 0) {
+                due_rows_.emplace(row.next_reminder, key);
+            }
+        }
+    }
 
     bool is_shared() const override { return true; }
     StoreFeatures features() override { return {.views = this}; }
     void commit(StoreWrite write, Committed done) override
     {
+        StoreRow const& row = node_.rows()[write.key];
+        due_rows_.erase({row.next_reminder, write.key});
         store_->commit(write, [&](CommitResult result) {
             node_.world().after(commit_time, [done, result] { done(result); });
         });
+        if (row.next_reminder != 0) {
+            due_rows_.emplace(row.next_reminder, write.key);
+        }
         node_.on_written(write.key);
+    }
+    // The store in memory would read all rows for each page, in every simulated second.
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
+    {
+        ListResult found{StoreStatus::done};
+        for (auto next = due_rows_.lower_bound({from, StoreKey()});
+             next != due_rows_.end() && next->first <= until && found.keys.size() < limit; ++next) {
+            found.keys.push_back(next->second);
+            found.last_due = next->first;
+        }
+        done(std::move(found));
     }
     // A backfill reads all rows in memory every second, so it starts only if a grain queries.
     void use_view(ViewRequest const& request, ViewUsed done) override
@@ -48,6 +73,7 @@ public:
 
 private:
     Successor& node_;
+    std::set<std::pair<std::int64_t, StoreKey>> due_rows_;
     bool has_backfills_ = false;
 };
 
