@@ -13,6 +13,7 @@
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"
+#include "renamed_types.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
@@ -132,7 +133,12 @@ int list(Command const& command)
 int get(Command const& command)
 {
     Schema schema = command.store.schema_of(command.words[0]);
-    StoreRow const row = with_state(command.store.read(key_of(schema, command.words)));
+    StoreKey const key = key_of(schema, command.words);
+    StoreRow row = command.store.read(key);
+    if (!row.has_fields()) {
+        RenamedTypes(command.store).require_live(key);
+    }
+    row = with_state(std::move(row));
     schema = command.store.schema_of(command.words[0], row);
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
@@ -168,6 +174,7 @@ int set(Command const& command)
             words[0]));
     }
     StoreKey const key = key_of(schema, words.first(words.size() - 2));
+    RenamedTypes(command.store).require_live(key);
     StoreRow const found = command.store.read(key);
     std::string const& layout = found.layout;
     schema = command.store.schema_of(words[0], found);
@@ -211,6 +218,7 @@ int set(Command const& command)
 int remove(Command const& command)
 {
     StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
+    RenamedTypes(command.store).require_live(key);
     if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
         found.status == StoreStatus::done && !has_stored_replies(found.row)) {
         with_state(found.row); // a grain without stored state is not disturbed

@@ -80,6 +80,12 @@ OpenStore::OpenStore(std::string const& where, Access access)
     if (StoreDiagnosis* const diagnosis = store_->features().diagnosis) {
         diagnosis->set_log(log);
     }
+    load_schemas();
+}
+
+void OpenStore::load_schemas()
+{
+    schemas_.clear();
     std::vector<StoreRow> rows;
     for_each_page(std::string(detail::schema_type), [&](Keys keys) {
         for (LoadResult& found : read(keys)) {
@@ -146,6 +152,18 @@ Schema OpenStore::schema_of(std::string const& type, StoreRow const& row)
     }
     detail::remove_conflicting_fields(newest, row.layout);
     return newest;
+}
+
+std::string OpenStore::infer_layout(std::string const& type, std::uint32_t revision) const
+{
+    std::optional<detail::Layout> merged;
+    for (Schema const& version : schemas_) {
+        if (version.name() == type && version.revision() == revision && !version.has_steps()) {
+            merged = detail::merge_layouts(merged.value_or(detail::Layout()),
+                                           detail::StateTypes(version).fields);
+        }
+    }
+    return merged ? merged->encoded() : std::string();
 }
 
 bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)

@@ -52,6 +52,10 @@ public:
     // Given a row, it skips the schemas and fields that would misread that row, and prefers the
     // schemas of the row's revision.
     Schema schema_of(std::string const& type, StoreRow const& row = {});
+    // Returns the layout of the rows without one, which an earlier Janus has written.
+    std::string infer_layout(std::string const& type, std::uint32_t revision) const;
+    // Reads the schemas again. Call it after writing any.
+    void load_schemas();
     // Returns true if the row belongs to a grain that was renamed (`@was`), and then erased under
     // its new name.
     bool is_erased_later(StoreKey const& key, StoreRow const& older);

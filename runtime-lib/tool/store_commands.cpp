@@ -6,17 +6,17 @@
 #include <fstream>
 #include <iostream>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
-#include "commit/stored_state.hpp"
+#include "renamed_types.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
-#include "store/retired_row.hpp"
 
 namespace janus::tool {
 
@@ -53,6 +53,8 @@ std::size_t for_each_row(Command const& command, std::ostream& report,
     return damaged;
 }
 
+constexpr std::size_t dump_page_rows = 128;
+
 struct DumpPage {
     std::vector<StoreKey> keys;
     std::vector<StoreRow> rows;
@@ -71,6 +73,17 @@ struct DumpPage {
         return line.at("checksum") == checksum(key, row) &&
                (detail::is_runtime_row_type(key.type) ||
                 detail::fold_changes(row.bytes, &row.layout) != detail::Folded::damaged);
+    }
+    DumpPage only(std::function<bool(StoreKey const&)> const& is_wanted) const
+    {
+        DumpPage part;
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (is_wanted(keys[i])) {
+                part.keys.push_back(keys[i]);
+                part.rows.push_back(rows[i]);
+            }
+        }
+        return part;
     }
     static std::uint64_t checksum(StoreKey const& key, StoreRow const& row)
     {
@@ -98,7 +111,7 @@ void read_dump(std::string const& path, std::function<void(DumpPage const&)> con
         } catch (std::exception const&) {
             break;
         }
-        if (is_complete || page.keys.size() == 128) {
+        if (is_complete || page.keys.size() == dump_page_rows) {
             visit(std::exchange(page, {}));
         }
     }
@@ -116,61 +129,178 @@ void print_counts(Command const& command, json::object const& counts)
     std::cout << (command.as_json ? text_of(counts) : line) << '\n';
 }
 
-// The grain of a retired row is stored under another name.
 bool lacks_state(StoreRow const& present, StoreRow const& dumped)
 {
-    return present.has_state ? !present.has_fields() && dumped.has_fields()
-                             : !detail::is_retired(present);
+    return !present.has_state || (!present.has_fields() && dumped.has_fields());
+}
+
+bool is_of_grain(StoreKey const& key)
+{
+    return !detail::is_runtime_row_type(key.type);
 }
 
 enum class IntactState : std::uint8_t { keep, replace };
 
-// Returns the number of grains that it has written. It judges each row only when it owns the row,
-// because a running program may write until then.
-std::size_t write_dumped(OpenStore& store, DumpPage const& page, IntactState intact)
-{
-    std::vector<StoreRow> owned = store.own(page.keys, OpenStore::Purpose::replace);
-    DumpPage written;
-    std::size_t grains = 0;
-    for (std::size_t i = 0; i < owned.size(); ++i) {
-        bool const is_grain = !detail::is_runtime_row_type(page.keys[i].type);
-        bool const is_intact = !is_grain || detail::StoredState().load(owned[i]);
-        if (is_intact && intact == IntactState::keep && !lacks_state(owned[i], page.rows[i])) {
-            continue;
+// Writes the rows of a dump over the live rows of their grains, whichever names those have now.
+class DumpWriter {
+public:
+    DumpWriter(OpenStore& store, IntactState intact) : store_(store), types_(store), intact_(intact)
+    {}
+
+    RenamedTypes& types() { return types_; }
+
+    // Returns the number of rows that it has written. It judges each row again when it owns the
+    // row, because a running program may write or move the row until then.
+    std::size_t write(DumpPage const& page)
+    {
+        DumpPage wanted;
+        std::vector<StoreKey> claims;
+        std::vector<Location> const locations = types_.locate(page.keys);
+        for (std::size_t i = 0; i < locations.size(); ++i) {
+            StoreKey const& key = page.keys[i];
+            if (!is_wanted(key, page.rows[i], locations[i].found)) {
+                continue;
+            }
+            wanted.keys.push_back(key);
+            wanted.rows.push_back(page.rows[i]);
+            // A grain without a row may be active under any of its names.
+            for (std::string const& name : types_.names_of(key.type)) {
+                if (!locations[i].live || locations[i].live->type == name) {
+                    claims.push_back({name, key.key});
+                }
+            }
         }
-        grains += is_grain ? 1 : 0;
-        written.keys.push_back(page.keys[i]);
-        StoreRow& row = written.rows.emplace_back(page.rows[i]);
-        row.etag = owned[i].etag;
-        row.epoch = owned[i].epoch;
-        if (is_intact) {
-            carry_over_posts(owned[i], row);
+        std::map<StoreKey, StoreRow> owned;
+        auto claim = claims.begin();
+        for (StoreRow& row : store_.own(claims, OpenStore::Purpose::replace)) {
+            owned[*claim++] = std::move(row);
+        }
+        return write_owned(wanted, std::move(owned));
+    }
+
+    // Takes rows that the dump has under a later name too. Such a row is outdated, unless an
+    // earlier Janus has written it after the live row. Call it after the live rows have been
+    // restored.
+    void write_diverged(DumpPage page)
+    {
+        std::vector<Location> const locations = types_.locate(page.keys);
+        for (std::size_t i = 0; i < locations.size(); ++i) {
+            Keys const key(&page.keys[i], 1);
+            if (page.rows[i].stored_at > locations[i].found.row.stored_at &&
+                store_.read(key[0]).etag == 0) {
+                page.rows[i].epoch = store_.own(key)[0].epoch;
+                store_.write(key, {&page.rows[i], 1});
+            }
         }
     }
-    store.write(written.keys, written.rows);
-    return grains;
-}
+
+private:
+    using Location = RenamedTypes::Location;
+
+    bool is_wanted(StoreKey const& key, StoreRow const& dumped, LoadResult const& present) const
+    {
+        return intact_ == IntactState::replace ||
+               (present.status == StoreStatus::done ? lacks_state(present.row, dumped)
+                                                    : is_of_grain(key));
+    }
+
+    std::size_t write_owned(DumpPage const& page, std::map<StoreKey, StoreRow> owned)
+    {
+        DumpPage written;
+        std::vector<Location> const locations = types_.locate(page.keys);
+        for (std::size_t i = 0; i < locations.size(); ++i) {
+            StoreKey const& key = page.keys[i];
+            if (!is_wanted(key, page.rows[i], locations[i].found)) {
+                continue;
+            }
+            auto const target = owned.extract(locations[i].live.value_or(key));
+            if (target.empty()) {
+                throw Problem(
+                    "a program has just moved a grain to another name; repeat the command");
+            }
+            types_.warn_if_dropped(target.key().type);
+            written.keys.push_back(target.key());
+            StoreRow& row = written.rows.emplace_back(page.rows[i]);
+            row.etag = target.mapped().etag;
+            row.epoch = target.mapped().epoch;
+            // An older version would prefer a hidden row that is newer than the live one.
+            row.stored_at = std::max(row.stored_at, locations[i].hidden_stored_at);
+            if (target.key() != key && row.layout.empty()) {
+                row.layout = store_.infer_layout(key.type, row.revision);
+            }
+            carry_over_posts(locations[i].found.row, row);
+        }
+        for (auto const& unused : owned) {
+            store_.engine().release(unused.first);
+        }
+        store_.write(written.keys, written.rows);
+        return written.keys.size();
+    }
+
+    OpenStore& store_;
+    RenamedTypes types_;
+    IntactState const intact_;
+};
 
 // One write replaces the row, so that no caller finds the grain in its initial state meanwhile.
 int restore_grain(Command const& command)
 {
     auto const grain = command.words.subspan(1);
-    StoreKey const key = key_of(command.store.schema_of(grain[0]), grain);
-    DumpPage wanted;
+    StoreKey const wanted = key_of(command.store.schema_of(grain[0]), grain);
+    DumpWriter writer(command.store, IntactState::replace);
+    std::vector<std::string> const& names = writer.types().names_of(wanted.type);
+    auto latest = names.end(); // the latest name under which the dump has the grain
+    DumpPage found;
     read_dump(command.words[0], [&](DumpPage const& page) {
         for (std::size_t i = 0; i < page.keys.size(); ++i) {
-            if (page.keys[i] == key) {
-                wanted = {{key}, {page.rows[i]}};
+            auto const name = std::find(names.begin(), latest, page.keys[i].type);
+            if (name != latest && page.keys[i].key == wanted.key) {
+                latest = name;
+                found = {{page.keys[i]}, {page.rows[i]}};
             }
         }
     });
-    if (wanted.keys.empty()) {
+    if (found.keys.empty()) {
         throw Problem(fmt::format("'{}' has no such grain; use another dump, or `rm` to reset it",
                                   command.words[0]));
     }
-    print_counts(command, {{"restored", write_dumped(command.store, wanted, IntactState::replace)},
-                           {"already there", 0}});
+    print_counts(command, {{"restored", writer.write(found)}, {"already there", 0}});
     return 0;
+}
+
+// Validates the whole dump before any write, and then restores its schemas and renames.
+void restore_type_records(OpenStore& store, std::string const& path)
+{
+    std::vector<DumpPage> records;
+    read_dump(path, [&](DumpPage const& page) {
+        records.push_back(page.only([](StoreKey const& key) {
+            return key.type == detail::schema_type || key.type == detail::rename_row_type;
+        }));
+    });
+    DumpWriter writer(store, IntactState::keep);
+    for (DumpPage const& page : records) {
+        writer.write(page);
+    }
+    store.load_schemas();
+}
+
+// Returns the keys that a row of the dump hides, because it has a later name of the same grain.
+std::set<StoreKey> find_hidden_keys(RenamedTypes& types, std::string const& path)
+{
+    std::set<StoreKey> hidden;
+    if (types.is_empty()) {
+        return hidden;
+    }
+    read_dump(path, [&](DumpPage const& page) {
+        for (StoreKey const& key : page.keys) {
+            std::vector<std::string> const& names = types.names_of(key.type);
+            // Two names hide each other if a type has returned to its first name.
+            for (auto name = names.rbegin(); *name != key.type && !hidden.contains(key); ++name) {
+                hidden.insert({*name, key.key});
+            }
+        }
+    });
+    return hidden;
 }
 
 } // namespace
@@ -237,23 +367,23 @@ int restore(Command const& command)
     if (command.words.size() > 1) {
         return restore_grain(command);
     }
-    read_dump(command.words[0], [](DumpPage const&) {}); // validates the dump before any write
+    std::string const& path = command.words[0];
+    restore_type_records(command.store, path);
+    DumpWriter writer(command.store, IntactState::keep);
+    std::set<StoreKey> const hidden = find_hidden_keys(writer.types(), path);
+    auto const is_hidden = [&](StoreKey const& key) { return hidden.contains(key); };
     std::size_t grains = 0;
     std::size_t restored = 0;
-    read_dump(command.words[0], [&](DumpPage const& page) {
-        DumpPage missing;
-        std::vector<LoadResult> const present = command.store.read(page.keys);
-        for (std::size_t i = 0; i < present.size(); ++i) {
-            bool const is_grain = !detail::is_runtime_row_type(page.keys[i].type);
-            grains += is_grain ? 1 : 0;
-            if (present[i].status == StoreStatus::done ? lacks_state(present[i].row, page.rows[i])
-                                                       : is_grain) {
-                missing.keys.push_back(page.keys[i]);
-                missing.rows.push_back(page.rows[i]);
-            }
-        }
-        restored += write_dumped(command.store, missing, IntactState::keep);
+    read_dump(path, [&](DumpPage const& page) {
+        writer.write(page.only(std::not_fn(is_of_grain)));
+        DumpPage const live =
+            page.only([&](StoreKey const& key) { return is_of_grain(key) && !is_hidden(key); });
+        grains += live.keys.size();
+        restored += writer.write(live);
     });
+    if (!hidden.empty()) {
+        read_dump(path, [&](DumpPage const& page) { writer.write_diverged(page.only(is_hidden)); });
+    }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     return 0;
 }

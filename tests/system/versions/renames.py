@@ -1,9 +1,11 @@
 """Renames the sender and the receiver of pending posts, rolls back, and rolls forward again.
 
-The arguments name the parts to run: `sqlite`, `postgresql`, `interrupted`, `together`, `fixture`.
+The arguments name the parts to run: `sqlite`, `postgresql`, `interrupted`, `together`, `fixture`,
+`restore`.
 """
 
 import sys
+from pathlib import Path
 
 from bank import Store, build, expect_report, start, write_version
 from nodes import ANY_PORT, join
@@ -74,6 +76,40 @@ def check_fixture(store):
     node.drain()
 
 
+def save_dump(name):
+    Path(name).write_text(run("janusc", "state", "dump") + "\n")
+
+
+def expect_restored(count, *words):
+    expect_equal(run("janusc", "state", "restore", *words).split()[0], str(count))
+
+
+def check_restore(store):
+    """A dump takes effect whichever names the dump, the command and the live row have."""
+    for dumper, user, live in (old, new, "bank.Wallet"), (new, old, "bank.Account"):
+        run(dumper, "forget", "open")
+        save_dump("one note")
+        for name in "bank.Account", "bank.Wallet":
+            run(user, "open")
+            expect_restored(0, "one note")
+            expect_restored(1, "one note", name, 50)
+            expect_report(user, accounts=1, paid=0, notes=1)
+            if name != live:
+                expect_output(f"is stored as {live}", "janusc", "state", "rm", name, 50, code=2)
+        run("janusc", "state", "rm", live, 50)
+        expect_restored(1, "one note")
+        expect_report(user, accounts=1, paid=0, notes=1)
+
+    # An earlier Janus has left an outdated row, which comes first in the dump.
+    store.execute("CREATE TABLE outdated AS SELECT * FROM grains WHERE type = 'bank.Account'")
+    run(new, "open")
+    store.execute("REPLACE INTO grains SELECT * FROM outdated")
+    save_dump("two rows")
+    Store("sqlite", "empty")
+    expect_restored(1, "two rows")
+    expect_report(old, accounts=1, paid=0, notes=2)
+
+
 renamed = write_version(
     "renamed",
     (r"\bAccount\b", "Wallet"),
@@ -88,6 +124,7 @@ PARTS = {
     "interrupted": check_interrupted_moves,
     "together": check_together,
     "fixture": check_fixture,
+    "restore": check_restore,
 }
 for part in sys.argv[1:]:
     PARTS[part](Store("postgresql" if part == "postgresql" else "sqlite", part))
