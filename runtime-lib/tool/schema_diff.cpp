@@ -94,7 +94,14 @@ void compare_pending_work(Schema const& before, Schema const& now, std::vector<D
 void compare_states(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::string const name = now.name();
-    if (name != before.name()) {
+    if (name != before.name() && !before.has_steps()) {
+        all.push_back(
+            {true, before.name(),
+             fmt::format(
+                 "was renamed to `{}`, where the earlier Janus that saved this schema would not "
+                 "find its grains after a rollback; upgrade Janus first, or write @name(\"{}\")",
+                 name, before.name())});
+    } else if (name != before.name()) {
         all.push_back({false, before.name(),
                        fmt::format("was renamed to `{}`; a rollback is safe, but the two versions "
                                    "cannot run together",

@@ -1,7 +1,7 @@
 # Hands stores with pending work from one version of a program, or of Janus, to another.
 
 foreach(name fixtures janus_upgrade stranded_work
-    "renames sqlite restore" "renames postgresql" "renames interrupted together fixture")
+    "renames sqlite restore" "renames postgresql" "renames interrupted together fixture earlier")
   separate_arguments(words UNIX_COMMAND "${name}")
   list(POP_FRONT words script)
   set(test "${JANUS_TEST_PREFIX}versions/${name}")

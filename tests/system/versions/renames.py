@@ -1,13 +1,15 @@
 """Renames the sender and the receiver of pending posts, rolls back, and rolls forward again.
 
 The arguments name the parts to run: `sqlite`, `postgresql`, `interrupted`, `together`, `fixture`,
-`restore`.
+`restore`, `earlier`.
 """
 
+import json
 import sys
+import time
 from pathlib import Path
 
-from bank import Store, build, expect_report, start, write_version
+from bank import FOLDER, Store, build, expect_report, start, write_version
 from nodes import ANY_PORT, join
 from processes import expect_equal, expect_output, run, wait_until
 
@@ -76,6 +78,32 @@ def check_fixture(store):
     node.drain()
 
 
+def check_earlier_janus(store):
+    """The tools stop a rename whose rollback would return to an earlier Janus."""
+    store.execute(store.fixture.read_text())
+    with store.connect() as database:
+        schemas = database.execute("SELECT bytes FROM grains WHERE type = '@schema'")
+        Path("earlier.json").write_text(json.dumps([json.loads(row[0]) for row in schemas]))
+    compare = ["janusc", "schema", "diff", "earlier.json", renamed]
+    expect_output("upgrade Janus first", *compare, code=1)
+    untouched = store.contents()
+    Path("deployed").mkdir()
+    Path("deployed/bank.jan").write_text((FOLDER / "bank.jan").read_text())
+    rehearse = ["janusc", "test", "--upgrade-from", "deployed", "--store", store.file, renamed]
+    expect_output("bank.Account runs on an earlier Janus", *rehearse, code=1)
+    expect_equal(store.contents() == untouched, True)
+
+    # The purge keeps the retired rows, which make that Janus refuse the grains.
+    store.finish_work(new)
+    retired = "type = 'bank.Account' AND bytes IS NULL AND checksum = 1"
+    store.execute(f"UPDATE grains SET stored_at = 1, purge_at = 1 WHERE {retired}")
+    node = start(new)
+    due = f"{retired} AND purge_at < {time.time() * 1000}"
+    wait_until(lambda: store.count(due) == 0, "the purge has examined the rows")
+    expect_equal(store.count(retired), 10)
+    node.drain()
+
+
 def save_dump(name):
     Path(name).write_text(run("janusc", "state", "dump") + "\n")
 
@@ -125,6 +153,7 @@ PARTS = {
     "together": check_together,
     "fixture": check_fixture,
     "restore": check_restore,
+    "earlier": check_earlier_janus,
 }
 for part in sys.argv[1:]:
     PARTS[part](Store("postgresql" if part == "postgresql" else "sqlite", part))

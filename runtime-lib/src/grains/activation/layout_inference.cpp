@@ -86,6 +86,14 @@ public:
         return {.layout = merged.encoded()};
     }
 
+    std::optional<bool> has_earlier_janus() const
+    {
+        if (outcome_.status != StoreStatus::done) {
+            return std::nullopt;
+        }
+        return !std::ranges::all_of(versions_, &Version::writes_layouts);
+    }
+
 private:
     struct Version {
         std::uint32_t revision;
@@ -144,11 +152,10 @@ bool lacks_layout(GrainType const& type, StoreRow const& row)
            state_types_of(type) != nullptr;
 }
 
-void LayoutInference::infer(Store& store, GrainType const& type, std::string_view type_name,
-                            StoreRow const& row, std::function<void(InferredLayout)> done)
+std::shared_ptr<LayoutInference::Catalogue> LayoutInference::ensure_catalogue(
+    Store& store, std::string_view type_name, Timestamp written_at)
 {
     Timestamp const now = Timestamp::from_milliseconds(clock_.wall_nanoseconds() / 1'000'000);
-    Timestamp const written_at = Timestamp::from_milliseconds(row.stored_at);
     std::shared_ptr<Catalogue> catalogue;
     bool must_read = false;
     {
@@ -163,8 +170,23 @@ void LayoutInference::infer(Store& store, GrainType const& type, std::string_vie
     if (must_read) {
         catalogue->read(store, type_name);
     }
-    catalogue->when_finished(
-        [&type, revision = row.revision, written_at, done](Catalogue const& all) {
+    return catalogue;
+}
+
+void LayoutInference::find_earlier_janus(Store& store, std::string_view type_name,
+                                         std::function<void(std::optional<bool>)> done)
+{
+    ensure_catalogue(store, type_name, Timestamp())->when_finished([done](Catalogue const& all) {
+        done(all.has_earlier_janus());
+    });
+}
+
+void LayoutInference::infer(Store& store, GrainType const& type, std::string_view type_name,
+                            StoreRow const& row, std::function<void(InferredLayout)> done)
+{
+    Timestamp const written_at = Timestamp::from_milliseconds(row.stored_at);
+    ensure_catalogue(store, type_name, written_at)
+        ->when_finished([&type, revision = row.revision, written_at, done](Catalogue const& all) {
             done(all.infer(*state_types_of(type), revision, written_at));
         });
 }

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include <janus/detail/grain/grain_base.hpp>
@@ -32,9 +33,16 @@ public:
     /// as the store would. Reads the schemas again only for a row that is newer than the last read.
     void infer(Store& store, GrainType const& type, std::string_view type_name, StoreRow const& row,
                std::function<void(InferredLayout)> done);
+    /// Calls `done`, as the store would, with whether an earlier Janus has run a type of this name.
+    /// The result is empty if the store has failed.
+    void find_earlier_janus(Store& store, std::string_view type_name,
+                            std::function<void(std::optional<bool>)> done);
 
 private:
     class Catalogue;
+
+    std::shared_ptr<Catalogue> ensure_catalogue(Store& store, std::string_view type_name,
+                                                Timestamp written_at);
 
     Clock& clock_;
     Lock lock_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "activation/incarnation.hpp"
+#include "activation/layout_inference.hpp"
 #include "activation/part_kind.hpp"
 #include "activation/schemas.hpp"
 #include "activation/type_names.hpp"
@@ -20,6 +21,8 @@ namespace {
 constexpr Duration min_orphaned_session_time = minutes(30);
 // A row with many replies is rewritten about this often while they expire.
 constexpr std::int64_t trims_per_retention = 8;
+// A retired row that is kept is normally deleted together with the live row, long before this time.
+constexpr Duration kept_retired_row_interval = days(30);
 
 // An active grain tidies its own hidden fields, but it lacks their parts after a hibernation.
 void restore_parts_of_fields(GrainActivation& grain)
@@ -119,7 +122,8 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     } else if (plan_.key.type == session_row_type) {
         plan_for_session();
     } else if (is_retired(plan_.row)) {
-        remove_at(plan_.row.stored_at + period_ms_);
+        PolledTask<> planning = plan_for_retired_row();
+        co_await planning;
     } else {
         PolledTask<> planning = plan_for_grain();
         co_await planning;
@@ -152,6 +156,31 @@ void RowPurge::plan_for_session()
         row.stored_at = now_;
     }
     remove_at(row.stored_at + wait_ms);
+}
+
+// An earlier Janus knows no later names. It refuses a retired row, but without that row it would
+// start the grain from its initial state.
+PolledTask<> RowPurge::plan_for_retired_row()
+{
+    std::int64_t const time = plan_.row.stored_at + period_ms_;
+    if (time <= now_) {
+        Completion<std::optional<bool>> finding(context_.notify);
+        context_.host.runtime().get<LayoutInference>().find_earlier_janus(
+            context_.store, plan_.key.type, finding.callback());
+        std::optional<bool> const has_earlier_janus = co_await finding;
+        std::vector<std::string> const names = stored_names_of(context_.host, grain_.type->name);
+        for (auto later = names.begin();
+             has_earlier_janus.value_or(true) && *later != plan_.key.type; ++later) {
+            auto reading = read({*later, grain_.key});
+            std::optional<StoreRow> const live = co_await reading;
+            if (!live || live->has_state) {
+                plan_.row.purge_at +=
+                    live && has_earlier_janus.has_value() ? kept_retired_row_interval.millis() : 0;
+                co_return;
+            }
+        }
+    }
+    remove_at(time);
 }
 
 // A rewrite keeps `stored_at` and `next_reminder`, and so does not renew the grain's expiry.

@@ -52,6 +52,7 @@ private:
 
     PolledTask<Outcome> run();
     void plan_for_session();
+    PolledTask<> plan_for_retired_row();
     PolledTask<> plan_for_grain();
     void remove_expired_replies(StoredPosts& posts);
     PolledTask<> remove_settled_marks(StoredPosts& posts);
