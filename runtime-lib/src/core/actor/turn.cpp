@@ -13,6 +13,7 @@
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/interleaved.hpp"
+#include "actor/interrupted_wait.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/signal_body.hpp"
 #include "actor/signals.hpp"
@@ -164,26 +165,6 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
     return true;
 }
 
-// Returns whether the caller of the request being handled has abandoned it.
-bool is_request_abandoned(Cell& cell) noexcept
-{
-    if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
-        cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
-        return false;
-    }
-    ReplySlot* slot = request_slot(cell.request);
-    while (slot != nullptr && !slot->operations->is_request) {
-        slot = slot->parent;
-    }
-    if (slot == nullptr) {
-        return false;
-    }
-    // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures
-    // that at least one side sees the other's write.
-    slot->handler.exchange(&cell, std::memory_order_seq_cst);
-    return slot->is_abandoned();
-}
-
 // Returns whether `@reductions` applies, in which case a turn is never extended.
 bool has_own_limit(Cell const& cell) noexcept
 {
@@ -259,20 +240,6 @@ bool has_reached_end_marker(Cell& cell) noexcept
 {
     has_message(cell);
     return cell.signals.load(std::memory_order_relaxed) != nullptr;
-}
-
-// Lets the behaviour continue although its condition is not met.
-Turn interrupt_wait(Cell& cell)
-{
-    if (ColdState const* const cold_state = cell.cold_state; cold_state && cold_state->strand) {
-        if (cold_state->task_effects != nullptr) {
-            cold_state->task_effects->note_running();
-        } else if (cold_state->grain != nullptr) {
-            cold_state->grain->task_effect_queue()->note_interrupted_wait();
-        }
-    }
-    cell.waiter = nullptr;
-    return Turn::continues;
 }
 
 // Handles a suspended behaviour, and resumes it if its condition is met.

@@ -1,0 +1,47 @@
+#pragma once
+// Ends a wait before its condition is met. Only the turn of the waiting cell calls these functions.
+
+#include <janus/detail/message/reply_slot.hpp>
+
+#include "actor/activation.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
+#include "message/task_effects.hpp"
+
+namespace janus::detail {
+
+/// Returns whether the caller of the request being handled has abandoned it.
+inline bool is_request_abandoned(Cell& cell) noexcept
+{
+    if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
+        cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
+        return false;
+    }
+    ReplySlot* slot = request_slot(cell.request);
+    while (slot != nullptr && !slot->operations->is_request) {
+        slot = slot->parent;
+    }
+    if (slot == nullptr) {
+        return false;
+    }
+    // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures
+    // that at least one side sees the other's write.
+    slot->handler.exchange(&cell, std::memory_order_seq_cst);
+    return slot->is_abandoned();
+}
+
+/// Lets the behaviour continue although its condition is not met.
+inline Turn interrupt_wait(Cell& cell)
+{
+    if (ColdState const* const cold_state = cell.cold_state; cold_state && cold_state->strand) {
+        if (cold_state->task_effects != nullptr) {
+            cold_state->task_effects->note_running();
+        } else if (cold_state->grain != nullptr) {
+            cold_state->grain->task_effect_queue()->note_interrupted_wait();
+        }
+    }
+    cell.waiter = nullptr;
+    return Turn::continues;
+}
+
+} // namespace janus::detail
