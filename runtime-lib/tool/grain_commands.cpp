@@ -51,6 +51,12 @@ json::value json_of_unreadable_key(Schema const& schema, std::string const& key,
                                                        : json::value(hexadecimal(key));
 }
 
+// The store has no schema of a generic grain, so nothing says which of its values are secret.
+bool masks_everything(Command const& command, std::string_view type)
+{
+    return command.secrets == Secrets::masked && type.ends_with(']');
+}
+
 // The key of a session's row is the type of its grain, a space, and the grain's key. A grain that
 // has only a session stores no schema, so nothing says whether its key is secret.
 json::value json_of_session_key(Command const& command, std::string const& key)
@@ -94,6 +100,9 @@ try {
 
 json::value json_of_row_key(Command const& command, Schema const& schema, StoreKey const& key)
 {
+    if (masks_everything(command, key.type)) {
+        return json::array(1, json::value(secret_mask));
+    }
     return key.type == detail::session_row_type ? json_of_session_key(command, key.key)
                                                 : json_of_key(schema, key.key, command.secrets);
 }
@@ -149,6 +158,11 @@ int get(Command const& command)
     json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
     state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));
+    if (masks_everything(command, command.words[0])) {
+        for (auto& field : state.as_object()) {
+            field.value() = json::value(secret_mask);
+        }
+    }
     if (command.as_json) {
         std::cout << text_of({{"revision", row.revision},
                               {"etag", row.etag},

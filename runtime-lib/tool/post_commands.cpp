@@ -51,7 +51,7 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
                 StoredPost const& post)
 {
     auto const parts_of = [&](std::string const& type, std::string const& key) {
-        return json_of_key(command.store.schema_of(type), key, command.secrets);
+        return json_of_row_key(command, command.store.schema_of(type), {type, key});
     };
     std::string const receiver = post.receiver.type.to_std();
     json::value const from = parts_of(sender.type, sender.key);

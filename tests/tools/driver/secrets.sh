@@ -151,6 +151,25 @@ run state restore backup
 run test vault.jan --filter stored -- show
 grep -qF 'hunter1 hunter3 bob hunter2 Some(7391)' output || fail "$called has lost a secret"
 
+# The store does not know which values of a generic grain are secret.
+cat >generic.jan <<'TEXT'
+message Msg { Fill }
+grain Safe[T](@secret token: String) implements Msg do
+    @secret var word: String
+    var content: ?T
+    receive do | Fill => word = "hunter2" end
+end
+func main() -> !void do Safe[i64]("hunter1").ask(.Fill)? end
+TEXT
+export JANUS_STORE=generic.db
+run run generic.jan
+run state ls 'generic.Safe[i64]'
+expect_masked '<secret>'
+run state get 'generic.Safe[i64]' hunter1
+expect_masked '<secret>'
+run state get 'generic.Safe[i64]' hunter1 --reveal
+grep -q hunter2 output || fail "$called does not reveal the secret"
+
 # The mark changes neither the stored form nor the messages.
 mkdir plain && sed 's/@secret //g' vault.jan >plain/vault.jan
 for versions in "plain/vault.jan vault.jan" "vault.jan plain/vault.jan"; do
