@@ -152,6 +152,14 @@ public:
         path_.pop_back();
     }
 
+    // Visits a collection of the runtime that keeps its own journal.
+    void show_part(std::uint32_t tag, Part const& part)
+    {
+        path_.push_back(tag);
+        visit(path_, part);
+        path_.pop_back();
+    }
+
 protected:
     ~StateParts() = default;
 

@@ -54,12 +54,8 @@ public:
     std::int64_t due_time() const override { return value.earliest(); }
     void write(StateWriter& writer) const override { value.write(writer); }
     void show(StateParts& parts) const override { value.show(parts); }
-    void erase() override { value = {}; }
-    void roll_back(StateReader& written) override
-    {
-        value = {};
-        value.read(written);
-    }
+    void erase() override { value.clear(); }
+    void roll_back(StateReader& written) override { value.read(written); }
 
     Reminders value;
 };
@@ -105,24 +101,31 @@ public:
     Behaviour begin_turn() override;
     void add_to_commit(Commit& commit) override
     {
-        if (commit.row) {
-            timer_.stored = commit.row->erase ? Reminders() : reminders();
+        if (commit.row && commit.row->erase) {
+            reminders().note_erased();
+        } else if (commit.row) {
+            reminders().note_stored();
         }
     }
     bool keeps_active() const override { return attempt_.is_waiting(); }
     bool needs_code() const override { return has_hook() && is_due(reminders()); }
     bool needs_cell() const override
     {
-        return !timer_.stored.is_empty() || timer_.is_firing() || !attempt_.is_empty();
+        return !known().is_empty() || timer_.is_firing() || !attempt_.is_empty();
     }
     bool is_backing_off() const override
     {
-        return has_hook() ? timer_.is_backing_off() : is_due(timer_.stored);
+        return has_hook() ? timer_.is_backing_off() : is_due(known());
     }
 
 private:
     GrainState& state() const { return grain_.incarnation().state(); }
     bool has_hook() const { return grain_.type().has_reminder_hook; }
+    RemindersField const* field() const
+    {
+        return grain_.is_active() ? state().hidden.find<RemindersField>() : nullptr;
+    }
+    Reminders const& known() const { return field() != nullptr ? field()->value : timer_.stored; }
     bool is_due(Reminders const& any) const
     {
         return !any.is_empty() && *timer_.time_until_first(any) <= Duration();
@@ -144,11 +147,12 @@ private:
 void RemindersPart::on_restore(StoreRow const&)
 {
     if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
-        reminders() = timer_.stored;
+        reminders() = std::move(timer_.stored);
     } else {
         state().must_write |= has_hook() && reminders().apply_current_zone_rules();
-        timer_.stored = reminders();
     }
+    timer_.stored = {};
+    reminders().note_stored();
     // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
     reminders().for_each([this](Reminder const& reminder) {
         if (listed_state(grain_, WorkKind::reminder, reminder.name.view()) ==
@@ -167,12 +171,12 @@ void RemindersPart::on_activated(bool is_transferred)
     }
 }
 
-// For a grain that stores nothing, the copy in the timer takes the place of the row.
+// For a grain that stores nothing, the end of a turn takes the place of a write.
 void RemindersPart::before_commit(Moment)
 {
     if (grain_.type().persist == Persist::never &&
         (std::exchange(state().must_write, false) || reminders().is_empty())) {
-        timer_.stored = reminders();
+        reminders().note_stored();
     }
 }
 
@@ -271,7 +275,10 @@ std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
     attempt_ = {};
     if (end.state != State::activation_failed && grain_.type().persist == Persist::never &&
         !end.reason.is_abnormal()) {
-        timer_.stored = reminders();
+        reminders().note_stored();
+    }
+    if (field() != nullptr && timer_.stored.is_empty()) {
+        timer_.stored = field()->value.last_stored();
     }
     auto const retry = timer_.end_activation(end.state == State::commit_unknown);
     if (!has_hook() || grain_.host().is_stopping()) {

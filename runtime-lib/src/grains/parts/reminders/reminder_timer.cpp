@@ -27,16 +27,21 @@ std::optional<std::pair<std::int64_t, Reminder>> ReminderTimer::first_of(
     Reminders const& reminders) const
 {
     std::optional<std::pair<std::int64_t, Reminder>> first;
-    reminders.for_each([&](Reminder reminder) {
-        std::int64_t time = reminder.due;
-        if (auto const failed = failures_.find(reminder.name);
-            failed != failures_.end() && reminders.contains(failed->second.reminder)) {
-            time = std::max(time, failed->second.pause.until);
+    for (ReminderList const* const list : reminders.lists()) {
+        for (auto [time, position] : list->by_time()) {
+            if (first && time >= first->first) {
+                break;
+            }
+            Reminder const& reminder = (*list)[position];
+            if (auto const failed = failures_.find(reminder.name);
+                failed != failures_.end() && reminders.contains(failed->second.reminder)) {
+                time = std::max(time, failed->second.pause.until);
+            }
+            if (!first || time < first->first) {
+                first.emplace(time, reminder);
+            }
         }
-        if (!first || time < first->first) {
-            first.emplace(time, std::move(reminder));
-        }
-    });
+    }
     return first;
 }
 

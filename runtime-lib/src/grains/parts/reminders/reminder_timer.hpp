@@ -48,7 +48,8 @@ public:
     /// Returns true while a reminder is being delayed after a failure.
     bool is_backing_off() const;
 
-    /// The reminders that the next activation is expected to start with.
+    /// The reminders that the next activation is expected to start with. It is empty while the
+    /// grain has a restored state.
     Reminders stored;
 
 private:

@@ -8,6 +8,8 @@
 #include <janus/detail/codec/state_parts.hpp>
 
 #include "calendar/schedule.hpp"
+#include "commit/hidden_field.hpp"
+#include <tuple>
 
 namespace janus::detail {
 
@@ -44,62 +46,103 @@ Result<Reminder, DecodeError> next_cron_reminder(String const& name, CronRule co
                     next.local_time.time_since_epoch().count()};
 }
 
+namespace {
+
+// Returns nothing for a reminder that does not recur.
+std::optional<Reminder> next_occurrence(Reminder const& fired, std::int64_t now)
+{
+    std::int64_t const time = std::max(now, fired.due); // the wall clock may have gone back
+    if (fired.rule) {
+        return next_cron_reminder(fired.name, *fired.rule, time).unwrap();
+    }
+    if (fired.period <= 0) {
+        return std::nullopt;
+    }
+    std::int64_t const missed = (time - fired.due) / fired.period;
+    return Reminder{fired.name, fired.due + (missed + 1) * fired.period, fired.period};
+}
+
+} // namespace
+
 std::int64_t Reminders::earliest() const
 {
     std::int64_t first = 0;
-    for_each(
-        [&](Reminder const& each) { first = first == 0 ? each.due : std::min(first, each.due); });
+    for (ReminderList const* const list : lists()) {
+        first = earliest_due_time(first, list->is_empty() ? 0 : list->by_time().begin()->first);
+    }
     return first;
+}
+
+std::vector<Reminder> Reminders::find(String const& name) const
+{
+    std::vector<Reminder> found;
+    for (ReminderList const* const list : lists()) {
+        for (ReminderList::Position const position : list->find(name)) {
+            found.push_back((*list)[position]);
+        }
+    }
+    return found;
 }
 
 bool Reminders::contains(Reminder const& reminder) const
 {
-    auto const is_same = [&](auto const& entry) {
-        return std::get<1>(entry) == reminder.due && std::get<0>(entry) == reminder.name;
-    };
-    return std::ranges::any_of(timed_, is_same) || std::ranges::any_of(scheduled_, is_same);
+    return std::ranges::count(find(reminder.name), reminder.due, &Reminder::due) != 0;
 }
 
 bool Reminders::has_rule(String const& name, CronRule const& rule) const
 {
-    bool is_found = false;
-    for_each([&](Reminder const& each) { is_found |= each.name == name && each.rule == rule; });
-    return is_found;
+    return std::ranges::any_of(find(name), [&](Reminder const& each) { return each.rule == rule; });
 }
 
 bool Reminders::has_interval(String const& name, std::int64_t delay, std::int64_t period) const
 {
     return period > 0 && delays_.get(name).unwrap_or(period) == delay &&
-           std::ranges::any_of(timed_, [&](auto const& entry) {
-               return std::get<2>(entry) == period && std::get<0>(entry) == name;
-           });
+           std::ranges::count(find(name), period, &Reminder::period) != 0;
 }
 
 bool Reminders::has_series(Reminder const& first, std::int64_t now) const
 {
-    // The last entry of a name is the present one, because `set` may leave an overdue one before
-    // it.
-    bool is_same = false;
-    for_each([&](Reminder const& each) {
-        if (each.name == first.name) {
-            bool const has_advanced = each.period > 0 && each.due > first.due &&
-                                      each.due - each.period <= now &&
-                                      (each.due - first.due) % each.period == 0;
-            is_same = !each.rule && each.period == first.period &&
-                      (each.due == first.due || has_advanced);
+    std::vector<Reminder> const found = find(first.name);
+    if (found.empty()) {
+        return false;
+    }
+    Reminder const& last = found.back();
+    bool const has_advanced = last.period > 0 && last.due > first.due &&
+                              last.due - last.period <= now &&
+                              (last.due - first.due) % last.period == 0;
+    return !last.rule && last.period == first.period && (last.due == first.due || has_advanced);
+}
+
+void Reminders::before_change(String const& name)
+{
+    if (stored_of_changed_ && !stored_of_changed_->contains(name)) {
+        stored_of_changed_->emplace(name, Named{find(name), std::as_const(delays_).get(name)});
+    }
+}
+
+Reminders Reminders::last_stored() const
+{
+    if (!stored_of_changed_) {
+        return {};
+    }
+    Reminders stored = *this;
+    stored.note_erased();
+    for (auto const& [name, named] : *stored_of_changed_) {
+        stored.forget(name);
+        for (Reminder const& reminder : named.reminders) {
+            stored.add(reminder);
         }
-    });
-    return is_same;
+        if (named.delay.is_some()) {
+            stored.delays_.set(name, *named.delay);
+        }
+    }
+    return stored;
 }
 
 void Reminders::add(Reminder const& reminder)
 {
-    if (reminder.rule) {
-        scheduled_.push({reminder.name, reminder.due, reminder.rule->cron, reminder.rule->zone,
-                         reminder.local_seconds});
-    } else {
-        timed_.push({reminder.name, reminder.due, reminder.period});
-    }
+    before_change(reminder.name);
+    (reminder.rule ? scheduled_ : timed_).add(reminder);
 }
 
 void Reminders::set(Reminder const& reminder, std::int64_t now)
@@ -107,11 +150,9 @@ void Reminders::set(Reminder const& reminder, std::int64_t now)
     // Only the earliest firing is kept. Otherwise a hook that sets its reminder and then fails
     // would leave one more behind at each attempt.
     std::int64_t overdue = INT64_MAX;
-    for_each([&](Reminder const& each) {
-        if (each.name == reminder.name) {
-            overdue = std::min(overdue, each.due);
-        }
-    });
+    for (Reminder const& each : find(reminder.name)) {
+        overdue = std::min(overdue, each.due);
+    }
     forget(reminder.name);
     if (overdue <= now) {
         add({reminder.name, overdue});
@@ -134,78 +175,99 @@ void Reminders::set_after(Reminder const& reminder, std::int64_t now)
 
 bool Reminders::forget(String const& name)
 {
+    before_change(name);
     delays_.remove(name);
-    std::int64_t const count = timed_.len() + scheduled_.len();
-    auto const is_other = [&name](auto const& entry) { return std::get<0>(entry) != name; };
-    timed_ = timed_.filter(is_other);
-    scheduled_ = scheduled_.filter(is_other);
-    return timed_.len() + scheduled_.len() != count;
+    bool is_found = false;
+    for (ReminderList* const list : {&timed_, &scheduled_}) {
+        for (ReminderList::Position const position : list->find(name)) {
+            list->replace(position, std::nullopt);
+            is_found = true;
+        }
+    }
+    if (stored_of_changed_ && stored_of_changed_->at(name).reminders.empty()) {
+        stored_of_changed_->erase(name); // such names would pile up while nothing is written
+    }
+    return is_found;
 }
 
+// The list with rules comes first, because only its reminder can fail to advance.
 bool Reminders::complete(Reminder const& fired, std::int64_t now)
 {
     if (!contains(fired)) {
         return false;
     }
-    Reminders remaining;
-    for_each([&](Reminder const& each) {
-        std::int64_t const time = std::max(now, each.due); // the wall clock may have gone back
-        if (each.due != fired.due || each.name != fired.name) {
-            remaining.add(each);
-        } else if (each.rule) {
-            remaining.add(next_cron_reminder(each.name, *each.rule, time).unwrap());
-        } else if (each.period > 0) {
-            std::int64_t const missed = (time - each.due) / each.period;
-            remaining.add({each.name, each.due + (missed + 1) * each.period, each.period});
+    before_change(fired.name);
+    for (ReminderList* const list : {&scheduled_, &timed_}) {
+        for (ReminderList::Position const position : list->find(fired.name)) {
+            if (Reminder const& each = (*list)[position]; each.due == fired.due) {
+                list->replace(position, next_occurrence(each, now));
+            }
         }
-    });
-    remaining.delays_ = std::move(delays_);
-    *this = std::move(remaining);
+    }
+    if (find(fired.name).empty()) {
+        forget(fired.name);
+    }
     return true;
 }
 
 bool Reminders::apply_current_zone_rules()
 {
-    if (scheduled_.is_empty()) {
-        return false;
-    }
     bool has_changed = false;
-    Reminders const former = std::exchange(*this, {});
-    delays_ = former.delays_;
-    former.for_each([&](Reminder each) {
-        std::int64_t const due = current_due_time(each);
-        has_changed |= std::exchange(each.due, due) != due;
-        add(each);
-    });
+    for (auto const& [due, position] : std::set(scheduled_.by_time())) {
+        Reminder reminder = scheduled_[position];
+        reminder.due = current_due_time(reminder);
+        if (reminder.due != due) {
+            before_change(reminder.name);
+            scheduled_.replace(position, std::move(reminder));
+            has_changed = true;
+        }
+    }
     return has_changed;
+}
+
+void Reminders::clear()
+{
+    for_each([this](Reminder const& each) { before_change(each.name); });
+    Reminders empty;
+    empty.stored_of_changed_ = std::move(stored_of_changed_);
+    *this = std::move(empty);
 }
 
 void Reminders::write(StateWriter& writer) const
 {
     if (!timed_.is_empty()) {
-        writer.write_field(timed_tag, timed_);
+        timed_.write(writer, timed_tag);
     }
     if (!scheduled_.is_empty()) {
-        writer.write_field(scheduled_tag, scheduled_);
+        scheduled_.write(writer, scheduled_tag);
     }
     if (!delays_.is_empty()) {
         writer.write_field(delays_tag, delays_);
     }
 }
 
-// The fields get no journal, because it would count the runtime's accesses between messages as
-// changes.
 void Reminders::show(StateParts& parts) const
 {
-    parts.show_whole(timed_tag, timed_);
-    parts.show_whole(scheduled_tag, scheduled_);
-    parts.show_whole(delays_tag, delays_);
+    parts.show_part(timed_tag, timed_.as_part());
+    parts.show_part(scheduled_tag, scheduled_.as_part());
+    parts.show(delays_tag, delays_);
 }
 
 void Reminders::read(StateReader& reader)
 {
-    reader.read_field(timed_tag, timed_);
-    reader.read_field(scheduled_tag, scheduled_);
+    if (!is_empty()) {
+        clear();
+    }
+    List<std::tuple<String, std::int64_t, std::int64_t>> timed;
+    reader.read_field(timed_tag, timed);
+    for (auto const& [name, due, period] : std::as_const(timed)) {
+        add({name, due, period});
+    }
+    List<std::tuple<String, std::int64_t, String, String, std::int64_t>> scheduled;
+    reader.read_field(scheduled_tag, scheduled);
+    for (auto const& [name, due, cron, zone, local_seconds] : std::as_const(scheduled)) {
+        add({name, due, 0, CronRule{cron, zone}, local_seconds});
+    }
     reader.read_field(delays_tag, delays_);
 }
 

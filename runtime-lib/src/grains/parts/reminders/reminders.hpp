@@ -2,12 +2,13 @@
 // The reminders of one grain. They are hidden fields of its state, so they are stored and rolled
 // back together with the other fields. Times are milliseconds since 1970.
 
+#include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
-#include <tuple>
 
+#include "parts/reminders/reminder_list.hpp"
 #include <janus/hash_map.hpp>
-#include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
 #include <janus/values/decode_error.hpp>
@@ -15,26 +16,8 @@
 namespace janus {
 
 class StateReader;
-class StateWriter;
 
 namespace detail {
-
-class StateParts;
-
-struct CronRule {
-    String cron;
-    String zone;
-
-    friend bool operator==(CronRule const&, CronRule const&) = default;
-};
-
-struct Reminder {
-    String name;
-    std::int64_t due = 0;
-    std::int64_t period = 0; // milliseconds, or 0 if the reminder has no fixed period
-    std::optional<CronRule> rule = {};
-    std::int64_t local_seconds = 0; // with a rule, the local time that `due` stands for
-};
 
 /// Returns the reminder for the rule's first occurrence after `time`. Fails if the rule is invalid.
 Result<Reminder, DecodeError> next_cron_reminder(String const& name, CronRule const& rule,
@@ -54,13 +37,10 @@ public:
     bool has_series(Reminder const& first, std::int64_t now) const;
     template <class Visit> void for_each(Visit visit) const
     {
-        for (auto const& [name, due, period] : timed_) {
-            visit(Reminder{name, due, period});
-        }
-        for (auto const& [name, due, cron, zone, local_seconds] : scheduled_) {
-            visit(Reminder{name, due, 0, CronRule{cron, zone}, local_seconds});
-        }
+        timed_.for_each(visit);
+        scheduled_.for_each(visit);
     }
+    std::array<ReminderList const*, 2> lists() const { return {&timed_, &scheduled_}; }
 
     /// Replaces the reminder of the same name. If that one is already due at `now`, it stays for
     /// one last firing, because it may be the very reason why the grain is running.
@@ -76,24 +56,43 @@ public:
     /// Computes the due time of each cron reminder from its local time, because the zone's rules
     /// may have changed since the reminder was stored. Returns whether a due time has changed.
     bool apply_current_zone_rules();
+    void clear();
+
+    // -- What the next activation will find
+
+    /// Reports that the present reminders are stored.
+    void note_stored() { stored_of_changed_.emplace(); }
+    /// Reports that no reminder is stored, as is assumed at first.
+    void note_erased() { stored_of_changed_.reset(); }
+    /// Returns the reminders as of the last of these reports. It takes linear time.
+    Reminders last_stored() const;
 
     // -- The hidden fields
 
     void write(StateWriter& writer) const;
     void show(StateParts& parts) const;
+    /// Replaces all reminders.
     void read(StateReader& reader);
 
 private:
-    void add(Reminder const& reminder);
+    // All that the hidden fields hold for one name.
+    struct Named {
+        std::vector<Reminder> reminders;
+        Option<std::int64_t> delay;
+    };
 
-    // The field `@reminders` has the name, due time and period of each reminder without a rule.
-    List<std::tuple<String, std::int64_t, std::int64_t>> timed_;
-    // The field `@schedules` has the name, due time, expression, zone and local time of the others.
-    List<std::tuple<String, std::int64_t, String, String, std::int64_t>> scheduled_;
+    // Returns the present reminder last, because `set` may leave an overdue one before it.
+    std::vector<Reminder> find(String const& name) const;
+    void add(Reminder const& reminder);
+    void before_change(String const& name);
+
+    ReminderList timed_{ReminderList::Format::timed};         // the field `@reminders`
+    ReminderList scheduled_{ReminderList::Format::scheduled}; // the field `@schedules`
     // The field `@delays` has the first delay of each recurring reminder, unless that is its
-    // period.
-    // It is 0 for a reminder that starts at a given time.
+    // period. The delay is 0 for a reminder that starts at a given time.
     HashMap<String, std::int64_t> delays_;
+    // Holds what is stored for each name that has changed since `note_stored`.
+    std::optional<std::map<String, Named>> stored_of_changed_;
 };
 
 } // namespace detail
