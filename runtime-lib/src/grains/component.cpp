@@ -2,6 +2,7 @@
 
 #include <janus/detail/seams/net.hpp>
 
+#include "activation/due_pacing.hpp"
 #include "activation/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/layout_inference.hpp"
@@ -77,6 +78,7 @@ private:
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         runtime.slots.emplace<Renames>(*host_);
+        runtime.slots.emplace<DueQueue>(*host_);
         host_->state_observer = node_.seams().state_observer;
         runtime.slots.emplace<PurgePeriod>(runtime.clock(), node_.options().purge_after);
         host_->on_store_opened = [this](Store& store) {

@@ -101,15 +101,19 @@ void Route::resume(std::unique_ptr<CachedLocation> location)
     resumed_from_ = std::move(location);
 }
 
-// -- While the grain is active
+// -- While the grain is active, or waits for its alarm
 
 // The receivers must be remembered until they have the grain's messages, because a migration may
 // begin right after the grain has been resumed.
 bool Route::may_hibernate()
 {
     context_.release_pending_if_empty();
-    return active_hosting().may_hibernate() && context_.pending_if_any() == nullptr &&
-           !context_.state && !is_lost() && context_.receivers.are_reached();
+    bool const fits = active_hosting().may_hibernate() && context_.pending_if_any() == nullptr &&
+                      !context_.state && !is_lost() && context_.receivers.are_reached();
+    if (!fits && !grain().is_active()) {
+        context_.wake_within(milliseconds(RecentReceivers::max_transit_ms));
+    }
+    return fits;
 }
 
 std::unique_ptr<HibernatingRoute> Route::hibernate()

@@ -164,7 +164,15 @@ void ClusterMember::update_peers(ViewChange const& change)
     bool const is_new_member = peers_.self() != self;
     if (is_new_member) {
         peers_.begin_as(self);
-        placement_.host.forget_former_member();
+        // Resuming the idle grains, so that each notices the loss, would take five times their
+        // memory.
+        forget_grains_if(placement_.host, [](NameRecord const& name) {
+            auto const* const activation = name.state_as<GrainActivation>();
+            if (activation != nullptr) {
+                wake(activation->cell());
+            }
+            return activation == nullptr;
+        });
     }
     for (Member const& member : before.members) {
         // A joining node that the store has forgotten may apply again with the same id.

@@ -6,6 +6,7 @@
 #include <janus/spawn.hpp>
 
 #include "activation/dormant_rows.hpp"
+#include "activation/due_pacing.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
 #include "activation/scan_cursor.hpp"
@@ -25,7 +26,7 @@ namespace {
 constexpr Duration scan_interval = seconds(1);
 // A process that has a reminder in memory has usually fired and stored it within this time.
 constexpr Duration scan_margin = milliseconds(200);
-// One page is read in each interval, which spreads the backlog of a long downtime.
+// The next page is read when half of a page has been handled, which bounds the grains in progress.
 constexpr std::size_t scan_page_size = 4'096;
 // While the store is congested, the pages are small, so that reminders are slowed down like sends.
 constexpr std::size_t congested_page_size = 32;
@@ -58,11 +59,17 @@ public:
                 if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
-                Task<> scanned = scan_recent(*store);
+                std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
+                Task<> scanned = scan_recent(*store, until);
                 co_await scanned;
                 if (backlog_ && !host_.is_stopping() && now() >= backlog_->next_page_at) {
                     Task<> revisited = scan_backlog(*store);
                     co_await revisited;
+                }
+                if (recent_.reported.has_samples()) {
+                    Task<> waiting = recent_.reported.wait_for_progress(host_, until);
+                    co_await waiting;
+                    continue;
                 }
             }
             auto sleeping = sleep(scan_interval);
@@ -74,6 +81,8 @@ private:
     // One walk through a range of due times.
     struct Pass {
         ScanCursor cursor;
+        ReportedRows reported;
+        std::size_t reported_rows = 0;
         std::size_t dormant_rows = 0;
         bool has_live_rows = false;
     };
@@ -100,9 +109,8 @@ private:
         }
     }
 
-    Task<> scan_recent(Store& store)
+    Task<> scan_recent(Store& store, std::int64_t until)
     {
-        std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
         Task<> scanning = scan_page(store, recent_, backlog_ ? backlog_->until + 1 : 0, until);
         co_await scanning;
         if (!recent_.cursor.is_at_start()) {
@@ -147,6 +155,7 @@ private:
 
     Task<> scan_page(Store& store, Pass& pass, std::int64_t from, std::int64_t until)
     {
+        pass.reported.begin_page();
         GrainTypes types = host_.types();
         std::erase_if(types, [&](GrainType const* type) { return !is_in_charge_of(store, *type); });
         if (types.empty() || host_.runtime().should_inject(bugs::forgets_reminder)) {
@@ -180,9 +189,21 @@ private:
                 std::vector<StoreKey> const live = co_await choosing;
                 pass.dormant_rows += group.second.size() - live.size();
                 pass.has_live_rows |= !live.empty();
-                for (StoreKey const& row : live) {
-                    host_.note_overdue_row(host_.find(type->name, row.key, {}));
-                }
+                Task<> reporting = report(pass, *type, live);
+                co_await reporting;
+            }
+        }
+    }
+
+    Task<> report(Pass& pass, GrainType const& type, std::vector<StoreKey> const& rows)
+    {
+        for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
+            Address const grain = host_.find(type.name, row->key, {});
+            host_.note_overdue_row(grain);
+            if (grain.cell != nullptr && ++pass.reported_rows % due_batch_size == 0) {
+                pass.reported.add_sample(*row);
+                Task<> waiting = wait_for_due_batch(host_, grain);
+                co_await waiting;
             }
         }
     }

@@ -69,14 +69,30 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
     }
     incarnation_ = std::make_unique<Incarnation>(*this, std::move(kept));
     move_into_cell(hibernation, *this);
+    if (hibernation.has_pending_work()) {
+        for (PartKind const* const kind : part_kinds()) {
+            kind->resume_pending_work(*this);
+        }
+    }
     for (auto const& part : parts) {
         part->on_resume();
     }
 }
 
+void GrainActivation::resume(std::unique_ptr<PendingAlarm> kept)
+{
+    if (route() != nullptr) {
+        route()->resume(std::move(kept->route));
+    }
+    alarm_ = std::make_unique<ActivationAlarm>(*this, std::move(kept));
+}
+
 GrainActivation::Step GrainActivation::try_activate()
 {
     JANUS_ASSERT(!incarnation_);
+    if (alarm_) {
+        alarm_->resume();
+    }
     if (!settle_former_commits()) {
         // A lost route refuses its mailbox when it is reset. That must happen now, because a commit
         // can wait for a lock while this node rejoins and sends new messages.
@@ -192,11 +208,14 @@ bool GrainActivation::try_release()
 {
     JANUS_ASSERT(!incarnation_ && !former_commits_);
     ColdState const& cold_state = *cell().cold_state;
-    bool const is_remembered = alarm_ || parts.any(&GrainPart::needs_cell) ||
-                               !listeners.is_empty() || !cold_state.monitors.empty() ||
-                               !cold_state.links.empty() || cold_state.crashes;
+    bool const is_remembered = parts.any(&GrainPart::needs_cell) || !listeners.is_empty() ||
+                               !cold_state.monitors.empty() || !cold_state.links.empty() ||
+                               cold_state.crashes;
     if (is_remembered) {
         return false;
+    }
+    if (alarm_) {
+        return !alarm_->has_backed_off() && try_release_until_alarm(*this, alarm_->due());
     }
     return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
 }

@@ -21,6 +21,7 @@ class ActivationAlarm;
 class CommitQueue;
 class Incarnation;
 struct Hibernation;
+struct PendingAlarm;
 
 class GrainActivation final : public Pooled, public Activation, public GrainContext {
 public:
@@ -28,8 +29,9 @@ public:
     GrainActivation(GrainHost& host, GrainType const& type, std::string const& key, Cell& cell);
     ~GrainActivation() override;
 
-    /// Restores a grain that has hibernated. Call it before the cell's first turn.
+    /// Restores a grain that has released its cell. Call it before the cell's first turn.
     void resume(std::unique_ptr<Hibernation> kept);
+    void resume(std::unique_ptr<PendingAlarm> kept);
     /// Returns the generation that the cell had before the grain took it.
     std::uint32_t former_generation() const { return former_generation_; }
 

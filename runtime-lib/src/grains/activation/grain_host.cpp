@@ -220,6 +220,8 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
     cold_state_of(made).grain = activation.get();
     if (auto* const hibernation = std::get_if<std::unique_ptr<Hibernation>>(&name.state)) {
         activation->resume(std::move(*hibernation));
+    } else if (auto* const alarm = std::get_if<std::unique_ptr<PendingAlarm>>(&name.state)) {
+        activation->resume(std::move(*alarm));
     } else if (auto* const location = std::get_if<std::unique_ptr<CachedLocation>>(&name.state)) {
         activation->route()->resume(std::move(*location));
         --counts_.cached_locations;
@@ -370,29 +372,30 @@ void GrainHost::wake_all()
     for_each_cell(&wake);
 }
 
-// Resuming the grains, so that each notices the loss, would take five times their memory.
-void GrainHost::forget_former_member()
+void GrainHost::forget_if(std::uint32_t shard_number, NameFilter const& is_forgotten)
 {
-    for (NameTable& shard : shards_) {
-        std::vector<NameRecord::State> forgotten; // destroyed after the lock has been released
-        LockGuard const guard(shard.lock);
-        std::vector<NameRecord*> names;
-        for (NameRecord* const name : shard.records()) {
-            if (auto const* const activation = name->state_as<GrainActivation>()) {
-                wake(activation->cell());
-            } else if (!std::holds_alternative<std::monostate>(name->state)) {
-                names.push_back(name);
-            }
+    NameTable& shard = shards_[shard_number];
+    std::vector<NameRecord::State> forgotten; // destroyed after the lock has been released
+    LockGuard const guard(shard.lock);
+    for (NameRecord* const name : shard.records()) {
+        if (std::holds_alternative<std::monostate>(name->state) || !is_forgotten(*name)) {
+            continue;
         }
-        for (NameRecord* const name : names) {
-            if (name->state_as<Hibernation>() != nullptr) {
-                runtime_.get<GrainMetrics>().grains.add(-1, name->type->name);
-            } else {
-                --counts_.cached_locations;
-            }
-            forgotten.push_back(std::exchange(name->state, {}));
-            shard.mark_inactive(*name);
+        JANUS_ASSERT(name->state_as<GrainActivation>() == nullptr);
+        if (name->state_as<Hibernation>() != nullptr) {
+            runtime_.get<GrainMetrics>().grains.add(-1, name->type->name);
+        } else if (name->state_as<CachedLocation>() != nullptr) {
+            --counts_.cached_locations;
         }
+        forgotten.push_back(std::exchange(name->state, {}));
+        shard.mark_inactive_quickly(*name);
+    }
+}
+
+void forget_grains_if(GrainHost& host, NameFilter const& is_forgotten)
+{
+    for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
+        host.forget_if(shard, is_forgotten);
     }
 }
 

@@ -30,6 +30,8 @@ namespace janus::detail {
 
 class RecoveringStore;
 
+using NameFilter = std::function<bool(NameRecord const&)>;
+
 class GrainHost final : public GrainDirectory, public GrainStorage {
 public:
     // `where` and `program` are passed to `open_store` when the store is first needed. `stores`
@@ -56,9 +58,10 @@ public:
     std::string name_of_request(Envelope& call) override;
     // Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
-    /// Wakes every grain's cell, ends the hibernating grains without a hook, and empties the
-    /// location cache. Call it when this node has taken a new member id.
-    void forget_former_member();
+    /// Calls `is_forgotten` for each grain in one shard of which this node keeps more than the
+    /// name, and drops what it keeps if the result is true. A hibernating grain then ends without a
+    /// hook. The function must not use the host, and must return false for a grain that has a cell.
+    void forget_if(std::uint32_t shard_number, NameFilter const& is_forgotten);
     // Releases a grain's cell, and must run in that cell's turn. Returns false if a message or a
     // signal has just arrived. `pack` returns the Hibernation or CachedLocation to keep, if any.
     bool try_release(Cell& cell, std::function<NameRecord::State()> const& pack = {});
@@ -155,6 +158,17 @@ private:
 };
 
 GrainHost& host_of(Runtime& runtime) noexcept;
+
+/// Calls `GrainHost::forget_if` for all shards.
+void forget_grains_if(GrainHost& host, NameFilter const& is_forgotten);
+/// Calls `visit` in the same way, but forgets nothing.
+template <class Visit> void for_each_grain(GrainHost& host, Visit visit)
+{
+    forget_grains_if(host, [&](NameRecord const& name) {
+        visit(name);
+        return false;
+    });
+}
 
 // Returns the grain types that are linked into the program.
 std::vector<GrainType const*> program_grain_types();

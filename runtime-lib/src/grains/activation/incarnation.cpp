@@ -67,10 +67,10 @@ Incarnation::Incarnation(GrainActivation& grain, Purpose purpose)
 Incarnation::Incarnation(GrainActivation& grain, std::unique_ptr<Hibernation> resumed)
     : Incarnation(grain, Purpose::use)
 {
-    state_.row = std::move(resumed->row);
+    state_.row = resumed->row.unpack();
     state_.hidden = std::move(resumed->hidden);
     state_.is_untouched = true;
-    idle_.resume(milliseconds(resumed->due));
+    idle_.resume(resumed->timeout_at);
     resumed_from_ = std::move(resumed);
 }
 

@@ -16,14 +16,21 @@ namespace janus::detail {
 
 struct NameRecord : Pooled {
     /// What this node keeps of the grain beside its name. Only a GrainActivation has a cell.
-    using State = std::variant<std::monostate, std::unique_ptr<GrainActivation>,
-                               std::unique_ptr<Hibernation>, std::unique_ptr<CachedLocation>>;
+    using State =
+        std::variant<std::monostate, std::unique_ptr<GrainActivation>, std::unique_ptr<Hibernation>,
+                     std::unique_ptr<PendingAlarm>, std::unique_ptr<CachedLocation>>;
 
     /// Returns null unless `state` holds a pointer to a `T`.
     template <class T> T* state_as() const
     {
         auto const* const held = std::get_if<std::unique_ptr<T>>(&state);
         return held != nullptr ? held->get() : nullptr;
+    }
+    /// Returns null unless this node hosts the grain without a cell.
+    IdleGrain* idle_grain() const
+    {
+        IdleGrain* const hibernation = state_as<Hibernation>();
+        return hibernation != nullptr ? hibernation : state_as<PendingAlarm>();
     }
 
     GrainType const* type;
@@ -63,6 +70,8 @@ public:
     void mark_active(NameRecord& name) { inactive_.erase(&name); }
     // This may archive and delete the records of other inactive grains.
     void mark_inactive(NameRecord& name);
+    // Leaves the archiving to the next `mark_inactive`.
+    void mark_inactive_quickly(NameRecord& name) { inactive_.insert(&name); }
     // Returns the records in memory. The order is the same in every run, as simulations require.
     auto const& records() const { return by_generation_; }
 

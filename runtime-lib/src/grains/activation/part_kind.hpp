@@ -42,6 +42,9 @@ public:
     virtual void read_fields(StateReader&, GrainState&) const {}
     /// Returns true if a state that has just been restored from the row needs the part.
     virtual bool is_needed_for(GrainState const&, StoreRow const&) const { return false; }
+    /// Restores the part of a grain that has hibernated with pending work. A hidden field that only
+    /// waits may be left only in `row.contents`. It runs on any thread, and must not use a timer.
+    virtual void resume_pending_work(GrainActivation&) const {}
     virtual ScanNeed scan_need(GrainType const&) const { return ScanNeed::none; }
     /// Returns true if the part has, or will have, work in a state that holds only hidden fields.
     virtual bool has_work_in(GrainType const&, GrainState const&) const { return false; }

@@ -108,13 +108,26 @@ void await_round(GrainHost& host, RoundResult const& result, ShutdownTimes& time
     }
 }
 
+// An inactive grain needs a turn only for its route, because other nodes may still send to it.
+std::vector<std::uint32_t> grains_to_resume(GrainHost& host)
+{
+    std::vector<std::uint32_t> found;
+    for_each_grain(host, [&](NameRecord const& name) {
+        if (name.state_as<Hibernation>() != nullptr ||
+            (name.idle_grain() != nullptr && name.idle_grain()->route)) {
+            found.push_back(name.generation);
+        }
+    });
+    return found;
+}
+
 std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& times)
 {
     Runtime& runtime = host.runtime();
     auto const result = std::make_shared<RoundResult>();
     auto round = std::make_shared<Round>(runtime, times.deadline.millis(), result);
     // They are listed first, so that a grain which resumes in between is not missed.
-    std::vector<std::uint32_t> const hibernating = host.hibernating();
+    std::vector<std::uint32_t> const hibernating = grains_to_resume(host);
     host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), round); });
     auto const count_out = make_call([result](Cell&) { --result->resumed; });
     for (std::uint32_t const generation : hibernating) {

@@ -28,6 +28,9 @@ public:
     virtual bool is_changed() const { return false; }
     /// Returns true if the field holds work for the future, which keeps the state alive.
     virtual bool has_pending_work() const = 0;
+    /// Returns true if all pending work waits for `due_time`, so that the grain may hibernate until
+    /// then. The grain may drop the field meanwhile; see `PartKind::resume_pending_work`.
+    virtual bool only_waits() const { return false; }
     /// Returns when the grain must be activated, in milliseconds since 1970, or 0 for never.
     virtual std::int64_t due_time() const = 0;
 

@@ -51,6 +51,12 @@ public:
         return object;
     }
 
+    template <class Predicate> void remove_if(Predicate predicate)
+    {
+        entries_.remove_if(
+            [&](Entry const& entry) { return std::invoke(predicate, *entry.object); });
+    }
+
     /// Returns the first object for which `predicate` is true, or null.
     template <class Predicate> Base* first(Predicate predicate) const
     {

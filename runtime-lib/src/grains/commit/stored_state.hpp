@@ -42,6 +42,8 @@ public:
     void add_trailer(StoreWrite& write, std::string_view trailer);
     /// Makes the next write a snapshot.
     void require_snapshot() { checksum_ = 0; }
+    /// Returns true if `restart(rewind())` would lose nothing, because each write is a snapshot.
+    bool is_small() const { return log_ == nullptr && snapshot_.size() < large_value; }
     // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();
 

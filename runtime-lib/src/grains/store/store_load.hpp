@@ -57,8 +57,10 @@ public:
     /// are waiting, that request overtakes them, and the backlog ends.
     void probe_if_stalled(Store& store, Duration now);
 
-private:
+    std::uint64_t last_completed() const noexcept { return last_completed_.load(); }
     std::uint64_t backlog() const noexcept;
+
+private:
     void advance_rounds() noexcept;
     void publish_slow_time(Duration now) noexcept;
 

@@ -47,7 +47,7 @@ void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, Row
     bool const is_submitted =
         context.host.inspect(*grain.type, grain.key, [&](NameRecord const* name) {
             if (!is_unnoticed && name != nullptr &&
-                (name->state_as<GrainActivation>() || name->state_as<Hibernation>())) {
+                (name->state_as<GrainActivation>() || name->idle_grain())) {
                 return false;
             }
             purging.edit(std::move(change), done);

@@ -17,6 +17,7 @@
 #include "message/simulation_observer.hpp"
 #include "parts/reminders/reminder_timer.hpp"
 #include "quarantine/quarantine_part.hpp"
+#include <janus/codec.hpp>
 
 namespace janus::detail {
 
@@ -51,6 +52,7 @@ public:
     bool is_bookkeeping() const override { return false; }
     bool is_empty() const override { return value.is_empty(); }
     bool has_pending_work() const override { return !value.is_empty(); }
+    bool only_waits() const override { return true; }
     std::int64_t due_time() const override { return value.earliest(); }
     void write(StateWriter& writer) const override { value.write(writer); }
     void show(StateParts& parts) const override { value.show(parts); }
@@ -111,7 +113,9 @@ public:
     bool needs_code() const override { return has_hook() && is_due(reminders()); }
     bool needs_cell() const override
     {
-        return !known().is_empty() || timer_.is_firing() || !attempt_.is_empty();
+        bool const is_only_copy = grain_.type().persist == Persist::never && !grain_.is_active();
+        return timer_.is_firing() || !attempt_.is_empty() ||
+               (!known().is_empty() && (is_only_copy || timer_.has_failures() || !has_hook()));
     }
     bool is_backing_off() const override
     {
@@ -226,7 +230,11 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
     case AttemptVerdict::skip:
         break;
     }
-    timer_.begin_firing(std::move(due));
+    if (has_yet_to_run(grain_.cell())) { // this step is repeated once the grain is at its receive
+        grain_.cell().messages_left.store(1, std::memory_order_relaxed);
+    } else {
+        timer_.begin_firing(std::move(due));
+    }
     return Step::begin_turn;
 }
 
@@ -324,6 +332,15 @@ public:
     bool is_needed_for(GrainState const& state, StoreRow const&) const override
     {
         return state.hidden.find<RemindersField>() != nullptr;
+    }
+    void resume_pending_work(GrainActivation& grain) const override
+    {
+        GrainState& state = grain.incarnation().state();
+        if (state.hidden.find<RemindersField>() == nullptr) {
+            StateReader reader(std::string_view(state.row.contents.rewind()), Unknown::skip);
+            read_fields(reader, state);
+        }
+        grain.parts.ensure<RemindersPart>(grain).reminders().note_stored();
     }
     bool has_work_in(GrainType const& type, GrainState const& state) const override
     {

@@ -107,7 +107,8 @@ void ReminderTimer::wake_at(std::int64_t time)
     disarm(timer_);
     std::int64_t const left =
         std::clamp<std::int64_t>(time - wall_milliseconds(cell_), 1, max_timer_delay.millis());
-    arm(timer_, cell_, now_milliseconds(cell_) + left);
+    timer_.start(cell_, milliseconds(now_milliseconds(cell_) + left),
+                 ResumeTimer::Purpose::due_work_in_cell);
 }
 
 std::optional<ReminderTimer::Retry> ReminderTimer::end_activation(bool is_commit_unknown)

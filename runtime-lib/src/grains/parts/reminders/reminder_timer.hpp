@@ -7,9 +7,9 @@
 #include <map>
 #include <optional>
 
-#include <janus/detail/message/timer.hpp>
 #include <janus/values/time_values.hpp>
 
+#include "activation/resume_timer.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "seams/backoff.hpp"
 
@@ -47,6 +47,8 @@ public:
     std::optional<Retry> end_activation(bool is_commit_unknown);
     /// Returns true while a reminder is being delayed after a failure.
     bool is_backing_off() const;
+    /// Returns true until each reminder that has failed has completed or is gone.
+    bool has_failures() const { return !failures_.empty(); }
 
     /// The reminders that the next activation is expected to start with. It is empty while the
     /// grain has a restored state.
@@ -74,7 +76,7 @@ private:
     void wake_at(std::int64_t time);
 
     Cell& cell_;
-    Timer timer_;
+    ResumeTimer timer_;
     std::optional<std::int64_t> wake_time_;
     std::optional<Firing> firing_;
     std::int64_t round_time_ = 0; // the current round fires what was due at this time
