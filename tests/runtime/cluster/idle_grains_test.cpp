@@ -11,6 +11,7 @@ namespace world_test {
 namespace {
 
 using janus::detail::GrainHost;
+using janus::detail::Replication;
 
 // These records are all that an idle grain keeps beside its object. The pool allocates them in
 // steps of 32 bytes, so a larger record changes the figures in docs/guides/capacity.md.
@@ -23,7 +24,8 @@ static_assert(sizeof(janus::detail::CachedLocation) <= 96);
 struct IdleGrains : Grains {
     static constexpr std::int64_t keys = 12;
 
-    explicit IdleGrains(std::int64_t cache_size = keys) : Grains(1, under_memory_pressure())
+    explicit IdleGrains(std::int64_t cache_size = keys, Replication replication = Replication::none)
+        : Grains(1, under_memory_pressure(replication))
     {
         world.member(0).placement().max_cached_locations = cache_size;
         for (std::int64_t key = 0; key < keys; ++key) {
@@ -35,10 +37,11 @@ struct IdleGrains : Grains {
     }
 
     // The fault `wake` makes every node behave as if it had thousands of grains.
-    static World::Settings under_memory_pressure()
+    static World::Settings under_memory_pressure(Replication replication)
     {
         World::Settings made = settings(3, "wake");
         made.faults.always = true;
+        made.replication = replication;
         return made;
     }
     GrainHost& host(std::size_t node) { return world.member(node).placement().host; }
@@ -115,13 +118,25 @@ TEST_CASE("a migration revokes a cached subscription", "[cluster]")
 
 TEST_CASE("hibernating grains answer again after their host has ended", "[cluster]")
 {
+    std::vector<std::string> notes;
     IdleGrains sim;
-    SECTION("a drain migrates them")
+    SECTION("a drain ends them and their subscriptions without a migration")
     {
         sim.world.drain(1);
         sim.pass(janus::seconds(5));
         CHECK(sim.count(Member::left) == 1);
-        CHECK(sim.hibernating(0) + sim.hibernating(2) == sim.keys);
+        CHECK(sim.hibernating(0) + sim.hibernating(2) == 0);
+        CHECK(sim.host(0).cached_location_count() + sim.host(2).cached_location_count() == 0);
+    }
+    SECTION("a drain migrates the one that another node monitors")
+    {
+        sim.world.node(0).spawn<Port>(&notes).tell(
+            PortMsg::Meet{sim.world.node(0).grain<Tally>(0), {}});
+        sim.pass(janus::seconds(2));
+        sim.world.drain(1);
+        sim.pass(janus::seconds(5));
+        CHECK(notes == std::vector<std::string>{"down migrated"});
+        CHECK(sim.hosted(0) + sim.hosted(2) == 1);
     }
     SECTION("a crash leaves cached locations that name a dead node")
     {
@@ -130,6 +145,33 @@ TEST_CASE("hibernating grains answer again after their host has ended", "[cluste
         sim.pass(janus::milliseconds(10)); // the peers handle the loss in their own turns
     }
     sim.write_to_all();
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a drain migrates the hibernating grains whose writes a standby may lack", "[cluster]")
+{
+    IdleGrains sim(IdleGrains::keys, Replication::asynchronous);
+    sim.world.drain(1);
+    sim.pass(janus::seconds(5));
+    CHECK(sim.count(Member::left) == 1);
+    CHECK(sim.hibernating(0) + sim.hibernating(2) == sim.keys);
+    sim.write_to_all();
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("sends to idle grains survive each moment of a drain", "[cluster]")
+{
+    IdleGrains sim;
+    sim.world.drain(1);
+    for (std::int64_t key = 0; key < sim.keys; ++key) {
+        sim.flood(key, 2, 2, 0);
+        sim.world.run_for(janus::milliseconds(1));
+    }
+    sim.pass(janus::seconds(5));
+    CHECK(sim.count(Member::left) == 1);
+    for (std::int64_t key = 0; key < sim.keys; ++key) {
+        CHECK(sim.ask(key, 0) == "4");
+    }
     CHECK(sim.finish() == "");
 }
 

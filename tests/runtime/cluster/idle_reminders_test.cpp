@@ -91,6 +91,20 @@ TEST_CASE("a grain needs no cell until its reminder is due, and fires on time", 
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a drain deactivates idle grains with their hooks, and their reminders fire", "[cluster]")
+{
+    Sleepers sim(2, 8, janus::seconds(10));
+    std::int64_t const hosted = std::ssize(sim.host(1).hibernating());
+    REQUIRE(hosted > 0);
+    sim.world.drain(1);
+    sim.pass(janus::seconds(8));
+    CHECK(sim.count(world_test::Member::left) == 1);
+    CHECK(record.deactivations[janus::DeactivationReason::shutdown] == hosted);
+    CHECK(record.deactivations.size() == 1);
+    CHECK(record.fired == 8);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("grains whose reminders are due together get their cells in batches", "[cluster]")
 {
     constexpr std::int64_t grains = 12 * janus::detail::due_batch_size;

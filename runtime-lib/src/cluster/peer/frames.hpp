@@ -58,6 +58,8 @@ enum class FrameKind : std::uint8_t {
     client_release,
     client_describe,
     client_description,
+    revoke_cached, // this kind and the next are in placement/cached_subscriptions.cpp
+    release_cached,
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

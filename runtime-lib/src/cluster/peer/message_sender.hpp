@@ -30,6 +30,7 @@ public:
     /// Queues the message and frees its envelope. A message that cannot leave this node is logged,
     /// and fails with `Unhandled`.
     void send(Address to, Envelope* envelope, DeliveryOptions options);
+    void send_all_held_asks() { send_unless_expired(held_.take_all()); }
     /// Queues the asks that are held for the receiver. Call it before any other frame for that
     /// receiver is queued, so that the frame does not overtake them.
     void send_held_asks(Address receiver)

@@ -202,6 +202,14 @@ void Peer::send_frame(Address receiver, std::string frame)
     }
 }
 
+void Peer::send_frame_after_all(std::string frame)
+{
+    if (is_member()) {
+        sender_.send_all_held_asks();
+        queue_.send_after_all(std::move(frame));
+    }
+}
+
 void Peer::send_reply(std::uint64_t call, EncodedReply reply)
 {
     if (is_member()) {

@@ -47,6 +47,8 @@ public:
     void send_message(Address to, Envelope* envelope, DeliveryOptions options = {});
     /// Sends a frame after all earlier frames for the same receiver.
     void send_frame(Address receiver, std::string frame);
+    /// Sends a frame after all earlier messages and frames, whatever their receivers.
+    void send_frame_after_all(std::string frame);
     void send_reply(std::uint64_t call, EncodedReply reply);
     Link& link() noexcept { return link_; }
     SendQueue& queue() noexcept { return queue_; }

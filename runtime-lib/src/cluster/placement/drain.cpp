@@ -17,10 +17,15 @@ constexpr Duration batch_interval = milliseconds(5);
 
 PolledTask<> Drain::run()
 {
+    PolledTask<> unloading = unloading_.run();
+    while (!unloading.poll()) {
+        request_migrations(unloading_.take_grains_to_migrate(free_migrations()));
+        co_await until([this, poll = polls_] { return polls_ != poll; });
+    }
     for (;;) {
         // Keep asking, because a migration can be aborted, and more grains can arrive.
         while (has_grains_to_migrate()) {
-            request_migrations();
+            request_migrations(placement_.next_hosted(cursor_, free_migrations()));
             co_await until([this, poll = polls_] { return polls_ != poll; });
         }
         co_await until([this] { return !has_work() || has_grains_to_migrate(); });
@@ -45,13 +50,17 @@ void Drain::poll_repeatedly()
     placement_.peers.net().after(batch_interval.millis(), [this] { poll_repeatedly(); });
 }
 
+std::size_t Drain::free_migrations() const
+{
+    return max_concurrent_migrations -
+           std::min(placement_.migrations.count(), max_concurrent_migrations);
+}
+
 // A request counts as a migration until the grain has seen it. A grain that is in the middle of a
 // message does not count again until that message ends, so it delays no other grain.
-void Drain::request_migrations()
+void Drain::request_migrations(std::vector<Address> const& grains)
 {
-    std::size_t const running = std::min(placement_.migrations.count(), max_concurrent_migrations);
-    for (Address const grain :
-         placement_.next_hosted(cursor_, max_concurrent_migrations - running)) {
+    for (Address const grain : grains) {
         post_to_route(grain, [token = WorkCounter::Token(placement_.migrations)](Route& route) {
             route.request_migration(PlacementReason::drain);
         });

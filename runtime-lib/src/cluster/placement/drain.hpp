@@ -1,7 +1,8 @@
 #pragma once
-// Drain migrates all grains away from a node that is about to leave the cluster, and waits for the
-// replies that must still pass through it. It runs on the network thread.
+// Drain unloads or migrates all grains of a node that is about to leave the cluster, and waits for
+// the replies that must still pass through it. It runs on the network thread.
 
+#include "placement/idle_unloading.hpp"
 #include "placement/placement.hpp"
 #include "task/polled_task.hpp"
 
@@ -23,11 +24,13 @@ public:
 private:
     PolledTask<> run();
     void poll_repeatedly();
-    void request_migrations();
+    std::size_t free_migrations() const;
+    void request_migrations(std::vector<Address> const& grains);
     bool has_grains_to_migrate() const;
     bool has_work() const;
 
     Placement& placement_;
+    IdleUnloading unloading_{placement_};
     std::uint32_t cursor_ = 0;
     std::uint64_t polls_ = 0;
     std::atomic<bool> is_complete_{false};

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
+#include "message/inbox_level.hpp"
 #include "message/turn_sample.hpp"
+#include "store/recovering_store.hpp"
 #include "task/task_group.hpp"
 
 namespace janus::detail {
@@ -45,6 +48,17 @@ bool holds_resources(GrainActivation const& grain)
     return grain.is_active() &&
            (grain.type().has_transient_state || !cold_state.watching.empty() ||
             !cold_state.resources.have_ended() || (tasks != nullptr && !tasks->is_empty()));
+}
+
+// Returns whether the grain only waits for a message, and nothing would end with its activation.
+bool is_quiet(GrainActivation const& grain)
+{
+    Cell const& cell = grain.cell();
+    return grain.incarnation().scheduler().may_leave() && cell.waiter != nullptr &&
+           cell.waiter->receives && cell.waiter->ready == nullptr && grain.commits() == nullptr &&
+           is_unattached(*cell.cold_state) && !grain.parts.any(&GrainPart::keeps_active) &&
+           !grain.parts.any(&GrainPart::has_requests) && !grain.parts.any(&GrainPart::needs_code) &&
+           !grain.incarnation().idle().is_deactivation_requested();
 }
 
 } // namespace
@@ -94,6 +108,7 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 
 void Hosting::grant(PendingSubscriber requester)
 {
+    unloading_.reset();
     std::erase_if(ownership_->subscribers, [this](Subscriber const& subscriber) {
         return context_.is_lost(subscriber.subscription.node);
     });
@@ -248,6 +263,38 @@ void Hosting::pause_automatic_migrations()
 void Hosting::postpone_rebalancing()
 {
     ownership_->rebalanced_from = context_.now() + RouteContext::retention_time;
+}
+
+// A migration makes the target remember a recent write, which would otherwise leave with this node.
+bool Hosting::may_unload() const
+{
+    return !migration_ && !context_.state && !context_.is_watched() && !has_watchers() &&
+           context_.grain.listeners.is_empty() &&
+           !context_.placement.host.shared_store().protects(type_.name, context_.grain.key());
+}
+
+void Hosting::request_unloading(WorkCounter::Token const& token, bool was_idle)
+{
+    GrainActivation& grain = context_.grain;
+    // Unlike `has_message`, this hands no request to the grain's parts.
+    bool const has_mail =
+        grain.cell().queue != nullptr || newest(grain.cell().inbox.load()) != nullptr;
+    if (has_mail || !grain.route()->is_settled() || !may_unload()) {
+        return;
+    }
+    if (!grain.is_active() ||
+        (is_quiet(grain) && (was_idle || !grain.incarnation().idle().is_in_regular_use()))) {
+        unloading_.emplace(token);
+        grain.request_deactivation(DeactivationReason::shutdown);
+    }
+}
+
+bool Hosting::continue_unloading()
+{
+    if (unloading_ && (context_.is_needed() || !may_unload())) {
+        unloading_.reset();
+    }
+    return unloading_.has_value();
 }
 
 void Hosting::request_handover(std::uint64_t tool)

@@ -49,6 +49,7 @@ public:
 
     void grant(PendingSubscriber requester);
     void on_release(ExchangeId subscription);
+    void on_release(ReleasedSubscriptions const& released) { ownership_->remove(released); }
     void on_watch(ExchangeId subscription);
     /// Revokes the subscriptions that have not been revoked yet.
     void revoke_subscriptions();
@@ -79,6 +80,14 @@ public:
     /// Exempts the grain from rebalancing for a minute, because it was put here on purpose.
     void postpone_rebalancing();
 
+    // -- Unloading in a drain; see IdleUnloading
+
+    /// Deactivates the grain if it is idle, and keeps the token until the route has forgotten it.
+    /// `was_idle` means that the grain had no cell a moment ago.
+    void request_unloading(WorkCounter::Token const& token, bool was_idle);
+    /// Returns true while the inactive grain is to be forgotten. Any new work cancels that.
+    bool continue_unloading();
+
     // -- Handover to a tool
 
     /// Records a request, which replaces an earlier one that has not begun.
@@ -90,6 +99,7 @@ public:
 private:
     using Subscriber = Ownership::Subscriber;
 
+    bool may_unload() const;
     bool may_rebalance() const;
     bool may_migrate(PlacementReason reason);
 
@@ -100,6 +110,7 @@ private:
     std::shared_ptr<std::atomic<bool>> const is_lost_ = std::make_shared<std::atomic<bool>>(false);
     std::unique_ptr<Migration> migration_;
     std::unique_ptr<RowHandover> handover_;
+    std::optional<WorkCounter::Token> unloading_;
     Duration paused_until_; // for automatic migrations
 };
 

@@ -3,8 +3,15 @@
 // of a route that a hibernating grain keeps. While it exists, the grain is listed in HostedGrains.
 
 #include "placement/route_context.hpp"
+#include <algorithm>
 
 namespace janus::detail {
+
+/// Subscriptions that one node has released together.
+struct ReleasedSubscriptions {
+    NodeId node;
+    std::vector<std::uint64_t> numbers; ///< In ascending order.
+};
 
 class Ownership final : public HibernatingRoute, public Pooled {
 public:
@@ -26,6 +33,14 @@ public:
     ~Ownership() override { hosted_.remove(generation_, type_); }
     Ownership(Ownership const&) = delete;
     Ownership& operator=(Ownership const&) = delete;
+
+    void remove(ReleasedSubscriptions const& released)
+    {
+        std::erase_if(subscribers, [&](Subscriber const& subscriber) {
+            return subscriber.subscription.node == released.node &&
+                   std::ranges::binary_search(released.numbers, subscriber.subscription.number);
+        });
+    }
 
     NodeId const owner; // this node's member id when it took the row
     std::uint64_t const epoch;

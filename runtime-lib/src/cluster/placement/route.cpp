@@ -113,6 +113,15 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hostin
     if (hosting->advance_handover()) {
         return hosting->is_lost() ? std::nullopt : std::optional(Place::unknown);
     }
+    if (hosting->continue_unloading()) {
+        if (hosting->has_subscribers()) {
+            hosting->revoke_subscriptions();
+            context_.wake_within(RouteContext::poll_interval);
+            return Place::unknown;
+        }
+        state_ = Unlocated{};
+        return std::nullopt;
+    }
     bool const has_work = has_message(context_.cell()) || context_.is_activation_wanted;
     if (context_.placement.is_draining) {
         hosting->request_migration(PlacementReason::drain);

@@ -50,6 +50,8 @@ public:
     void follow_mailbox(Barrier::Token token);
 
     GrainActivation& grain() const { return context_.grain; }
+    /// Returns null unless this node owns the row, which it also does during parts of a migration.
+    Hosting* hosting() const;
 
 private:
     // The protocols are on the heap, so that they take no memory while the grain is idle.
@@ -59,8 +61,6 @@ private:
 
     // Returns null unless `state_` holds a pointer to a `T`.
     template <class T> T* state_as() const;
-    // Returns null unless this node owns the row, which it also does during parts of a migration.
-    Hosting* hosting() const;
     // Returns the state of an active grain.
     Hosting& active_hosting() const;
 

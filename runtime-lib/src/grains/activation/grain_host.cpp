@@ -28,8 +28,6 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t hibernation_threshold = 2'048;
-
 constinit std::atomic<GrainTypeRegistration const*> last_registration{nullptr};
 
 std::shared_ptr<Call> make_control_call(GrainControl note)

@@ -25,8 +25,8 @@ void IdleTracker::resume(Duration timeout_at)
 {
     idle_since_ = timeout_at - grain_.type().idle_timeout;
     Duration const now = grain_.now();
-    bool const is_in_regular_use = now - idle_since_ <= max_regular_gap;
-    hibernates_at_ = now + (is_in_regular_use ? max_regular_gap : min_time_to_hibernation);
+    bool const was_used_recently = now - idle_since_ <= max_regular_gap;
+    hibernates_at_ = now + (was_used_recently ? max_regular_gap : min_time_to_hibernation);
 }
 
 void IdleTracker::postpone_hibernation()

@@ -26,6 +26,9 @@ public:
     /// Restarts the idle timeout if the grain has taken a message since the last call.
     void end_message();
 
+    /// Returns true if the gaps between the last messages suggest that another will follow soon.
+    bool is_in_regular_use() const { return grain_.now() < hibernates_at_; }
+
     /// Makes the grain deactivate once its mailbox is empty.
     void request_deactivation(DeactivationReason reason);
     bool is_deactivation_requested() const { return is_deactivation_requested_; }

@@ -32,6 +32,7 @@ public:
     Duration horizon() const { return now() - milliseconds(configured_.millis() / 2); }
     /// Reports that the store of this node's cluster can fail over.
     void note_standby() { has_standby_ = true; }
+    bool has_standby() const { return has_standby_; }
 
 private:
     // Nodes write their commits of up to two minutes back after a failover, and must not bring back

@@ -41,6 +41,7 @@ public:
     void mark_released(StoreKey const& key);
     // Forgets the rows that were not used since the previous call. Call it every `aging_period`.
     void age();
+    bool contains(StoreKey const& key) const { return young_.contains(key) || old_.contains(key); }
     Rows all() const;
 
 private:

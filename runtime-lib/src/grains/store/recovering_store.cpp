@@ -164,6 +164,15 @@ void RecoveringStore::note_standby()
     }
 }
 
+bool RecoveringStore::protects(std::string_view type, std::string const& key)
+{
+    if (period_ == nullptr || !period_->has_standby()) {
+        return false;
+    }
+    LockGuard const guard(lock_);
+    return recent_.contains({std::string(type), key});
+}
+
 bool RecoveringStore::is_old_remains(StoreRow const& row, std::int64_t time_ms) const
 {
     return row.etag != 0 && !row.has_fields() &&

@@ -59,6 +59,8 @@ public:
     void trust_server_until(Clock& clock, Duration time_since_boot) noexcept;
     // See `PurgePeriod::note_standby`.
     void note_standby();
+    /// Returns true if this node would have to write the row back after a failover.
+    bool protects(std::string_view type, std::string const& key);
     // See `RecentWrites::age`.
     void age();
     // Forgets all remembered writes, because other nodes may have written those rows since.

@@ -99,6 +99,8 @@ struct GrainType {
     // Two activations may compute different values for a stored field, for example from the clock,
     bool initial_state_varies = false;  // if the grain has no stored state
     bool upgraded_state_varies = false; // if that state lacks a field or has an older revision
+    bool has_migration_hook = false;
+    bool has_deactivation_hook = false; // `on_deactivate` or `on_stop`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

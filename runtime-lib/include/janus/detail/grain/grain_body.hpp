@@ -343,7 +343,9 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          HasSecretKey<T>,
                                          &show_default_key<typename actor_traits<T>::key>,
                                          InitialStateVaries<T>,
-                                         UpgradedStateVaries<T>};
+                                         UpgradedStateVaries<T>,
+                                         HasMigrationHook<T>,
+                                         HasDeactivationHook<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

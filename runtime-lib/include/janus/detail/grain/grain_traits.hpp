@@ -45,6 +45,15 @@ template <class T>
 concept HasReminderHook =
     RemindableWith<T, String, Timestamp> || RemindableWith<T, String> || RemindableWith<T>;
 
+template <class T>
+concept HasMigrationHook = requires(T& grain) { grain.on_migrate(String()); } ||
+                           requires(T& grain) { grain.on_migrate(); };
+template <class T>
+concept HasDeactivationHook =
+    requires(T& grain) { grain.on_deactivate(DeactivationReason()); } ||
+    requires(T& grain) { grain.on_deactivate(); } ||
+    requires(T& grain) { grain.on_stop(ExitReason()); } || requires(T& grain) { grain.on_stop(); };
+
 // A grain with `on_returned` names the type of the hook's message as `returned` in its traits.
 template <class T>
 concept HasReturnHook = requires { typename actor_traits<T>::returned; };

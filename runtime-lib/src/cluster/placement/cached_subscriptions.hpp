@@ -1,0 +1,27 @@
+#pragma once
+// CachedSubscriptions ends the unused subscriptions to a draining node with two frames for each
+// member, and without giving any grain a cell. It is thread-safe.
+
+#include "placement/placement.hpp"
+
+namespace janus::detail {
+
+class CachedSubscriptions {
+public:
+    /// Registers the handlers of both frames.
+    explicit CachedSubscriptions(Placement& placement);
+
+    /// Asks every other member for the subscriptions to this node's grains that it only caches.
+    void revoke();
+    /// Returns true once all members have replied. An earlier version of Janus never does.
+    bool are_released() const { return awaited_replies_ <= 0; }
+
+private:
+    void on_revoke(Peer& host);
+    void on_release(NodeId subscriber, std::vector<std::uint64_t> numbers);
+
+    Placement& placement_;
+    std::atomic<int> awaited_replies_{0};
+};
+
+} // namespace janus::detail
