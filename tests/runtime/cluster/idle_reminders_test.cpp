@@ -13,7 +13,7 @@ using wire_sample::PortMsg;
 struct Record {
     std::int64_t fired = 0;
     std::int64_t max_delay_ms = 0;
-    std::int64_t max_cells = 0;
+    std::int64_t max_waiting = 0; // grains that had a cell, but had not fired
     std::map<janus::DeactivationReason, std::int64_t> deactivations;
 } record;
 
@@ -36,7 +36,8 @@ public:
         janus::detail::Cell& cell = janus::detail::current_cell();
         ++record.fired;
         record.max_delay_ms = std::max(record.max_delay_ms, wall_milliseconds(cell) - at.millis());
-        record.max_cells = std::max(record.max_cells, host_of(*cell.runtime).cell_count());
+        record.max_waiting =
+            std::max(record.max_waiting, host_of(*cell.runtime).cell_count() - record.fired);
     }
     void on_deactivate(janus::DeactivationReason reason) { ++record.deactivations[reason]; }
 
@@ -107,11 +108,11 @@ TEST_CASE("a drain deactivates idle grains with their hooks, and their reminders
 
 TEST_CASE("grains whose reminders are due together get their cells in batches", "[cluster]")
 {
-    constexpr std::int64_t grains = 12 * janus::detail::due_batch_size;
+    constexpr std::int64_t grains = 8 * janus::detail::due_batch_size;
     Sleepers sim(1, grains, janus::seconds(10));
     sim.pass(janus::seconds(8));
     CHECK(record.fired == grains);
-    CHECK(record.max_cells < grains);
+    CHECK(record.max_waiting < grains / 2);
     CHECK(sim.finish() == "");
 }
 
