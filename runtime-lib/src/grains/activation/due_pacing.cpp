@@ -1,9 +1,11 @@
 #include "activation/due_pacing.hpp"
 #include "activation/due_scan.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/part_kind.hpp"
 #include "message/signal.hpp"
 #include "seams/backoff.hpp"
 #include "task/completion.hpp"
+#include <algorithm>
 #include <array>
 #include <janus/spawn.hpp>
 
@@ -26,6 +28,19 @@ constexpr Duration max_sample_interval = milliseconds(250);
 std::uint64_t requests_in_line(StoreGate& gate)
 {
     return gate.load().backlog() + gate.waiting_count();
+}
+
+Task<> wait_for_parts(GrainHost& host)
+{
+    auto const is_full = [&host](PartKind const* kind) {
+        return kind->queued_work(host.runtime()) > 2 * due_batch_size;
+    };
+    for (Duration waited; waited < max_time_without_progress && !host.is_stopping() &&
+                          std::ranges::any_of(part_kinds(), is_full);
+         waited = waited + batch_poll_interval) {
+        auto sleeping = sleep(batch_poll_interval);
+        co_await sleeping;
+    }
 }
 
 Task<std::vector<StoreKey>> rows_still_due(Store& store, std::vector<StoreKey> rows,
@@ -73,6 +88,8 @@ Task<> wait_for_due_batch(GrainHost& host, Address last)
         std::uint64_t const before = std::exchange(completed, gate.load().last_completed());
         stalled = is_away || completed == before ? stalled + batch_poll_interval : Duration();
     }
+    Task<> waiting = wait_for_parts(host);
+    co_await waiting;
 }
 
 class DueQueue::Runner final : public Body {

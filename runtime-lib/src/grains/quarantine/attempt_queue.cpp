@@ -182,11 +182,13 @@ void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
 
 void AttemptQueue::confirm()
 {
+    waiting_count_ = 0;
     for (AttemptRequest const& request : std::exchange(ended_, {})) {
         remove_idle_marker(request.entry.marker);
     }
     for (AttemptRequest& request : requests_) {
         announce_verdict(request, request.planned);
+        waiting_count_ += request.planned < AttemptVerdict::run ? 1 : 0;
     }
 }
 

@@ -36,6 +36,7 @@ public:
 
     AttemptRequest& add(Cell& grain, LedgerEntry work)
     {
+        ++waiting_count_;
         return requests_.emplace_back(grain, std::move(work));
     }
     /// Returns what must replace the stored ledger.
@@ -46,6 +47,8 @@ public:
     void postpone();
 
     bool is_empty() const { return requests_.empty() && ended_.empty(); }
+    /// Returns the number of attempts that have had no final verdict in the last round, or are new.
+    std::size_t waiting_count() const { return waiting_count_; }
     bool is_own(LedgerEntry const& entry) const { return entry.process == process_; }
 
 private:
@@ -64,6 +67,7 @@ private:
 
     Random& random_;
     std::uint64_t const process_;
+    std::size_t waiting_count_ = 0;
     std::list<AttemptRequest> requests_; // in the order of their arrival
     std::list<AttemptRequest> ended_;    // the stored ledger may still list these
 };

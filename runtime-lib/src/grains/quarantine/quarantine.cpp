@@ -146,6 +146,12 @@ void Quarantine::request_round()
     }
 }
 
+std::size_t Quarantine::waiting_count()
+{
+    LockGuard const guard(lock_);
+    return queue_.waiting_count();
+}
+
 bool Quarantine::has_attempts()
 {
     LockGuard const guard(lock_);

@@ -26,6 +26,8 @@ public:
     void refresh();
     /// Waits briefly until the ledger lists no attempt of this process. Call it at shutdown.
     void flush();
+    /// See `AttemptQueue::waiting_count`.
+    std::size_t waiting_count();
 
     // -- For Attempt
     AttemptRequest& open(Cell& grain, LedgerEntry work);

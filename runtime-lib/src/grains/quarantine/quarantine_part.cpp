@@ -124,6 +124,11 @@ public:
     {
         return grain.parts.ensure<QuarantinePart>(grain);
     }
+    std::size_t queued_work(Runtime& runtime) const override
+    {
+        Quarantine* const quarantine = runtime.find<Quarantine>();
+        return quarantine != nullptr ? quarantine->waiting_count() : 0;
+    }
     void before_activation(GrainActivation& grain) const override
     {
         if (grain.runtime().find<Quarantine>() == nullptr ||
