@@ -111,7 +111,11 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         if (has_seen_values) {
             row.contents.restart({}); // only a snapshot includes values that have not changed
         }
-        row.contents.write(*this, moment, write.emplace());
+        std::size_t min_bytes = 0;
+        for (auto const& field : hidden) {
+            min_bytes += field->min_bytes();
+        }
+        row.contents.write(*this, moment, write.emplace(), min_bytes);
         add_layout(*write);
         must_write = false;
         write->next_reminder = due_time();

@@ -1,5 +1,6 @@
 #include "commit/stored_state.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "codec/change_log.hpp"
@@ -72,19 +73,21 @@ bool StoredState::has_changed(LiveState& state, Moment moment)
     return false;
 }
 
-// The changes must stay smaller than the snapshot. A state therefore takes at most twice its size
-// in the store, and the cost of a snapshot is amortised over as many bytes of changes.
-bool StoredState::may_append(std::size_t size) const
+// A state takes at most about twice its size in the store, and the cost of a snapshot is amortised
+// over as many bytes of changes. A state that is known to have grown would gain little from one.
+bool StoredState::may_append(std::size_t size, std::size_t min_state_bytes) const
 {
     constexpr std::size_t row_overhead = 32; // about what an engine adds to each change
     return log_ != nullptr && checksum_ != 0 &&
-           log_->changes.size() + log_->count * row_overhead + size < snapshot_.size();
+           snapshot_.size() + log_->changes.size() + log_->count * row_overhead + size <
+               2 * std::max(snapshot_.size(), min_state_bytes);
 }
 
-void StoredState::write(LiveState& state, Moment moment, StoreWrite& write)
+void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,
+                        std::size_t min_state_bytes)
 {
     std::string next = std::exchange(next_, {});
-    write.appends = !next.empty() && may_append(next.size());
+    write.appends = !next.empty() && may_append(next.size(), min_state_bytes);
     if (write.appends) {
         write.bytes = change_of(next, std::exchange(log_->is_open, true));
         log_->changes += write.bytes;

@@ -36,8 +36,8 @@ public:
     static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);
     // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
-    // after `restart`.
-    void write(LiveState& state, Moment moment, StoreWrite& write);
+    // after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
+    void write(LiveState& state, Moment moment, StoreWrite& write, std::size_t min_state_bytes = 0);
     /// Appends a `layout_trailer` to the snapshot that `write` has just filled in.
     void add_trailer(StoreWrite& write, std::string_view trailer);
     /// Makes the next write a snapshot.
@@ -58,7 +58,7 @@ private:
     };
 
     void advance_baseline(LiveState& state, Moment moment);
-    bool may_append(std::size_t size) const;
+    bool may_append(std::size_t size, std::size_t min_state_bytes) const;
 
     std::string snapshot_;
     std::string next_; // the next write: operations if there is a log, otherwise a snapshot

@@ -28,6 +28,7 @@ public:
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override { return !stored_.outbox.is_empty(); }
     std::int64_t due_time() const override { return stored_.next_activation(0); }
+    std::size_t min_bytes() const override { return reply_bytes_; }
     void write(StateWriter& writer) const override;
     void show(StateParts& parts) const override;
     void note_written() override;

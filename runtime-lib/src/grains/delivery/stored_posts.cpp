@@ -27,7 +27,9 @@ UnpackedReply unpack_reply(std::string_view packed)
 
 KeyedReply StoredReply::pack(KeyedReply reply, std::string_view fingerprint)
 {
+    constexpr std::size_t usual_header_bytes = 8; // the key and the length of the fingerprint
     std::string bytes;
+    bytes.reserve(usual_header_bytes + fingerprint.size() + reply.value.view().size());
     append_varint(bytes, fingerprint_field_key);
     append_counted(bytes, fingerprint);
     bytes += reply.value.view();

@@ -49,6 +49,7 @@ public:
     janus::StoreRow row;
     std::size_t encodings = 0;
     std::size_t appends = 0;
+    std::size_t min_state_bytes = 0;
 
     Kept() { wake(); }
 
@@ -67,7 +68,7 @@ public:
     {
         janus::StoreWrite write;
         if (stored_.has_changed(*this, moment)) {
-            stored_.write(*this, moment, write);
+            stored_.write(*this, moment, write, min_state_bytes);
             write.expect_etag = row.etag;
             commit_to(row, write);
             appends += write.appends ? 1 : 0;
@@ -378,6 +379,24 @@ TEST_CASE("any damaged byte and any lost change is noticed", "[grain][changes]")
             fold_changes(damaged.bytes); // must be safe even without the checksum
         }
     }
+}
+
+TEST_CASE("a state that is known to grow needs a snapshot only when it shrinks", "[grain][changes]")
+{
+    Kept<Values> kept;
+    kept.values.map.set(0, {});
+    kept.min_state_bytes = kept.commit();
+    for (std::int64_t i = 1; i <= 100; ++i) {
+        kept.values.map.set(i, {{}, String("x").repeat(200)});
+        kept.min_state_bytes += 200;
+        kept.commit();
+    }
+    CHECK(kept.appends == 100);
+    CHECK(kept.is_stored());
+    kept.values.map = {};
+    kept.min_state_bytes = 0;
+    kept.commit();
+    CHECK((kept.row.bytes == kept.encoded()));
 }
 
 } // namespace stored_state_test
