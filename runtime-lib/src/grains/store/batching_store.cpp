@@ -1,11 +1,38 @@
 #include "store/batching_store.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
 namespace janus::detail {
+
+namespace {
+
+BatchingStore::Request empty_commit_request()
+{
+    return {.call = BatchingStore::Call::commit, .write = {}};
+}
+
+// Leaves a commit that lacks only its write and its callback. A small write stays until a worker
+// replaces it, because that worker can reuse the memory at once, without a lock of the allocator.
+void recycle_request(BatchingStore::Request& request)
+{
+    StoreWrite const& write = request.write;
+    std::size_t const kept_bytes = write.key.key.capacity() + write.bytes.capacity() +
+                                   write.columns.indexed.capacity() +
+                                   write.columns.plain.capacity();
+    if (request.call == BatchingStore::Call::commit &&
+        request.commit_result.status == StoreStatus::done && kept_bytes < large_value) {
+        request.committed = nullptr;
+        request.commit_result = {};
+    } else {
+        std::exchange(request, empty_commit_request()); // an assignment would keep the buffers
+    }
+}
+
+} // namespace
 
 void BatchingStore::start()
 {
@@ -62,17 +89,10 @@ void BatchingStore::commit(StoreWrite write, Committed done)
                         name_, max_value_ >> 20);
         return done({StoreStatus::unavailable, 0, {text, true}});
     }
-    // The conversion constructs the request in the queue, because a Request is expensive to move.
-    struct Arguments {
-        StoreWrite& write;
-        Committed& done;
-
-        operator Request() const
-        {
-            return {.call = Call::commit, .write = std::move(write), .committed = std::move(done)};
-        }
-    };
-    enqueue_in_place(Arguments{write, done});
+    fill_next_slot([&](Request& slot) {
+        slot.write = std::move(write);
+        slot.committed = std::move(done);
+    });
 }
 
 void BatchingStore::release(StoreKey key)
@@ -102,14 +122,17 @@ void BatchingStore::edit(RowEdit change, Committed done)
 
 void BatchingStore::enqueue(Request&& request)
 {
-    enqueue_in_place(std::move(request));
+    fill_next_slot([&](Request& slot) { slot = std::move(request); });
 }
 
-template <class Source> void BatchingStore::enqueue_in_place(Source&& source)
+template <class Fill> void BatchingStore::fill_next_slot(Fill fill)
 {
     {
         LockGuard const guard(lock_);
-        queue_.emplace_back(std::forward<Source>(source));
+        if (queued_ == queue_.size()) {
+            queue_.push_back(empty_commit_request());
+        }
+        fill(queue_[queued_++]);
         if (has_queued_.exchange(true) || is_polling_) {
             return; // the thread will see the request, so the system call can be saved
         }
@@ -119,23 +142,25 @@ template <class Source> void BatchingStore::enqueue_in_place(Source&& source)
 
 bool BatchingStore::run_once()
 {
+    std::size_t count = 0;
     {
         LockGuard const guard(lock_);
         running_.swap(queue_);
+        count = std::exchange(queued_, 0);
         has_queued_ = false;
     }
-    if (running_.empty()) {
+    if (count == 0) {
         return false;
     }
-    for (Requests left = running_; !left.empty();) {
+    for (Requests left = Requests(running_).first(count); !left.empty();) {
         Requests const batch = left.first(std::min(left.size(), max_batch));
         left = left.subspan(batch.size());
         run(batch);
         report(batch);
+        std::ranges::for_each(batch, recycle_request);
     }
-    running_.clear();
     if (running_.capacity() > 4 * max_batch) {
-        running_.shrink_to_fit();
+        running_ = std::vector<Request>();
     }
     is_polling_ = true; // a grain often sends its next write right after a completion
     polling_.until([this] { return has_queued_.load(); });

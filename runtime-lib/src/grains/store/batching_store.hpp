@@ -95,13 +95,14 @@ protected:
 
 private:
     void enqueue(Request&& request);
-    template <class Source> void enqueue_in_place(Source&& source);
+    template <class Fill> void fill_next_slot(Fill fill);
     bool run_once();
 
     std::string const name_;
     std::size_t const max_value_;
     Lock lock_;
     std::vector<Request> queue_;
+    std::size_t queued_ = 0;       // the later elements of queue_ are free slots
     std::vector<Request> running_; // swapped with queue_ to reuse memory
     std::atomic<bool> has_queued_{false};
     std::atomic<bool> is_polling_{false};
