@@ -43,7 +43,6 @@ struct PendingQuery {
 // The row decides if the sender is inactive, or if its clock has started again after a deletion.
 PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, PendingQuery const& query)
 {
-    co_await until([&] { return query.ask.is_done(); });
     Result<OutboxReport> const reply = query.ask.result();
     if (reply.is_ok() && reply->clock >= query.mark) {
         co_return OutboxReport{
@@ -83,8 +82,10 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
             queries.emplace_back(grain, origin, mark.number);
         }
     }
+    Countdown const timeout(grain.cell(), outbox_query_timeout);
     bool has_pruned = false;
     for (; !queries.empty(); queries.pop_front()) {
+        co_await until([&] { return queries.front().ask.has_reply(); }, timeout);
         PolledTask<Option<OutboxReport>> waiting = await_report(grain, queries.front());
         Option<OutboxReport> const report = co_await waiting;
         has_pruned |=

@@ -10,19 +10,3 @@ janus::WireMessage const janus::type_info<janus::detail::OutboxQuery>::wire =
 
 janus::WireMessage const janus::type_info<janus::detail::DeadLetterCommand>::wire =
     janus::wire_message<janus::detail::DeadLetterCommand>();
-
-namespace janus::detail {
-
-OutboxReport report_of(StoredPosts const& posts, OutboxQuery const& query)
-{
-    if (posts.sender_type == query.sender_type) {
-        for (auto const& [number, post] : posts.outbox) {
-            if (post.receiver == query.receiver) {
-                return {number, posts.clock};
-            }
-        }
-    }
-    return {posts.clock + 1, posts.clock};
-}
-
-} // namespace janus::detail

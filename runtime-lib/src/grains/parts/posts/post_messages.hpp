@@ -93,9 +93,6 @@ struct OutboxQuery {
     }
 };
 
-/// Returns the reply of a sender with these posts.
-OutboxReport report_of(StoredPosts const& posts, OutboxQuery const& query);
-
 } // namespace janus::detail
 
 template <> struct janus::type_info<janus::detail::PostDelivery> {

@@ -20,9 +20,14 @@ PostSender::PostSender(GrainContext const& grain, PostState& state)
 void PostSender::poll()
 {
     distribute_new_posts();
-    for (auto sequence = sequences_.begin(); sequence != sequences_.end();) {
-        sequence = sequence->second.poll() ? sequences_.erase(sequence) : std::next(sequence);
+    waker_.take_ready(ready_);
+    for (GrainId const& receiver : ready_) {
+        auto const sequence = sequences_.find(receiver);
+        if (sequence != sequences_.end() && sequence->second.poll()) {
+            sequences_.erase(sequence);
+        }
     }
+    ready_.clear();
     cleaning_.poll();
     if (state_.is_changed() || state_.is_full(grain_.type())) {
         remove_handled();
@@ -42,9 +47,12 @@ void PostSender::distribute_new_posts()
             continue;
         }
         GrainId const receiver = with_present_name(grain_.host(), post.receiver);
-        StoreKey key{receiver.type.to_std(), std::string(receiver.key.view())};
-        sequences_.try_emplace(std::move(key), grain_, state_, progress_)
-            .first->second.append(number);
+        auto const [sequence, is_new] = sequences_.try_emplace(
+            receiver, PostSequence::Sender{grain_, state_, progress_, waker_}, receiver);
+        sequence->second.append(number);
+        if (is_new) {
+            ready_.push_back(receiver);
+        }
     }
 }
 
@@ -61,6 +69,7 @@ void PostSender::clean_up()
     remove_handled();
     if (state_.stored().outbox.is_empty()) {
         state_.cancel_recovery();
+        waker_.stop_timer();
     }
 }
 
@@ -82,7 +91,20 @@ PolledTask<> PostSender::clean_up_regularly()
 OutboxReport PostSender::report_for(OutboxQuery const& query)
 {
     remove_handled();
-    return report_of(state_.stored(), query);
+    distribute_new_posts();
+    StoredPosts const& stored = state_.stored();
+    OutboxReport report{stored.clock + 1, stored.clock};
+    if (stored.sender_type != query.sender_type) {
+        return report;
+    }
+    // A sequence may have begun before this node learned of the receiver's other name.
+    for (GrainId const& name : {query.receiver, with_present_name(grain_.host(), query.receiver)}) {
+        if (auto const sequence = sequences_.find(name); sequence != sequences_.end()) {
+            JANUS_ASSERT(!sequence->second.pending().empty());
+            report.oldest = std::min(report.oldest, sequence->second.pending().front());
+        }
+    }
+    return report;
 }
 
 } // namespace janus::detail

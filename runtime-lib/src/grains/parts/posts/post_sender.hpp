@@ -5,8 +5,6 @@
 #include <map>
 #include <vector>
 
-#include <janus/store.hpp>
-
 #include "parts/posts/post_sequence.hpp"
 
 namespace janus::detail {
@@ -32,14 +30,23 @@ public:
     OutboxReport report_for(OutboxQuery const& query);
 
 private:
+    struct ByKey {
+        bool operator()(GrainId const& a, GrainId const& b) const
+        {
+            return std::pair(a.key.view(), a.type.view()) < std::pair(b.key.view(), b.type.view());
+        }
+    };
+
     void distribute_new_posts();
     PolledTask<> clean_up_regularly();
 
     GrainContext const& grain_;
     PostState& state_;
     DeliveryProgress progress_;
-    std::map<StoreKey, PostSequence> sequences_; // by the present name of the receiver
-    PostNumber distributed_up_to_ = 0;           // a value of the clock
+    SequenceWaker waker_{grain_};
+    std::map<GrainId, PostSequence, ByKey> sequences_; // by the present name of the receiver
+    std::vector<GrainId> ready_;                       // the sequences that the next poll continues
+    PostNumber distributed_up_to_ = 0;                 // a value of the clock
     PolledTask<> cleaning_;
 };
 

@@ -30,28 +30,30 @@ constexpr Duration min_logged_delay = minutes(1);
 
 } // namespace
 
-PostSequence::PostSequence(GrainContext const& grain, PostState& state, DeliveryProgress& progress)
-    : grain_(grain), state_(state), progress_(progress), timeout_(min_delivery_timeout),
+PostSequence::PostSequence(Sender sender, GrainId const& receiver)
+    : grain_(sender.grain), state_(sender.state), progress_(sender.progress), waker_(sender.waker),
+      receiver_(receiver), timeout_(min_delivery_timeout),
       backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
 {}
 
 PolledTask<> PostSequence::deliver_all()
 {
     bool is_receiver_full = false;
-    while (!pending_.empty()) {
+    while (!pending().empty()) {
         report_delay();
         if (Duration const left = time_until(grain_, oldest().retry_at); left > Duration()) {
-            Countdown const after_crash(grain_.cell(), left);
-            co_await until_end_of(after_crash);
+            SequenceWaker::Alarm const after_crash(waker_, receiver_, left);
+            co_await until([&] { return after_crash.has_ended(); });
         }
         Option<String> failure;
         bool is_undeliverable = false;
         {
             PostDelivery delivery = next_delivery(backoff_.has_begun() && !is_receiver_full);
-            PostNumber const last = delivery.posts.last()->number;
+            PostNumber const last = std::prev(delivery.posts.end())->number;
             RuntimeAsk<PostReceipt> const ask(grain_, oldest().receiver, std::move(delivery),
-                                              timeout_);
-            co_await until([&] { return ask.is_done(); });
+                                              timeout_, waker_.make_listener(receiver_));
+            SequenceWaker::Alarm const timeout(waker_, receiver_, timeout_);
+            co_await until([&] { return ask.has_reply() || timeout.has_ended(); });
             Result<PostReceipt> const receipt = ask.result();
             is_receiver_full = receipt.is_ok() && receipt->kind == PostReceipt::full;
             if (receipt.is_ok()) {
@@ -67,12 +69,13 @@ PolledTask<> PostSequence::deliver_all()
             PolledTask<> returning = return_recalled_posts();
             co_await returning;
         }
-        if (failure.is_some() && !pending_.empty()) {
+        if (failure.is_some() && !pending().empty()) {
             Duration const max_backoff =
                 is_receiver_full ? max_backoff_while_full : max_delivery_backoff;
-            Countdown const pause(grain_.cell(), next_backoff(*failure, max_backoff));
+            SequenceWaker::Alarm const pause(waker_, receiver_,
+                                             next_backoff(*failure, max_backoff));
             report_delay();
-            co_await until_end_of(pause);
+            co_await until([&] { return pause.has_ended(); });
         }
     }
 }
@@ -80,14 +83,13 @@ PolledTask<> PostSequence::deliver_all()
 // No receiver can answer for these posts, so its row tells whether it has handled them earlier.
 PolledTask<> PostSequence::return_recalled_posts()
 {
-    std::vector<PostNumber> const numbers(pending_.begin(), pending_.end());
+    std::vector<PostNumber> const numbers(pending().begin(), pending().end());
     for (PostNumber const number : numbers) {
         if (state_.stored().outbox.at(number).crashes != StoredPost::recalled) {
             continue;
         }
         StoredPost const post = state_.stored().outbox.at(number);
-        auto reading =
-            read_posts_of(grain_.host(), post.receiver, [&cell = grain_.cell()] { wake(cell); });
+        auto reading = read_posts_of(grain_.host(), post.receiver, waker_.make_notifier(receiver_));
         Option<StoredPosts> const receiver = co_await reading;
         if (receiver.is_none()) {
             co_return;
@@ -100,7 +102,7 @@ PolledTask<> PostSequence::return_recalled_posts()
             error = AskError{AskError::ActorCrashed{}};
         }
         acknowledge(number, error);
-        std::erase(pending_, number);
+        std::erase(numbers_, number);
     }
 }
 
@@ -129,7 +131,7 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
     }
     bool const is_alone = follows_failure || oldest().crashes != 0;
     std::size_t bytes = 0;
-    for (PostNumber const number : pending_) {
+    for (PostNumber const number : pending()) {
         StoredPost const& post = stored.outbox.at(number);
         bytes += post.message.bytes.view().size();
         bool const fits = !is_alone && delivery.posts.len() < max_delivery_posts &&
@@ -157,11 +159,15 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
         count_crash(receipt.number, receipt.error.is_some());
         return none;
     }
-    PostNumber const first = pending_.front();
-    while (!pending_.empty() && pending_.front() <= std::min(receipt.number, last_delivered)) {
-        acknowledge(pending_.front(),
-                    pending_.front() == receipt.number ? receipt.error : Option<AskError>());
-        pending_.pop_front();
+    PostNumber const first = pending().front();
+    while (!pending().empty() && pending().front() <= std::min(receipt.number, last_delivered)) {
+        acknowledge(pending().front(),
+                    pending().front() == receipt.number ? receipt.error : Option<AskError>());
+        ++acknowledged_;
+    }
+    if (acknowledged_ >= pending().size()) {
+        numbers_.erase(numbers_.begin(), numbers_.end() - std::ssize(pending()));
+        acknowledged_ = 0;
     }
     if (receipt.number < first) {
         return receipt.reason;
@@ -191,13 +197,13 @@ void PostSequence::report_delay()
     delayed_post_.reset();
     if (backoff_.has_begun() || oldest().crashes != 0) {
         delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post,
-                              milliseconds(pending_.front() / 1'000));
+                              milliseconds(pending().front() / 1'000));
     }
 }
 
 void PostSequence::count_crash(PostNumber number, bool was_last_attempt)
 {
-    if (!std::ranges::binary_search(pending_, number)) {
+    if (!std::ranges::binary_search(pending(), number)) {
         return;
     }
     StoredPost post = state_.stored().outbox.at(number);

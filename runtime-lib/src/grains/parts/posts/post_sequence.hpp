@@ -3,14 +3,15 @@
 // delivery in flight at a time, which begins with the oldest post that is not acknowledged. Only
 // the sender's turns use it.
 
-#include <deque>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "commit/grain_context.hpp"
 #include "delivery/post_state.hpp"
 #include "observe/age_metric.hpp"
 #include "parts/posts/post_messages.hpp"
+#include "parts/posts/sequence_waker.hpp"
 #include "seams/backoff.hpp"
 #include "task/polled_task.hpp"
 
@@ -27,13 +28,26 @@ struct DeliveryProgress {
 
 class PostSequence {
 public:
-    /// All three arguments must outlive the sequence.
-    PostSequence(GrainContext const& grain, PostState& state, DeliveryProgress& progress);
+    /// The objects of the sender, which must outlive the sequence.
+    struct Sender {
+        GrainContext const& grain;
+        PostState& state;
+        DeliveryProgress& progress;
+        SequenceWaker& waker;
+    };
+
+    /// `receiver` identifies the sequence to the waker.
+    PostSequence(Sender sender, GrainId const& receiver);
     PostSequence(PostSequence const&) = delete;
     PostSequence& operator=(PostSequence const&) = delete;
 
     /// Appends a post of the outbox, which must be newer than the others.
-    void append(PostNumber number) { pending_.push_back(number); }
+    void append(PostNumber number) { numbers_.push_back(number); }
+    /// Returns the posts that are not acknowledged, in order.
+    std::span<PostNumber const> pending() const
+    {
+        return std::span(numbers_).subspan(acknowledged_);
+    }
     /// Continues the protocol. Returns true once all posts are acknowledged, after which the
     /// sequence must be destroyed.
     bool poll() { return task_.poll(); }
@@ -41,7 +55,7 @@ public:
 private:
     PolledTask<> deliver_all();
     PostDelivery next_delivery(bool follows_failure) const;
-    StoredPost const& oldest() const { return state_.stored().outbox.at(pending_.front()); }
+    StoredPost const& oldest() const { return state_.stored().outbox.at(pending().front()); }
     Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
     String on_failure(AskError const& error);
     PolledTask<> return_recalled_posts();
@@ -53,7 +67,10 @@ private:
     GrainContext const& grain_;
     PostState& state_;
     DeliveryProgress& progress_;
-    std::deque<PostNumber> pending_;
+    SequenceWaker& waker_;
+    GrainId const receiver_;
+    std::vector<PostNumber> numbers_;
+    std::size_t acknowledged_ = 0; // the length of the acknowledged prefix of numbers_
     Duration timeout_;
     RetryBackoff backoff_;           // has begun only if the last delivery has failed
     std::optional<Duration> log_at_; // when the present series of failures is logged

@@ -23,6 +23,9 @@ inline Timestamp retry_time_after(GrainContext const& grain, std::uint32_t crash
 /// crash, because the clock of the node that chose the time may have been wrong.
 inline Duration time_until(GrainContext const& grain, Timestamp time)
 {
+    if (time == Timestamp()) {
+        return {};
+    }
     return std::min(milliseconds(time.millis() - wall_time(grain).millis()), minutes(10));
 }
 

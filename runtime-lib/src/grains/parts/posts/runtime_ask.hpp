@@ -1,7 +1,7 @@
 #pragma once
 // RuntimeAsk is a request that the runtime makes on behalf of a grain, while the grain continues to
 // handle messages. Like any effect of the grain, the request leaves after the next commit. The
-// reply and the timeout wake the grain's cell. Only the turns of that cell may use it.
+// owner keeps the time, and destroys the request to give it up. Only the grain's turns may use it.
 
 #include <utility>
 
@@ -14,15 +14,17 @@ namespace janus::detail {
 
 template <class T> class RuntimeAsk {
 public:
-    /// `request` must have a field `reply` of the type `Reply<T>`.
+    /// `request` must have a field `reply` of the type `Reply<T>`. The reply notifies `listener`,
+    /// or else wakes the grain's cell.
     template <class Request>
     RuntimeAsk(GrainContext const& grain, GrainId const& receiver, Request request,
-               Duration timeout)
-        : slot_(*open_slot<T>(grain.cell(), timeout)), timeout_(grain.cell(), timeout)
+               Duration timeout, ReplyListener* listener = nullptr)
+        : slot_(*open_slot<T>(grain.cell(), timeout))
     {
         // The owners are this object, the `Reply` and the envelope.
         begin_sending(slot_, 3);
         slot_.is_asked = true;
+        slot_.listener = listener;
         request.reply = Reply<T>::adopt(&slot_);
         Envelope* const envelope = make_envelope<Request>(std::move(request));
         envelope->slot = reinterpret_cast<std::uintptr_t>(&slot_);
@@ -40,7 +42,7 @@ public:
         drop_owner(slot_);
     }
 
-    bool is_done() const { return slot_.has_reply() || timeout_.has_ended(); }
+    bool has_reply() const { return slot_.has_reply(); }
     /// Returns the reply, or `Timeout` if there is none yet.
     Result<T> result() const
     {
@@ -49,7 +51,6 @@ public:
 
 private:
     ReplySlotOf<T>& slot_;
-    Countdown timeout_;
 };
 
 } // namespace janus::detail
