@@ -30,28 +30,45 @@ constexpr std::int64_t max_posts_per_attempt = 32;
 // A sender repeats a delivery that takes long, and the repetition keeps the place in the queue.
 void PostReceiver::accept(PostDelivery delivery)
 {
-    auto const earlier = std::ranges::find(parked_, delivery.origin, &PostDelivery::origin);
+    auto const earlier = parked_by_origin_.remove(delivery.origin);
     deliveries_.push_back({std::move(delivery)});
-    if (earlier != parked_.end()) {
-        deliveries_.back().attempt = std::move(earlier->attempt);
-        parked_.erase(earlier);
+    if (earlier.is_some()) {
+        deliveries_.back().attempt = std::move((*earlier)->attempt);
+        parked_.erase(*earlier);
     }
 }
 
+// A busy grain does not look through all parked deliveries before each turn, because a recovery can
+// park one for each of its senders.
 void PostReceiver::prepare_turn()
 {
+    examine_deliveries();
+    if (has_parked() && (!has_turn() || ++turns_since_unparking_ >= parked_.size())) {
+        unpark();
+        examine_deliveries();
+    }
+}
+
+void PostReceiver::unpark()
+{
+    turns_since_unparking_ = 0;
     for (auto next = parked_.begin(); next != parked_.end();) {
         if (auto const delivery = next++; !delivery->attempt.is_waiting()) {
-            deliveries_.push_back(std::move(*delivery));
-            parked_.erase(delivery);
+            parked_by_origin_.remove(delivery->origin);
+            deliveries_.splice(deliveries_.end(), parked_, delivery);
         }
     }
+}
+
+void PostReceiver::examine_deliveries()
+{
     while (!has_turn() && !deliveries_.empty()) {
         if (std::optional<PostReceipt> receipt = examine(deliveries_.front())) {
             send_receipt(*std::move(receipt));
         } else if (!has_turn()) {
-            parked_.push_back(std::move(deliveries_.front()));
-            remove_first_delivery();
+            parked_by_origin_.set(deliveries_.front().origin, deliveries_.begin());
+            parked_.splice(parked_.end(), deliveries_, deliveries_.begin());
+            forget_first_delivery();
         }
     }
 }
@@ -173,12 +190,12 @@ void PostReceiver::send_receipt(PostReceipt receipt)
         deliveries_.front().reply.send(std::move(receipt));
     }
     end_with_turn(grain_, deliveries_.front().attempt);
-    remove_first_delivery();
+    deliveries_.pop_front();
+    forget_first_delivery();
 }
 
-void PostReceiver::remove_first_delivery()
+void PostReceiver::forget_first_delivery()
 {
-    deliveries_.pop_front();
     busy_since_.reset();
     chosen_ = nullptr;
 }

@@ -2,7 +2,6 @@
 // PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
 // sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
 
-#include <deque>
 #include <list>
 #include <memory>
 #include <optional>
@@ -52,15 +51,19 @@ private:
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
     AttemptVerdict request_attempt();
     PostReceipt give_up();
-    void remove_first_delivery();
+    void examine_deliveries();
+    void unpark();
+    void forget_first_delivery();
     PostReceipt crash_receipt() const;
     void send_receipt(PostReceipt receipt);
 
     GrainContext const& grain_;
     PostState& state_;
     CrashedPosts& crashed_;
-    std::deque<Accepted> deliveries_;
+    std::list<Accepted> deliveries_;
     std::list<Accepted> parked_;
+    HashMap<PostOrigin, std::list<Accepted>::iterator> parked_by_origin_;
+    std::size_t turns_since_unparking_ = 0;
     std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
     DeliveredPost const* chosen_ = nullptr; // a post of the first delivery
     OwnedEnvelope message_;                 // of the chosen post, until its handler begins
