@@ -14,7 +14,7 @@ namespace purge_test {
 
 // A parcel travels from the source through two relays to the sink. The relays erase themselves.
 enum Stop : std::int64_t { source, first_relay, second_relay, sink };
-enum Command : std::int64_t { parcel, count_one, erase_state };
+enum Command : std::int64_t { parcel, count_one, erase_state, post_to_itself };
 
 struct Depot {
     explicit Depot(std::int64_t its_key) : key(its_key) {}
@@ -101,7 +101,7 @@ struct Depots : world_test::Cluster {
     {
         janus::StoreRow copy = row(source);
         auto const posts = janus::detail::load_posts(copy).unwrap();
-        auto const [number, post] = posts.outbox.first().unwrap();
+        auto const [number, post] = posts.outbox.last().unwrap();
         janus::Bytes const key{std::string_view(row_key(source).key)};
         PostDelivery delivery{{{posts.sender_type, key}, post.receiver.type}, posts.clock};
         delivery.posts.push({number, 0, post.message});
@@ -112,6 +112,8 @@ struct Depots : world_test::Cluster {
     // once more after the relays were deleted. The second one needs their clocks to start again.
     std::string send_parcels()
     {
+        // Only a sender that has posted recently leaves a handled post in its outbox for a second.
+        REQUIRE(ask(source, post_to_itself));
         REQUIRE(ask(source, parcel));
         PostDelivery const late = copy_delivery_of_source();
         world.store().lock_row(row_key(source), seconds(20));
@@ -146,6 +148,10 @@ janus::Behaviour Depot::run(janus::Mailbox<std::int64_t>& inbox)
         if (command == parcel && key != sink) {
             janus::GrainRef<std::int64_t>(janus::ActorRef<std::int64_t>(depot_at(key + 1)))
                 .post(std::int64_t{parcel});
+        }
+        if (command == post_to_itself) {
+            janus::GrainRef<std::int64_t>(janus::ActorRef<std::int64_t>(depot_at(key)))
+                .post(std::int64_t{count_one});
         }
         if (command == erase_state || key == first_relay || key == second_relay) {
             janus::grain_erase();

@@ -47,6 +47,8 @@ public:
     /// Removes a dead letter and returns it, or null if there is none with this number.
     Option<StoredPost> take_dead_letter(PostNumber number);
     bool has_too_many_dead_letters() const;
+    /// Returns the clock of the last write. No delivery that has left has a higher one.
+    PostNumber written_clock() const { return written_clock_; }
     void raise_clock(PostNumber minimum);
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();

@@ -13,9 +13,12 @@ constexpr Duration outbox_cleaning_interval = seconds(1);
 
 } // namespace
 
-PostSender::PostSender(GrainContext const& grain, PostState& state)
-    : grain_(grain), state_(state), cleaning_(clean_up_regularly())
-{}
+void PostSender::on_post()
+{
+    Duration const gap = wall_time_of(state_.stored().clock) - wall_time_of(state_.written_clock());
+    expects_post_ = gap < outbox_cleaning_interval;
+    last_post_at_ = grain_.now();
+}
 
 void PostSender::poll()
 {
@@ -28,10 +31,10 @@ void PostSender::poll()
         }
     }
     ready_.clear();
-    cleaning_.poll();
     if (state_.is_changed() || state_.is_full(grain_.type())) {
         remove_handled();
     }
+    clean_up_if_due();
 }
 
 void PostSender::distribute_new_posts()
@@ -66,6 +69,7 @@ void PostSender::remove_handled()
 
 void PostSender::clean_up()
 {
+    cleaning_.reset();
     remove_handled();
     if (state_.stored().outbox.is_empty()) {
         state_.cancel_recovery();
@@ -73,16 +77,25 @@ void PostSender::clean_up()
     }
 }
 
-PolledTask<> PostSender::clean_up_regularly()
+// A grain that seldom posts gains nothing by waiting. It would only stay in memory, be found by the
+// scan for due rows, and keep its marks in the rows of its receivers.
+void PostSender::clean_up_if_due()
 {
-    for (;;) {
-        co_await until([this] {
-            return !progress_.handled.empty() ||
-                   (state_.stored().outbox.is_empty() && state_.stored().recover_at != 0);
-        });
-        Countdown const pause(grain_.cell(), outbox_cleaning_interval);
-        co_await until_end_of(pause);
+    StoredPosts const& stored = state_.stored();
+    if (progress_.handled.empty() && (!stored.outbox.is_empty() || stored.recover_at == 0)) {
+        return;
+    }
+    if (!expects_post_ && stored.outbox.len() == std::ssize(progress_.handled)) {
         clean_up();
+    } else if (!cleaning_) {
+        cleaning_.emplace(grain_.cell(), outbox_cleaning_interval);
+    } else if (cleaning_->has_ended()) {
+        Duration const left = last_post_at_ + outbox_cleaning_interval - grain_.now();
+        if (left > Duration()) {
+            cleaning_.emplace(grain_.cell(), left);
+        } else {
+            clean_up();
+        }
     }
 }
 

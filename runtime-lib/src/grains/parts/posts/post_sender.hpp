@@ -3,8 +3,10 @@
 // posts that have been handled. Only the grain's turns use it.
 
 #include <map>
+#include <optional>
 #include <vector>
 
+#include "message/countdown.hpp"
 #include "parts/posts/post_sequence.hpp"
 
 namespace janus::detail {
@@ -12,10 +14,12 @@ namespace janus::detail {
 class PostSender {
 public:
     /// Both arguments must outlive the sender.
-    PostSender(GrainContext const& grain, PostState& state);
+    PostSender(GrainContext const& grain, PostState& state) : grain_(grain), state_(state) {}
     PostSender(PostSender const&) = delete;
     PostSender& operator=(PostSender const&) = delete;
 
+    /// Reports that the running turn has added a post.
+    void on_post();
     /// Starts to deliver the new posts of the outbox, and takes in the receipts. Call it just
     /// before a commit, which releases the deliveries.
     void poll();
@@ -38,7 +42,7 @@ private:
     };
 
     void distribute_new_posts();
-    PolledTask<> clean_up_regularly();
+    void clean_up_if_due();
 
     GrainContext const& grain_;
     PostState& state_;
@@ -47,7 +51,9 @@ private:
     std::map<GrainId, PostSequence, ByKey> sequences_; // by the present name of the receiver
     std::vector<GrainId> ready_;                       // the sequences that the next poll continues
     PostNumber distributed_up_to_ = 0;                 // a value of the clock
-    PolledTask<> cleaning_;
+    bool expects_post_ = false; // another post is likely to come soon, and to cause a write
+    Duration last_post_at_;
+    std::optional<Countdown> cleaning_;
 };
 
 } // namespace janus::detail

@@ -163,6 +163,7 @@ void PostsPart::add(GrainId const& receiver, Envelope& message)
         stored.bytes = Bytes(std::string_view(bytes));
     }
     protocol().state.add({receiver, std::move(stored)}, type.name, wall_time(grain_));
+    active_->sender.on_post();
     active_->backpressure.on_post();
     // The post may have its cause in the fields, so the row must have them from now on.
     grain_.incarnation().state().unstored_fields.reset();
