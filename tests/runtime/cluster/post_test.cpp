@@ -118,7 +118,7 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
          {Planted{bugs::ignores_call_key, "keys have committed", 2},
           Planted{bugs::ignores_post_mark, "credited twice", 2},
           Planted{bugs::ignores_post_floor, "credited twice", 2},
-          Planted{bugs::prunes_needed_mark, "credited twice", 10},
+          Planted{bugs::prunes_needed_mark, "money is not conserved", 3},
           Planted{bugs::delivers_unstored_clock, "credited twice", 38},
           Planted{bugs::skips_post, "money is not conserved", 2},
           Planted{bugs::blocks_oldest_post, "an outbox is stuck", 2},

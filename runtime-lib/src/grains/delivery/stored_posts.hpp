@@ -12,6 +12,8 @@
 #include <janus/values.hpp>
 #include <janus/values/ask_error.hpp>
 
+#include "delivery/awaited_report.hpp"
+
 namespace janus::detail {
 
 /// A value of the sender's logical clock, which identifies a post among those of its sender.
@@ -80,6 +82,8 @@ struct PostOrigin {
 struct PostMark {
     PostNumber number = 0;
     Option<AskError> error = {}; ///< Is set if that post was returned instead of handled.
+    /// This member is not stored, and so setting it must not count as a change of the state.
+    mutable AwaitedReport report = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

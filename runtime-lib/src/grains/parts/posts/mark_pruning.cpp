@@ -1,6 +1,7 @@
 #include "parts/posts/mark_pruning.hpp"
 
 #include <list>
+#include <vector>
 
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
@@ -16,6 +17,8 @@ namespace {
 
 // A few marks cost less than the queries that would remove them.
 constexpr std::int64_t max_unpruned_marks = 8;
+// Looking through more marks at each write would take quadratic time for many senders.
+constexpr std::int64_t max_marks_pruned_with_write = 32;
 // This bounds the burst of queries.
 constexpr std::size_t max_queries_per_round = 4'096;
 // Every commit encodes all marks, so they must not accumulate. The interval doubles after each
@@ -65,25 +68,50 @@ PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, Pending
 bool try_to_prune(GrainContext const& grain, PostState& state, PostOrigin const& origin,
                   OutboxReport const& report)
 {
-    if (state.stored().marks.at(origin).number >= report.oldest &&
-        !grain.runtime().should_inject(bugs::prunes_needed_mark)) {
+    Option<PostMark> const mark = state.stored().marks.get(origin);
+    if (mark.is_none() || (mark->number >= report.oldest &&
+                           !grain.runtime().should_inject(bugs::prunes_needed_mark))) {
         return false;
     }
     state.prune_mark(origin, report.clock);
     return true;
 }
 
-// Queries the senders whose marks are at most `idle_up_to`. Returns whether a mark was removed.
+// Removes the marks up to `max_mark` whose senders have reported. Returns whether there were any. A
+// report cannot be outdated, because raising a mark discards its AwaitedReport.
+bool prune_reported(GrainContext const& grain, PostState& state, PostNumber max_mark)
+{
+    std::vector<PostOrigin> settled;
+    PostNumber floor = 0;
+    for (auto const& [origin, mark] : state.stored().marks) {
+        Option<PostNumber> clock = mark.report.clock();
+        if (clock.is_none() && grain.runtime().should_inject(bugs::prunes_needed_mark)) {
+            clock = mark.number;
+        }
+        if (clock.is_some() && mark.number <= max_mark) {
+            settled.push_back(origin);
+            floor = std::max(floor, *clock);
+        }
+    }
+    for (PostOrigin const& origin : settled) {
+        state.prune_mark(origin, floor_after_report(grain.runtime().get<PurgePeriod>(), floor));
+    }
+    return !settled.empty();
+}
+
+// Prunes the marks up to `idle_up_to`, and queries the senders from which no report will come.
+// Returns whether a mark was removed.
 PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNumber idle_up_to)
 {
+    bool has_pruned = prune_reported(grain, state, idle_up_to);
     std::list<PendingQuery> queries;
     for (auto const& [origin, mark] : state.stored().marks) {
-        if (mark.number <= idle_up_to && queries.size() < max_queries_per_round) {
+        if (mark.number <= idle_up_to && !mark.report.is_pending() &&
+            queries.size() < max_queries_per_round) {
             queries.emplace_back(grain, origin, mark.number);
         }
     }
     Countdown const timeout(grain.cell(), outbox_query_timeout);
-    bool has_pruned = false;
     for (; !queries.empty(); queries.pop_front()) {
         co_await until([&] { return queries.front().ask.has_reply(); }, timeout);
         PolledTask<Option<OutboxReport>> waiting = await_report(grain, queries.front());
@@ -94,31 +122,51 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
     co_return has_pruned;
 }
 
-} // namespace
-
-bool needs_pruning(PostState const& state)
+PolledTask<> prune_in_rounds(GrainContext const& grain, PostState& state, bool begins_at_once)
 {
-    return state.stored().marks.len() > max_unpruned_marks;
-}
-
-PolledTask<> prune_marks(GrainContext const& grain, PostState& state)
-{
-    // The marks that an activation finds are queried at once, because it may not last for long.
-    if (needs_pruning(state)) {
+    if (begins_at_once) {
         PolledTask<bool> round = prune_once(grain, state, state.stored().clock);
         co_await round;
     }
-    for (Duration interval = min_pruning_interval;;) {
-        co_await until([&] { return needs_pruning(state); });
+    for (Duration interval = min_pruning_interval; needs_pruning(state);) {
         // A mark above this number has been raised during the pause, so its sender is still active.
         PostNumber const idle_up_to = state.stored().clock;
         Countdown const pause(grain.cell(), interval);
         co_await until_end_of(pause);
+        if (!needs_pruning(state)) {
+            break;
+        }
         PolledTask<bool> round = prune_once(grain, state, idle_up_to);
         bool const has_pruned = co_await round;
         interval = has_pruned ? min_pruning_interval
                               : exponential_delay(interval, max_pruning_interval, 1);
     }
+}
+
+} // namespace
+
+// The marks that an activation finds are queried at once, because it may not last for long.
+void MarkPruning::poll()
+{
+    if (!rounds_ && needs_pruning(state_)) {
+        rounds_ = prune_in_rounds(grain_, state_, !was_polled_);
+    }
+    was_polled_ = true;
+    if (rounds_ && rounds_->poll()) {
+        rounds_.reset();
+    }
+}
+
+void MarkPruning::prune_with_write()
+{
+    if (state_.is_changed() && state_.stored().marks.len() <= max_marks_pruned_with_write) {
+        prune_reported(grain_, state_, INT64_MAX);
+    }
+}
+
+bool needs_pruning(PostState const& state)
+{
+    return state.stored().marks.len() > max_unpruned_marks;
 }
 
 } // namespace janus::detail

@@ -3,17 +3,34 @@
 // the number of its active senders and not with its history. A mark never expires by age, because a
 // copy of a post can arrive arbitrarily late.
 
+#include <optional>
+
 #include "commit/grain_context.hpp"
 #include "delivery/post_state.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
 
-/// Returns a task that prunes forever. Both arguments must outlive it. Poll it between two turns,
-/// just before a commit.
-PolledTask<> prune_marks(GrainContext const& grain, PostState& state);
+class MarkPruning {
+public:
+    /// Both arguments must outlive this object.
+    MarkPruning(GrainContext const& grain, PostState& state) : grain_(grain), state_(state) {}
 
-/// Returns true if there are so many marks that `prune_marks` queries their senders.
+    /// Prunes in rounds while there are many marks. Call it between two turns, just before a
+    /// commit.
+    void poll();
+    /// Removes the marks whose senders have reported, if there are few marks and the row must be
+    /// written anyway. Call it like `poll`.
+    void prune_with_write();
+
+private:
+    GrainContext const& grain_;
+    PostState& state_;
+    std::optional<PolledTask<>> rounds_;
+    bool was_polled_ = false;
+};
+
+/// Returns true if there are so many marks that they are worth queries and a write of their own.
 bool needs_pruning(PostState const& state);
 
 } // namespace janus::detail

@@ -26,6 +26,10 @@ struct PostReceipt {
     PostNumber number = 0;
     Option<AskError> error = {}; ///< With `crashed`, it is set if that was the last attempt.
     String reason = {};
+    /// With `handled`, the sender may reply here once the posts up to `number` have left its stored
+    /// outbox. The value is a clock that no delivery of those posts exceeds. An earlier Janus drops
+    /// this request, and is then sent an OutboxQuery.
+    Reply<PostNumber> report = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -33,6 +37,7 @@ struct PostReceipt {
         archive& stored_field("number", number, "#2");
         archive& stored_field("error", error, "#3");
         archive& stored_field("reason", reason, "#4");
+        archive& stored_field("report", report, "#5");
     }
 };
 

@@ -24,12 +24,17 @@ namespace {
 constexpr Duration max_time_per_delivery = milliseconds(100);
 // Recovered posts share a record, and all of them become suspects if the process ends.
 constexpr std::int64_t max_posts_per_attempt = 32;
+// A live sender comes back after one commit, whereas no sender follows a late copy of a delivery.
+constexpr Duration max_wait_for_stale_sender = minutes(1);
 
 } // namespace
 
 // A sender repeats a delivery that takes long, and the repetition keeps the place in the queue.
 void PostReceiver::accept(PostDelivery delivery)
 {
+    if (stale_sender_ && stale_sender_->origin == delivery.origin) {
+        stale_sender_.reset();
+    }
     auto const earlier = parked_by_origin_.remove(delivery.origin);
     deliveries_.push_back({std::move(delivery)});
     if (earlier.is_some()) {
@@ -85,6 +90,10 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     Option<PostMark> mark = state_.stored().marks.get(delivery.origin);
     if (mark.is_none() && delivery.clock <= state_.stored().floor &&
         !runtime.should_inject(bugs::ignores_post_floor)) {
+        if (!expects_stale_sender()) {
+            stale_sender_ = std::make_unique<StaleSender>(
+                StaleSender{delivery.origin, grain_.now() + max_wait_for_stale_sender});
+        }
         return PostReceipt{PostReceipt::stale, state_.stored().floor};
     }
     // The mark may have been deleted with the row. The sender must raise its clock well
@@ -109,9 +118,29 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     ReplySlot const* const request = delivery.reply.reply_slot();
     if (next == delivery.posts.end() || request == nullptr || request->is_abandoned() ||
         (busy_since_ && grain_.now() - *busy_since_ > max_time_per_delivery)) {
-        return PostReceipt{PostReceipt::handled, mark->number};
+        PostReceipt receipt{PostReceipt::handled, mark->number};
+        if (busy_since_ && next == delivery.posts.end()) {
+            receipt.report = request_report();
+        }
+        return receipt;
     }
     return examine_new_post(*next, mark->number);
+}
+
+// A grain with one regular sender keeps that mark, which saves a report for each delivery.
+Reply<PostNumber> PostReceiver::request_report() const
+{
+    Accepted const& delivery = deliveries_.front();
+    auto const& marks = state_.stored().marks;
+    if (!delivery.has_added_mark && marks.len() == 1) {
+        return {};
+    }
+    return marks.at(delivery.origin).report.request();
+}
+
+bool PostReceiver::expects_stale_sender() const
+{
+    return stale_sender_ && grain_.now() < stale_sender_->expected_until;
 }
 
 std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& post,
@@ -211,8 +240,11 @@ void PostReceiver::finish_turn(Option<AskError> refusal)
 {
     grain_.runtime().get<GrainMetrics>().posts.increment(refusal.is_some() ? "returned"
                                                                            : "handled");
-    state_.set_mark(deliveries_.front().origin, {chosen_->number, std::move(refusal)});
-    crashed_.remove(deliveries_.front().origin);
+    Accepted& delivery = deliveries_.front();
+    std::int64_t const marks_before = state_.stored().marks.len();
+    state_.set_mark(delivery.origin, {chosen_->number, std::move(refusal)});
+    delivery.has_added_mark |= state_.stored().marks.len() > marks_before;
+    crashed_.remove(delivery.origin);
 }
 
 PostReceipt PostReceiver::crash_receipt() const

@@ -30,6 +30,11 @@ public:
     bool is_idle() const { return deliveries_.empty(); }
     /// Returns true if a recovered delivery waits for its Attempt. It holds up no other request.
     bool has_parked() const { return !parked_.empty(); }
+    /// Returns true if a higher floor could make a delivery stale that is waiting or expected.
+    bool needs_present_floor() const
+    {
+        return !is_idle() || has_parked() || expects_stale_sender();
+    }
     bool has_turn() const { return message_ != nullptr; }
     /// Returns the message of the post that was found.
     OwnedEnvelope begin_turn();
@@ -45,6 +50,12 @@ public:
 private:
     struct Accepted : PostDelivery {
         Attempt attempt = {};
+        bool has_added_mark = false;
+    };
+    // A sender that has been told to raise its clock, and has yet to come back.
+    struct StaleSender {
+        PostOrigin origin;
+        Duration expected_until;
     };
 
     std::optional<PostReceipt> examine(PostDelivery const& delivery);
@@ -53,6 +64,8 @@ private:
     PostReceipt give_up();
     void examine_deliveries();
     void unpark();
+    bool expects_stale_sender() const;
+    Reply<PostNumber> request_report() const;
     void forget_first_delivery();
     PostReceipt crash_receipt() const;
     void send_receipt(PostReceipt receipt);
@@ -70,6 +83,7 @@ private:
     // The purge horizon at the first use. It stays fixed, so that a backlog makes no delivery
     // stale.
     std::optional<PostNumber> horizon_;
+    std::unique_ptr<StaleSender> stale_sender_;
 };
 
 } // namespace janus::detail

@@ -1,5 +1,7 @@
 #include "parts/posts/post_sender.hpp"
 
+#include "commit/grain_bugs.hpp"
+#include "parts/posts/early_effects.hpp"
 #include "parts/posts/grain_ids.hpp"
 #include "parts/posts/post_timing.hpp"
 
@@ -65,6 +67,12 @@ void PostSender::remove_handled()
         state_.remove(number);
     }
     progress_.handled.clear();
+    // The present clock would make the deliveries of other senders stale that are under way.
+    for (Reply<PostNumber>& report : progress_.reports) {
+        EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
+        report.send(state_.written_clock());
+    }
+    progress_.reports.clear();
 }
 
 void PostSender::clean_up()

@@ -172,6 +172,11 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
     if (receipt.number < first) {
         return receipt.reason;
     }
+    // With another mode, a reply does not wait for the commit.
+    if (receipt.report && receipt.number <= last_delivered &&
+        grain_.type().persist == Persist::turn) {
+        progress_.reports.push_back(receipt.report);
+    }
     timeout_ = min_delivery_timeout;
     backoff_.reset();
     return none;

@@ -23,7 +23,8 @@ struct DeliveryProgress {
     std::vector<PostNumber> handled;
     std::vector<PostNumber> returned;
     std::uint64_t acknowledged = 0; ///< Counts the posts that were ever added to those lists.
-    bool is_stalled = false;        ///< See `PostDelivery::is_sender_stalled`.
+    std::vector<Reply<PostNumber>> reports; ///< Are due when the handled posts are removed.
+    bool is_stalled = false;                ///< See `PostDelivery::is_sender_stalled`.
 };
 
 class PostSequence {

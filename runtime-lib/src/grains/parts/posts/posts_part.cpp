@@ -37,7 +37,7 @@ struct PostProtocol {
     PostProtocol(GrainContext const& grain, PostState& field, CrashedPosts& crashed)
         : state(field), sender(grain, field), returned(grain, field),
           receiver(grain, field, crashed), backpressure(grain, field, sender.progress()),
-          pruning(prune_marks(grain, field))
+          pruning(grain, field)
     {}
 
     PostState& state;
@@ -47,7 +47,7 @@ struct PostProtocol {
     OutboxBackpressure backpressure;
     std::vector<OutboxQuery> queries;
     std::vector<DeadLetterCommand> repairs;
-    PolledTask<> pruning;
+    MarkPruning pruning;
     std::variant<std::monostate, InjectedAsk, ReturnHook> turn;
 };
 
@@ -232,6 +232,9 @@ void PostsPart::before_commit(Moment moment)
         posts.returned.prepare_turn();
     }
     posts.receiver.prepare_turn();
+    if (sends && !posts.receiver.needs_present_floor()) {
+        posts.pruning.prune_with_write();
+    }
     if (sends && grain_.type().persist != Persist::turn && posts.state.is_changed()) {
         committer().request_save();
     }
