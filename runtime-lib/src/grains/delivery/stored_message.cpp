@@ -59,29 +59,41 @@ std::string_view encoded_acknowledgement()
     return *bytes;
 }
 
+std::string encode_stored_message(Envelope& message, std::size_t max_bytes)
+{
+    NoReferences references;
+    EncodedMessage encoded = encode_message(message, references);
+    std::string const reason = why_not_stored(encoded.reason, references, encoded.bytes, max_bytes);
+    if (!reason.empty()) {
+        std::string_view const case_name = message.operations->case_name(message.payload());
+        panic("P004", fmt::format("{} cannot be stored: {}",
+                                  message_text(message.operations->type_name, case_name), reason));
+    }
+    return std::move(encoded.bytes);
+}
+
+StoredMessage with_names_of(Envelope& message, std::string_view bytes)
+{
+    WireMessage const& type = *message.operations->wire;
+    return {wire_names_of(type), type.revision,
+            String(message.operations->case_name(message.payload())), Bytes(bytes)};
+}
+
 } // namespace
 
 StoredMessage store_message(Envelope& message, std::size_t max_bytes)
 {
-    NoReferences references;
-    EncodedMessage const encoded = encode_message(message, references);
-    std::string_view const case_name = message.operations->case_name(message.payload());
-    std::string const reason = why_not_stored(encoded.reason, references, encoded.bytes, max_bytes);
-    if (!reason.empty()) {
-        panic("P004", fmt::format("{} cannot be stored: {}",
-                                  message_text(message.operations->type_name, case_name), reason));
-    }
-    return {wire_names_of(*encoded.type), encoded.type->revision, String(case_name),
-            Bytes(std::string_view(encoded.bytes))};
+    return with_names_of(message, encode_stored_message(message, max_bytes));
 }
 
-StoredMessage store_post(Envelope& message)
+StoredMessage store_post(Envelope& message, SpanContext const* span)
 {
-    StoredMessage stored = store_message(message, max_stored_message_bytes);
-    std::string bytes(stored.bytes.view());
+    std::string bytes = encode_stored_message(message, max_stored_message_bytes);
     append_value_layout(bytes, message.payload(), message.operations->wire->type);
-    stored.bytes = Bytes(std::string_view(bytes));
-    return stored;
+    if (span != nullptr) {
+        append_sender_span(bytes, *span);
+    }
+    return with_names_of(message, bytes);
 }
 
 LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,

@@ -12,6 +12,7 @@
 namespace janus::detail {
 
 class Runtime;
+struct SpanContext;
 struct WireType;
 
 /// A larger message could make its sender's row too large to be written back after a failover.
@@ -19,8 +20,8 @@ constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
 
 /// Panics if the message cannot be stored, or has more than `max_bytes`.
 StoredMessage store_message(Envelope& message, std::size_t max_bytes);
-/// Encodes a message for an outbox, together with its layout. Panics as `store_message` does.
-StoredMessage store_post(Envelope& message);
+/// Encodes a message for an outbox, with its layout and its span. Panics as `store_message` does.
+StoredMessage store_post(Envelope& message, SpanContext const* span = nullptr);
 
 struct LoadedMessage {
     OwnedEnvelope envelope; ///< Null if this program cannot read the message.

@@ -21,7 +21,6 @@
 #include "parts/posts/post_receiver.hpp"
 #include "parts/posts/post_sender.hpp"
 #include "parts/posts/returned_posts.hpp"
-#include "wire/message_codec.hpp"
 
 namespace janus::detail {
 
@@ -156,12 +155,8 @@ void PostsPart::add(GrainId const& receiver, Envelope& message)
     if (receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
-    StoredMessage stored = store_post(message);
-    if (std::optional<SpanContext> const span = trace_post(message, receiver.type)) {
-        std::string bytes(stored.bytes.view());
-        append_sender_span(bytes, *span);
-        stored.bytes = Bytes(std::string_view(bytes));
-    }
+    std::optional<SpanContext> const span = trace_post(message, receiver.type);
+    StoredMessage stored = store_post(message, span ? &*span : nullptr);
     protocol().state.add({receiver, std::move(stored)}, type.name, wall_time(grain_));
     active_->sender.on_post();
     active_->backpressure.on_post();
