@@ -10,8 +10,8 @@
 #include <janus/detail/codec/old_state.hpp>
 
 #include "activation/schemas.hpp"
-#include "codec/change_log.hpp"
 #include "delivery/post_state.hpp"
+#include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "renamed_types.hpp"
 #include "seams/real_world.hpp"
@@ -32,18 +32,11 @@ Option<StoredPosts> posts_in(StoreRow const& row)
     return posts;
 }
 
-std::string field_of_posts(StoredPosts const& posts)
-{
-    StateWriter writer;
-    writer.write_field(StoredPosts::tag, posts);
-    return writer.take();
-}
-
 void replace_posts(StoreRow& row, StoredPosts const& posts)
 {
-    std::string operations;
-    detail::append_replace(operations, std::array{StoredPosts::tag}, field_of_posts(posts));
-    detail::fold_changes(row.bytes += detail::change_of(operations, false));
+    if (!detail::try_replace_posts(row.bytes, posts)) {
+        throw Problem("the posts cannot be stored, because the state of their grain is damaged");
+    }
     row.next_reminder = posts.next_activation(row.next_reminder);
 }
 
@@ -184,9 +177,7 @@ void carry_over_posts(StoreRow const& replaced, StoreRow& restored)
 
 bool has_stored_replies(StoreRow const& row)
 {
-    StateReader reader(std::string_view(row.bytes), Unknown::skip);
-    Option<StoredPosts> posts;
-    reader.read_field(StoredPosts::tag, posts);
+    Option<StoredPosts> const posts = detail::decode_posts(row.bytes);
     return posts.is_some() && !posts->replies.is_empty();
 }
 
@@ -195,7 +186,7 @@ bool keep_only_posts(StoreRow& row)
     Option<StoredPosts> posts = posts_in(row);
     if (posts.is_some()) {
         posts->replies = {};
-        row.bytes = field_of_posts(*posts);
+        row.bytes = detail::encode_posts(*posts);
         row.next_reminder = posts->recover_at;
         row.revision = no_fields_revision;
     }

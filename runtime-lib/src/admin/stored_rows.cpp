@@ -5,6 +5,7 @@
 #include "activation/grain_host.hpp"
 #include "admin/api_error.hpp"
 #include "commit/stored_state.hpp"
+#include "delivery/row_posts.hpp"
 #include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
@@ -34,12 +35,8 @@ Task<std::vector<StoreKey>> await_listed_keys(Completion<ListResult> listed)
 
 StoredPosts FoundRow::posts() const
 {
-    Option<StoredPosts> found;
-    StateReader reader(std::string_view(row.bytes), Unknown::skip);
-    if (row.has_state && !is_damaged) {
-        reader.read_field(StoredPosts::tag, found);
-    }
-    return reader.failed() ? StoredPosts() : found.unwrap_or(StoredPosts());
+    return row.has_state && !is_damaged ? decode_posts(row.bytes).unwrap_or(StoredPosts())
+                                        : StoredPosts();
 }
 
 Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit)

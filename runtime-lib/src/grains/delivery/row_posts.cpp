@@ -40,23 +40,38 @@ Option<StoredPosts> load_posts(StoreRow& row)
     if (!StoredState().load(row)) {
         return none;
     }
-    Option<StoredPosts> posts;
-    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    return decode_posts(row.bytes);
+}
+
+Option<StoredPosts> decode_posts(std::string_view state)
+{
+    StoredPosts posts;
+    StateReader reader(state, Unknown::skip);
     reader.read_field(StoredPosts::tag, posts);
     if (reader.failed()) {
         return none;
     }
-    return posts.is_some() ? *std::move(posts) : StoredPosts();
+    return posts;
+}
+
+std::string encode_posts(StoredPosts const& posts)
+{
+    StateWriter writer;
+    writer.write_field(StoredPosts::tag, posts);
+    return writer.take();
+}
+
+bool try_replace_posts(std::string& state, StoredPosts const& posts)
+{
+    std::string operations;
+    append_replace(operations, std::array{StoredPosts::tag}, encode_posts(posts));
+    return fold_changes(state += change_of(operations, false)) != Folded::damaged;
 }
 
 void store_posts(StoreRow& row, StoredPosts const& posts)
 {
-    StateWriter writer;
-    writer.write_field(StoredPosts::tag, posts);
-    std::string operations;
-    append_replace(operations, std::array{StoredPosts::tag}, writer.take());
-    Folded const folded = fold_changes(row.bytes += change_of(operations, false));
-    JANUS_ASSERT(folded != Folded::damaged);
+    bool const is_replaced = try_replace_posts(row.bytes, posts);
+    JANUS_ASSERT(is_replaced);
     row.bytes += layout_trailer(row.layout);
     row.checksum = checksum_of(row.bytes);
 }

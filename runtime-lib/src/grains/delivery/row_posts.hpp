@@ -13,6 +13,13 @@ namespace janus::detail {
 
 class GrainHost;
 
+/// Returns the posts in a folded state, which are empty if it has none, or null if it is damaged.
+Option<StoredPosts> decode_posts(std::string_view state);
+/// Returns a state that has no other field.
+std::string encode_posts(StoredPosts const& posts);
+/// Replaces or adds the posts in a folded state. Returns false if the state is damaged.
+bool try_replace_posts(std::string& state, StoredPosts const& posts);
+
 /// Folds the row's changes and returns its posts, which are empty if it has none. Returns null if
 /// the row is damaged.
 Option<StoredPosts> load_posts(StoreRow& row);

@@ -10,6 +10,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/schemas.hpp"
 #include "codec/change_log.hpp"
+#include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "store/retired_row.hpp"
 
@@ -135,9 +136,7 @@ std::vector<StoredGrain> grains_in(Rows const& rows)
 
 StoredPosts posts_in(StoreRow const& row)
 {
-    StoredPosts posts;
-    OldState(folded_state(row)).read("@posts", posts);
-    return posts;
+    return decode_posts(folded_state(row)).unwrap_or(StoredPosts());
 }
 
 std::vector<Reminder> reminders_in(StoreRow const& row)
