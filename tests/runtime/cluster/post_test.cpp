@@ -11,7 +11,7 @@
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
-#include "delivery/stored_posts.hpp"
+#include "delivery/row_posts.hpp"
 #include "message/program_types.hpp"
 #include "post_workload.hpp"
 #include "wallet.hpp"
@@ -21,25 +21,38 @@ namespace world_test {
 namespace {
 
 struct Wallets : Cluster {
-    Wallets() : Cluster(1, one_node_under_memory_pressure()) {}
+    // By default there is one node, which is under memory pressure.
+    explicit Wallets(std::size_t nodes = 1, std::string_view faults = "wake")
+        : Cluster(1, wallet_settings(nodes, faults))
+    {}
 
-    static World::Settings one_node_under_memory_pressure()
+    static World::Settings wallet_settings(std::size_t nodes, std::string_view faults)
     {
         static janus::detail::ProgramTypes const types{{&janus::detail::grain_type_of<Wallet>},
                                                        {&janus::detail::number_message}};
-        World::Settings made = settings(1, "wake");
+        World::Settings made = settings(nodes, faults);
         made.faults.always = true;
         made.types = &types;
         return made;
     }
     janus::detail::Runtime& runtime() { return world.node(0).runtime(); }
-    void pay(WalletMsg::Fate fate)
+    void pay(WalletMsg::Fate fate, std::int64_t payer = 1, std::int64_t payee = 3)
     {
-        world.node(0).run([fate]() -> janus::Task<> {
-            auto asking = Wallet::at(1).ask(WalletMsg{.other = 3, .fate = fate}.packed());
+        world.node(0).run([=]() -> janus::Task<> {
+            auto asking = Wallet::at(payer).ask(WalletMsg{.other = payee, .fate = fate}.packed());
             janus::Result<void> const result = co_await asking;
             CHECK(result.is_ok());
         });
+    }
+    janus::StoreRow row_of(std::int64_t key)
+    {
+        return world.store().rows().at({std::string(janus::actor_traits<Wallet>::name),
+                                        *janus::detail::encode_key(std::tuple{key})});
+    }
+    std::int64_t marks_of(std::int64_t key)
+    {
+        janus::StoreRow row = row_of(key);
+        return janus::detail::load_posts(row)->marks.len();
     }
 };
 
@@ -64,6 +77,46 @@ TEST_CASE("grains that have used posts hibernate, and keep their record of them"
             CHECK(posts.marks.len() == (state.balance > 0 ? 1 : 0));
         }
     }
+    CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("a transfer between busy grains takes two writes, and leaves few marks", "[cluster]")
+{
+    Wallets wallets(GENERATE(1u, 3u), "none");
+    constexpr std::int64_t count = 12;
+    auto const writes_after_round = [&](std::int64_t distance) {
+        for (std::int64_t payer = 0; payer < count; ++payer) {
+            wallets.pay(WalletMsg::credited, payer, (payer + distance) % count);
+        }
+        wallets.pass(janus::milliseconds(300));
+        std::uint64_t writes = 0;
+        for (std::int64_t key = 0; key < count; ++key) {
+            writes += wallets.row_of(key).etag;
+            CHECK(wallets.marks_of(key) <= 3);
+        }
+        return writes;
+    };
+    writes_after_round(1);
+    std::uint64_t before = writes_after_round(2);
+    for (std::int64_t distance = 3; distance < count; ++distance) {
+        std::uint64_t const after = writes_after_round(distance);
+        CHECK(after - std::exchange(before, after) <= 2 * count);
+    }
+    CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("a receiver forgets senders that posted once, also across hibernation", "[cluster]")
+{
+    Wallets wallets;
+    for (std::int64_t payer = 1; payer <= 12; ++payer) {
+        wallets.pay(WalletMsg::credited, payer, 0);
+        wallets.pass(janus::milliseconds(500));
+        CHECK(wallets.row_of(payer).next_reminder == 0);
+        wallets.pass(janus::seconds(3));
+        CHECK(wallets.row_of(payer).etag == 2);
+        CHECK(wallets.marks_of(0) == 1);
+    }
+    CHECK(wallets.row_of(0).etag == 12);
     CHECK(wallets.finish() == "");
 }
 
