@@ -12,6 +12,7 @@
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "delivery/row_posts.hpp"
+#include "delivery/small_posts.hpp"
 #include "message/program_types.hpp"
 #include "post_workload.hpp"
 #include "wallet.hpp"
@@ -118,6 +119,31 @@ TEST_CASE("a receiver forgets senders that posted once, also across hibernation"
     }
     CHECK(wallets.row_of(0).etag == 12);
     CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("the encoder for small posts agrees with the general one", "[cluster]")
+{
+    janus::String const type("bank.Wallet");
+    janus::detail::GrainId const grain{type, janus::Bytes(std::string_view("key"))};
+    janus::detail::StoredPosts posts;
+    posts.clock = INT64_MAX;
+    posts.floor = -1;
+    posts.marks.set({grain, type}, {7});
+    posts.replies.set(type, {UINT64_MAX, janus::Timestamp::from_milliseconds(1'000), {}});
+    for (std::size_t size = 0; size <= janus::large_value; ++size) {
+        janus::Bytes const bytes{std::string_view(std::string(size, 'x'))};
+        posts.outbox.set(300, {grain, {type, 1, {}, bytes}, 200});
+        janus::Option<janus::Bytes> const body = janus::detail::try_encode_small(posts);
+        CAPTURE(size);
+        if (body.is_some()) {
+            REQUIRE(*janus::encode(*body) == *janus::encode(posts));
+        } else {
+            REQUIRE(size > janus::large_value / 2);
+        }
+    }
+    posts.outbox = {};
+    posts.marks.set({grain, type}, {7, janus::AskError{janus::AskError::Unhandled{}}});
+    CHECK(janus::detail::try_encode_small(posts).is_none());
 }
 
 TEST_CASE("a metric shows the age of the oldest post that is being retried", "[cluster]")

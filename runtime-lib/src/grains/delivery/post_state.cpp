@@ -8,6 +8,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 
 #include "codec/baseline.hpp"
+#include "delivery/small_posts.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -68,7 +69,13 @@ PostState::PostState(StoredPosts stored)
 
 void PostState::write(StateWriter& writer) const
 {
-    if (!is_empty()) {
+    if (is_empty()) {
+        return;
+    }
+    Option<Bytes> const body = has_unknown_fields_ ? Option<Bytes>() : try_encode_small(stored_);
+    if (body.is_some()) {
+        writer.write_field(StoredPosts::tag, *body);
+    } else {
         writer.write_field(StoredPosts::tag, stored_);
     }
 }
