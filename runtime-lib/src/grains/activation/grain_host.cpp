@@ -66,7 +66,9 @@ GrainTypeRegistration::GrainTypeRegistration(GrainType const& type_)
 
 std::vector<GrainType const*> program_grain_types()
 {
+    constexpr std::size_t usual_max_types = 16;
     std::vector<GrainType const*> types;
+    types.reserve(usual_max_types);
     GrainTypeRegistration const* mark = last_registration.load(std::memory_order_acquire);
     for (; mark != nullptr; mark = mark->next) {
         types.push_back(&mark->type);

@@ -29,6 +29,13 @@ Address find_by_id(GrainHost& host, GrainId const& grain, Protocols const& proto
     if (grain.type.is_empty()) {
         return {};
     }
+    // Checking a key is expensive, and the key of a known grain has been checked before.
+    GrainType const* const type = type_known_as(host, grain.type.view());
+    if (type != nullptr && protocols.empty() &&
+        host.inspect(*type, grain.key.view(),
+                     [](NameRecord const* name) { return name != nullptr; })) {
+        return host.find(*type, std::string(grain.key.view()));
+    }
     GrainId const present = with_present_name(host, grain);
     return host.find(present.type.view(), std::string(present.key.view()), protocols);
 }
