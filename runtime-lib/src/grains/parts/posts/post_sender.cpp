@@ -24,6 +24,9 @@ void PostSender::on_post()
 
 void PostSender::poll()
 {
+    if (state_.stored().recover_at == 0 && state_.stored().outbox.is_empty()) {
+        return;
+    }
     distribute_new_posts();
     waker_.take_ready(ready_);
     for (GrainId const& receiver : ready_) {
@@ -42,11 +45,16 @@ void PostSender::poll()
 void PostSender::distribute_new_posts()
 {
     StoredPosts const& stored = state_.stored();
-    PostNumber const first = std::exchange(distributed_up_to_, stored.clock) + 1;
-    if (first > stored.clock) {
+    PostNumber const distributed = std::exchange(distributed_up_to_, stored.clock);
+    if (distributed >= stored.clock) {
         return;
     }
-    for (auto const& [number, post] : stored.outbox.range(first, INT64_MAX)) {
+    auto entry = stored.outbox.end();
+    while (entry != stored.outbox.begin() && std::get<0>(*entry.previous()) > distributed) {
+        entry = entry.previous();
+    }
+    for (; entry != stored.outbox.end(); ++entry) {
+        auto const& [number, post] = *entry;
         if (post.error.is_some()) {
             progress_.returned.push_back(number);
             continue;

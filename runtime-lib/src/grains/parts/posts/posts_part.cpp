@@ -30,7 +30,7 @@ namespace {
 constexpr Duration recovery_delay_after_crash = milliseconds(50);
 
 // The state of the protocol, which ends with the incarnation.
-struct PostProtocol {
+struct PostProtocol : Pooled {
     struct ReturnHook {};
 
     PostProtocol(GrainContext const& grain, PostState& field, CrashedPosts& crashed)
@@ -50,7 +50,7 @@ struct PostProtocol {
     std::variant<std::monostate, InjectedAsk, ReturnHook> turn;
 };
 
-class PostsPart final : public GrainPart {
+class PostsPart final : public GrainPart, public Pooled {
 public:
     static constexpr int rank = 50;
 
