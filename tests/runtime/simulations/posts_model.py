@@ -16,13 +16,13 @@ GRAINS, OUTBOX_LIMIT, BATCH, MAX_SKEW, PERIOD = 4, 4, 3, 500, 2100
 BROKEN_VARIANTS = [
     "no floor",
     "no horizon",
-    "a row with marks is purged",
+    "marks are purged",
     "a full grain takes no post",
     "a delivery leaves before its commit",
     "a receipt leaves before its commit",
     "a report leaves before its commit",
     "a report has the number of the post instead of the clock",
-    "a report removes a mark that has risen",
+    "a report removes a higher mark",
 ]
 
 Post = namedtuple("Post", "receiver number hops")
@@ -59,7 +59,8 @@ class Activation:
         (self.held if waits else self.world.network).append((to, self.name, kind, *content))
 
     def pending_for(self, receiver):
-        return [p for p in self.state.outbox if p.receiver == receiver and p not in self.acknowledged]
+        posts = [post for post in self.state.outbox if post.receiver == receiver]
+        return [post for post in posts if post not in self.acknowledged]
 
     # -- As a sender
 
@@ -133,7 +134,7 @@ class Activation:
 
     def on_report(self, sender, oldest, clock):
         marks = dict(self.state.marks)
-        if marks.pop(sender, oldest) < oldest or self.bug == "a report removes a mark that has risen":
+        if marks.pop(sender, oldest) < oldest or self.bug == "a report removes a higher mark":
             self.change(marks=marks, floor=max(self.state.floor, clock, self.horizon()))
 
     # -- The store
@@ -161,7 +162,7 @@ class Activation:
     def purge(self):
         world, row = self.world, self.world.rows[self.name]
         is_old = max(world.stored_at[self.name], row.clock, row.floor) + PERIOD <= self.wall()
-        if is_old and not row.outbox and (not row.marks or self.bug == "a row with marks is purged"):
+        if is_old and not row.outbox and (not row.marks or self.bug == "marks are purged"):
             world.rows[self.name] = Row(posted=row.posted, handled=row.handled)
             world.activate(self.name)
 
@@ -228,7 +229,8 @@ class World:
         for _ in range(400):
             for _ in range(100):
                 self.step(has_faults=False)
-            if not any(row.outbox or row.marks for row in self.rows + [a.state for a in self.owners]):
+            states = self.rows + [owner.state for owner in self.owners]
+            if not any(state.outbox or state.marks for state in states):
                 return
         raise Violation("an outbox or a mark is stuck")
 
