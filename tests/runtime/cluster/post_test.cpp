@@ -47,8 +47,18 @@ struct Wallets : Cluster {
     }
     janus::StoreRow row_of(std::int64_t key)
     {
-        return world.store().rows().at({std::string(janus::actor_traits<Wallet>::name),
-                                        *janus::detail::encode_key(std::tuple{key})});
+        janus::StoreKey const name{std::string(janus::actor_traits<Wallet>::name),
+                                   *janus::detail::encode_key(std::tuple{key})};
+        if (world.settings().nodes > 1) {
+            return world.store().rows().at(name);
+        }
+        std::optional<janus::StoreRow> row; // a single node has a store of its own
+        janus::detail::host_of(runtime()).store().read(
+            name, [&](janus::LoadResult found) { row = std::move(found.row); });
+        while (!row) {
+            pass(janus::milliseconds(1));
+        }
+        return *row;
     }
     std::int64_t marks_of(std::int64_t key)
     {
@@ -67,16 +77,12 @@ TEST_CASE("grains that have used posts hibernate, and keep their record of them"
         wallets.pass(janus::seconds(20));
         CHECK(janus::detail::host_of(wallets.runtime()).hibernating().size() == 2);
     }
-    for (auto const& [key, row] : wallets.world.store().rows()) {
-        if (key.type == janus::actor_traits<Wallet>::name) {
-            WalletState state;
-            janus::detail::StoredPosts posts;
-            janus::StateReader reader{std::string_view(row.bytes)};
-            reader.read_field(janus::detail::StoredPosts::tag, posts);
-            reader.read_record(state);
-            CHECK(std::abs(state.balance) == 3);
-            CHECK(posts.marks.len() == (state.balance > 0 ? 1 : 0));
-        }
+    for (std::int64_t const key : {1, 3}) {
+        janus::StoreRow const row = wallets.row_of(key);
+        WalletState state;
+        janus::StateReader(std::string_view(row.bytes)).read_record(state);
+        CHECK(std::abs(state.balance) == 3);
+        CHECK(wallets.marks_of(key) == (state.balance > 0 ? 1 : 0));
     }
     CHECK(wallets.finish() == "");
 }
