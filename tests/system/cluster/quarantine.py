@@ -56,6 +56,14 @@ class Service:
         url = self.url(f"count/{name}")
         wait_until(lambda: request(url)[1] == str(count), f"{self.name}: {name} has {count}")
 
+    def replace_ended_hosts(self, max_deaths):
+        for index, host in enumerate(self.hosts):
+            if not host.is_running():
+                host.expect_exit(70)
+                self.deaths += 1
+                expect(self.deaths <= max_deaths, f"{self.name} has ended {self.deaths} processes")
+                self.hosts[index] = self.start()
+
     def poison(self, path, work):
         """Requires that only this work is quarantined, after three deaths. Returns its id."""
 
@@ -65,12 +73,7 @@ class Service:
                 wait_until(lambda: request(url) and (path != "key" or self.deaths == 3), path)
 
         def reporters():
-            for index, host in enumerate(self.hosts):
-                if not host.is_running():
-                    host.expect_exit(70)
-                    self.deaths += 1
-                    expect(self.deaths <= 3, f"{work} has ended a fourth process")
-                    self.hosts[index] = self.start()
+            self.replace_ended_hosts(3)
             return [host for host in self.hosts if host.logged("is quarantined, because")]
 
         threading.Thread(target=send, args=[self.url(path)], daemon=True).start()
@@ -133,6 +136,21 @@ def dropped(service):
     service.await_count("dropped", 0)
 
 
+def chain(service):
+    """Each attempt commits a successor with a new name before it ends the process."""
+
+    def is_contained():
+        service.replace_ended_hosts(6)
+        return len(service.quarantined()) == 2
+
+    fetch(service.url("chain"))
+    wait_until(is_contained, "two reminders are quarantined")
+    service.await_count("chain", service.deaths)  # an overdue reminder would precede the call
+    service.restart("fixed")
+    for entry in service.quarantined():
+        run(*service.state("quarantine", "drop", entry["id"]))
+
+
 def activation(service):
     found = service.poison("activation", 'the activation or expiry of Box("cursed")')
     expect(request(service.url("count/cursed"))[0] != "200 OK", "the grain is active")
@@ -184,7 +202,7 @@ def check(scenario):
     service.stop()
 
 
-scenarios = [post, returned, reminder, dropped, activation, expiry, farewell, backlog]
+scenarios = [post, returned, reminder, dropped, chain, activation, expiry, farewell, backlog]
 scenarios += [] if MODE == "single" else [key]
 chosen = [one for one in scenarios if one.__name__ in sys.argv[2:]]
 server = Server().create().start() if MODE == "postgresql" else None

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <janus/codec.hpp>
 #include <janus/error.hpp>
 #include <janus/grain.hpp>
 #include <janus/values/panic.hpp>
@@ -17,7 +18,6 @@
 #include "message/simulation_observer.hpp"
 #include "parts/reminders/reminder_timer.hpp"
 #include "quarantine/quarantine_part.hpp"
-#include <janus/codec.hpp>
 
 namespace janus::detail {
 
@@ -134,6 +134,12 @@ private:
     {
         return !any.is_empty() && *timer_.time_until_first(any) <= Duration();
     }
+    bool is_quarantined(String const& name) const
+    {
+        return listed_state(grain_, WorkKind::reminder, name.view()) == LedgerEntry::quarantined;
+    }
+    bool is_hook_quarantined() const;
+    void hold_quarantined(Reminder const& reminder);
     Step step_to_fire(Reminder due);
     Behaviour skip_hook()
     {
@@ -145,6 +151,7 @@ private:
     ReminderTimer timer_;
     Attempt attempt_;
     String attempted_name_;
+    std::vector<String> quarantined_; // an operator may have released some of them
 };
 
 // An inactive grain that stores nothing has its reminders only in the timer.
@@ -158,12 +165,33 @@ void RemindersPart::on_restore(StoreRow const&)
     timer_.stored = {};
     reminders().note_stored();
     // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
+    quarantined_.clear();
     reminders().for_each([this](Reminder const& reminder) {
-        if (listed_state(grain_, WorkKind::reminder, reminder.name.view()) ==
-            LedgerEntry::quarantined) {
-            timer_.hold(reminder, quarantined_reminder_pause);
+        if (is_quarantined(reminder.name)) {
+            hold_quarantined(reminder);
         }
     });
+    if (is_hook_quarantined()) {
+        reminders().for_each([this](Reminder const& reminder) {
+            timer_.hold(reminder, quarantined_reminder_pause);
+        });
+    }
+}
+
+void RemindersPart::hold_quarantined(Reminder const& reminder)
+{
+    if (std::ranges::count(quarantined_, reminder.name) == 0) {
+        quarantined_.push_back(reminder.name);
+    }
+    timer_.hold(reminder, quarantined_reminder_pause);
+}
+
+// A hook that commits a successor with a new name before it ends its process would otherwise
+// produce culprits faster than they are quarantined.
+bool RemindersPart::is_hook_quarantined() const
+{
+    auto const is_still_listed = [this](String const& name) { return is_quarantined(name); };
+    return std::ranges::count_if(quarantined_, is_still_listed) >= 2;
 }
 
 // A `manual` grain stores the completion of a reminder only while it has no unsaved change.
@@ -212,6 +240,10 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
     if (std::exchange(attempted_name_, due.name) != due.name) {
         attempt_ = {};
     }
+    if (attempt_.is_empty() && is_hook_quarantined()) {
+        timer_.hold(due, quarantined_reminder_pause);
+        return Step::yield;
+    }
     if (attempt_.is_empty() && (is_recovered(grain_, milliseconds(due.due)) ||
                                 listed_state(grain_, WorkKind::reminder, due.name.view()))) {
         attempt_ = Attempt(grain_, {WorkKind::reminder, due.name.to_std(),
@@ -224,7 +256,7 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
         return Step::proceed;
     case AttemptVerdict::quarantined:
         attempt_ = {};
-        timer_.hold(due, quarantined_reminder_pause);
+        hold_quarantined(due);
         return Step::yield;
     case AttemptVerdict::run:
     case AttemptVerdict::skip:
