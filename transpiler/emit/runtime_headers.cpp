@@ -51,7 +51,7 @@ constexpr std::array headers{
     Header{"values/header_lines.hpp", " HeaderLines "},
     Header{"values/hoisted.hpp", " Hoisted versioned "},
     Header{"values/indexed.hpp", " backwards enumerated zipped "},
-    Header{"values/loan.hpp", " CopiedLoan Loan Reference place_of "},
+    Header{"values/loan.hpp", " CopiedLoan Loan Reference payload_of place_of "},
     Header{"values/trait_objects.hpp", " LentObject changeable_dyn separated "},
     Header{"values/type_spelling.hpp", " generic_name "},
 };

@@ -69,6 +69,10 @@ bool ends(std::vector<cpp::Stmt> const& body)
 
 cpp::Expr Matches::subject(Expr& expression, bool is_changed)
 {
+    // A copy would share its collections with the place, so each change would have to copy them.
+    if (expression.is_matched_in_place && !is_changed) {
+        return parts_.places.place(expression, Effect::none, Intent::read);
+    }
     cpp::Expr made = value(expression, use_read);
     if (is_changed) {
         return cpp::name(temporary(hint_for(expression), expression.type,
@@ -89,6 +93,10 @@ cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
     if (tuple.kind == ExprKind::tuple && !tuple.copies_objects &&
         std::ranges::none_of(as<Many>(tuple).elements, is_void, &Expr::type)) {
         for (Expr* element : as<Many>(tuple).elements) {
+            if (element->is_matched_in_place) {
+                elements.push_back(subject(*element, is_changed));
+                continue;
+            }
             cpp::Expr made = value(*element, use_store);
             bool const is_constant = element->kind == ExprKind::local && is_small(element->type) &&
                                      effect_of(*element) == Effect::none;
@@ -106,6 +114,17 @@ cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
         elements.push_back(cpp::name(name));
     }
     return cpp::construct("", std::move(elements));
+}
+
+/// Returns whether the code may change the subject, or an element of it that is not copied.
+bool Matches::changes_subject(Expr& code, Expr& matched)
+{
+    if (matched.kind != ExprKind::tuple) {
+        return may_change(code, matched);
+    }
+    return std::ranges::any_of(as<Many>(matched).elements, [&](Expr* element) {
+        return element->is_matched_in_place && may_change(code, *element);
+    });
 }
 
 bool Matches::can_switch(Match const& match) const
@@ -136,7 +155,7 @@ void Matches::match(Expr& expression, Target const& target)
         return into(*made.value, Target{});
     }
     bool const is_changed = std::ranges::any_of(made.arms, [&](MatchArm const& arm) {
-        return arm.guard && may_change(*arm.guard, *made.value);
+        return arm.guard && changes_subject(*arm.guard, *made.value);
     });
     bool const is_split = made.value->type->kind == TypeKind::tuple &&
                           std::ranges::all_of(made.arms, takes_tuple_apart, &MatchArm::pattern);
@@ -355,7 +374,7 @@ void Matches::append_remaining_arms(Stmts& chain, Stmts rest, std::string const&
 
 void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& target)
 {
-    bool const copy = is_mutable_place(*match.value) || may_change<Expr>(match, *match.value);
+    bool const copy = is_mutable_place(*match.value) || changes_subject(match, *match.value);
     struct Branch {
         std::vector<cpp::Expr> conditions;
         Stmts body;

@@ -21,6 +21,7 @@ public:
     void declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used);
 
 private:
+    bool changes_subject(semantics::Expr& code, semantics::Expr& matched);
     /// Declares a variable for each element of a matched tuple, and returns them as a braced list.
     cpp::Expr tuple_elements(semantics::Expr& tuple, bool is_changed);
     /// Declares a reference to each case of which several fields are used, and returns the bindings

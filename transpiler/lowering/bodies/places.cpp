@@ -21,8 +21,7 @@ cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
     switch (expression.kind) {
     case ExprKind::field: {
         auto& made = as<FieldAccess>(expression);
-        cpp::Expr held = cpp::field(place(*made.base, later, intent), module_.field(*made.field));
-        return made.field->boxed ? cpp::prefix("*", std::move(held)) : held;
+        return field_of(made, place(*made.base, later, intent));
     }
     case ExprKind::tuple_element: {
         auto& made = as<TupleElement>(expression);
@@ -41,6 +40,16 @@ cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
     default:
         return value(expression, use_read);
     }
+}
+
+cpp::Expr Places::field_of(FieldAccess const& access, cpp::Expr whole)
+{
+    if (access.case_) {
+        std::string const type = case_type(module_, access.base->type, *access.case_);
+        whole = cpp::call(fmt::format("janus::borrowed_payload<{}>", type), {std::move(whole)});
+    }
+    cpp::Expr held = cpp::field(std::move(whole), module_.field(*access.field));
+    return access.field->boxed ? cpp::prefix("*", std::move(held)) : held;
 }
 
 cpp::Expr Places::place_of_element(Index& made, Effect later, Intent intent)
@@ -136,10 +145,13 @@ cpp::Expr Places::route(Expr& place)
     switch (place.kind) {
     case ExprKind::field: {
         auto const& made = as<FieldAccess>(place);
-        std::string const member =
-            fmt::format("{}::{}", module_.spell(made.base->type), module_.field(*made.field));
-        cpp::Expr field =
-            cpp::method(route(*made.base), "field", {cpp::prefix("&", cpp::name(member))});
+        std::string owner = module_.spell(made.base->type);
+        if (made.case_) {
+            owner += "::" + case_name(*made.case_, *made.base->type->variants);
+        }
+        std::string const member = fmt::format("{}::{}", owner, module_.field(*made.field));
+        cpp::Expr field = cpp::method(route(*made.base), made.case_ ? "payload" : "field",
+                                      {cpp::prefix("&", cpp::name(member))});
         return made.field->boxed ? cpp::method(std::move(field), "content", {}) : field;
     }
     case ExprKind::tuple_element: {

@@ -15,6 +15,8 @@ public:
     /// they have effects, or where code with the effect `later` runs before the lookup.
     cpp::Expr place(semantics::Expr& expression, Effect later = Effect::none,
                     Intent intent = Intent::change);
+    /// Returns the field of `whole`, which is the lowered base of the access.
+    cpp::Expr field_of(semantics::FieldAccess const& access, cpp::Expr whole);
     cpp::Expr slice(semantics::Expr& expression);
     /// Evaluates the indices of a place now, so that it can be looked up any number of times.
     void save_indices(semantics::Expr& place);

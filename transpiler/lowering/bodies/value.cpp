@@ -368,9 +368,7 @@ cpp::Expr Values::local(Expr const& expression, Use use)
 cpp::Expr Values::field(Expr& expression, Use)
 {
     auto& access = as<FieldAccess>(expression);
-    cpp::Expr base = value(*access.base, use_read);
-    cpp::Expr made = cpp::field(std::move(base), module_.field(*access.field));
-    return access.field->boxed ? cpp::prefix("*", std::move(made)) : made;
+    return parts_.places.field_of(access, value(*access.base, use_read));
 }
 
 cpp::Expr Values::interpolation(Expr& expression)

@@ -116,6 +116,8 @@ Effect effect_of(Expr& expression)
         return std::max(checked ? Effect::panics : Effect::none, of_children(expression));
     }
     case ExprKind::field:
+        return std::max(as<FieldAccess>(expression).case_ ? Effect::panics : Effect::none,
+                        of_children(expression));
     case ExprKind::tuple_element:
     case ExprKind::and_:
     case ExprKind::or_:

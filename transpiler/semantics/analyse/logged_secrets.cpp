@@ -34,8 +34,12 @@ bool names_secret(Expr const& value)
                names_secret(*as<Coalesce>(value).otherwise);
     case ExprKind::option_chain:
         return names_secret(*as<OptionChain>(value).body);
-    case ExprKind::call:
-        return is_unwrap(*as<Call>(value).function) && names_secret(*as<Call>(value).arguments[0]);
+    case ExprKind::call: { // A loop over `&mut map` calls `keys`.
+        auto const& call = as<Call>(value);
+        return !call.arguments.empty() &&
+               (is_unwrap(*call.function) || call.arguments[0]->is_matched_in_place) &&
+               names_secret(*call.arguments[0]);
+    }
     case ExprKind::intrinsic: {
         auto const& call = as<IntrinsicCall>(value);
         if (call.intrinsic == Intrinsic::old_field) {

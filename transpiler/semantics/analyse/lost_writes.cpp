@@ -184,6 +184,14 @@ constexpr std::string_view help_for_parameter =
 constexpr std::string_view help_for_binding =
     "change the original through its own name, or put the value into a `var`";
 
+std::string_view help_for_copy(Local const& copy)
+{
+    if (copy.kind == LocalKind::parameter) {
+        return help_for_parameter;
+    }
+    return copy.copied_from.empty() ? help_for_binding : help_for_copied_part;
+}
+
 /// Reports a write into a `let` or a parameter of an actor.
 void LostWriteFinder::report_member(Span span, Local const& member)
 {
@@ -241,7 +249,7 @@ bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_v
                "declare it with `var`", local);
     } else {
         report(span, fmt::format("this would change only the copy `{}`", local->name),
-               local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding, local);
+               help_for_copy(*local), local);
     }
     return true;
 }
@@ -421,9 +429,7 @@ void LostWriteFinder::report_unread()
         std::string message = fmt::format(
             "this changes only the copy `{}`, which is not read afterwards", local->name);
         if (origins_[local] != Origin::let) {
-            report(span, std::move(message),
-                   local->kind == LocalKind::parameter ? help_for_parameter : help_for_binding,
-                   local);
+            report(span, std::move(message), help_for_copy(*local), local);
         } else if (copies_.erase(local) != 0) {
             diagnostics_.add(Diagnostic{Code::W0026, span, std::move(message)}
                                  .at(local->span, fmt::format("`{}` is copied here", local->name))

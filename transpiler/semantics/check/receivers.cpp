@@ -1,6 +1,7 @@
 // A method changes its receiver if it assigns to a field of `self`, or calls a method on `self`
 // that does. Mutually recursive methods are resolved together, after all bodies have been checked.
 #include "semantics/check/receivers.hpp"
+#include "semantics/program/places.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -11,6 +12,10 @@ namespace janus::semantics {
 /// on.
 bool report_immutable(Environment& environment, Local& local, Diagnostic problem)
 {
+    if (!local.copied_from.empty()) {
+        problem.suggest(std::string(help_for_copied_part))
+            .fix({insert_before(local.copied_from, "&mut ")}, "borrow the value with `&mut`");
+    }
     bool const allowed = environment.options.lenient && local.kind == LocalKind::variable;
     if (allowed) {
         local.mutable_ = true;

@@ -8,14 +8,6 @@ namespace janus::semantics {
 
 namespace {
 
-class BoundLocals final : public Visitor {
-public:
-    using Visitor::visit;
-    void bind(Local& local) override { locals.push_back(&local); }
-
-    std::vector<Local*> locals;
-};
-
 /// Finds out whether a value consists only of literals, so that it can be computed at any time.
 class LiteralCheck final : public Visitor {
 public:
@@ -82,11 +74,10 @@ void check_script_global(Environment& environment, Global& global)
     BodyChecker checker{environment, {syntax.scope, {}, nullptr}};
     shared.pattern = checker.declaration(let->pattern, whole.type);
     checker.finish();
-    BoundLocals bound;
-    bound.visit(shared.pattern);
+    std::vector<Local*> const bound = locals_bound_by(*shared.pattern);
     for (Global* name : shared.globals) {
         name->type = environment.error_type();
-        for (Local const* local : bound.locals) {
+        for (Local const* local : bound) {
             if (local->name == name->name) {
                 name->type = local->type;
             }
@@ -140,10 +131,9 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
     whole->pattern = shared.pattern;
     whole->value = shared.value;
     std::vector<Stmt*> statements{whole};
-    BoundLocals bound;
-    bound.visit(shared.pattern);
+    std::vector<Local*> const bound = locals_bound_by(*shared.pattern);
     for (Global* global : shared.globals) {
-        for (Local* local : bound.locals) {
+        for (Local* local : bound) {
             if (local->name != global->name) {
                 continue;
             }

@@ -13,6 +13,7 @@
 #include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/posted_messages.hpp"
+#include "semantics/analyse/replaced_subjects.hpp"
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/shared_names.hpp"
 #include "semantics/analyse/stored_views.hpp"
@@ -239,6 +240,7 @@ void FinalChecks::check_flow_of(OwnerResults& results)
     check_outside_actors(owner, diagnostics);
     check_imported_methods(owner, diagnostics);
     reject_lost_writes(owner, diagnostics);
+    reject_replaced_subjects(owner, diagnostics);
     bool const uses_indirect_accesses = check_exclusivity(program, owner, diagnostics);
     bool const traces_views = check_stored_views(program, owner, diagnostics);
     SharingFacts sharing = warn_of_shared_variables(program, owner, diagnostics);

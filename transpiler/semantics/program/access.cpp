@@ -48,7 +48,8 @@ static PathStep step_to(Expr const& part, Expr const& whole)
     switch (part.kind) {
     case ExprKind::field: {
         Field const* const field = as<FieldAccess>(part).field;
-        return {field->boxed ? Kind::shared : Kind::fixed, part.type, field};
+        Kind const unboxed = as<FieldAccess>(part).case_ ? Kind::removable : Kind::fixed;
+        return {field->boxed ? Kind::shared : unboxed, part.type, field};
     }
     case ExprKind::tuple_element:
         return {Kind::fixed, part.type, nullptr, as<TupleElement>(part).index};

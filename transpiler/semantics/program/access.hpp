@@ -17,7 +17,7 @@ namespace janus::semantics {
 struct PathStep {
     enum class Kind : std::uint8_t {
         fixed, ///< Exists as long as the whole does: a field, or an element of a tuple or array.
-        removable, ///< Can disappear, but copies do not share it: the content of an option.
+        removable, ///< Can disappear, but copies do not share it: an option's content, a payload.
         shared,    ///< Can move, and copies share it: an element of a collection, a boxed field.
         view,      ///< Belongs to another value: an element of a slice, the object of a `&dyn`.
     };

@@ -54,6 +54,8 @@ struct Local {
     bool is_kept = false;
     /// The local is marked `@secret`, or is bound to a secret value.
     bool is_secret = false;
+    /// For a name in a pattern, the matched place that `&mut` could lend instead; otherwise empty.
+    Span copied_from = {};
 };
 
 enum class ExprKind : std::uint8_t {
@@ -113,6 +115,8 @@ struct Expr {
     bool copies_objects = false;    // the value is stored, and needs its own trait objects
     bool is_viewed_as_copy = false; // the value is a list, and the view of it must view a copy
     bool runs_impure_impl = false;  // the node may call a `to_string` or the like that has effects
+    bool is_matched_in_place = false; // the place follows `&mut` in a `match`, a `for` or the like
+    bool is_borrowed_name = false;    // the place is written as a name from the pattern for that
 };
 
 /// An integer, character or boolean literal, as a 128-bit two's complement number.
@@ -158,6 +162,8 @@ struct CallValue : Expr {
 struct FieldAccess : Expr {
     Expr* base = nullptr;
     Field const* field = nullptr;
+    /// The case that has the field, or null in a struct. The access panics for any other case.
+    Case const* case_ = nullptr;
 };
 struct TupleElement : Expr {
     Expr* base = nullptr;

@@ -38,4 +38,8 @@ bool takes_callback(Function const& function, std::size_t parameter);
 /// Returns whether any parameter is declared as a function.
 bool takes_callbacks(Function const& function);
 
+/// The advice for a change of a local that has `Local::copied_from`.
+inline constexpr std::string_view help_for_copied_part =
+    "to change the original, write `&mut` before the value that the name is taken from";
+
 } // namespace janus::semantics

@@ -395,4 +395,14 @@ void for_each_root(Program& program, Visitor& visitor)
     }
 }
 
+std::vector<Local*> locals_bound_by(Pattern& pattern)
+{
+    struct Collector final : Visitor {
+        void bind(Local& local) override { locals.push_back(&local); }
+        std::vector<Local*> locals;
+    } collector;
+    for_each_child(pattern, collector);
+    return std::move(collector.locals);
+}
+
 } // namespace janus::semantics

@@ -38,4 +38,7 @@ void for_each_root(Program& program, Visitor& visitor);
 void for_each_root(Actor& actor, Visitor& visitor);
 void for_each_root(Supervisor& supervisor, Visitor& visitor);
 
+/// Returns the locals that the pattern declares.
+std::vector<Local*> locals_bound_by(Pattern& pattern);
+
 } // namespace janus::semantics

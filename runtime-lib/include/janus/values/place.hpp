@@ -10,10 +10,24 @@
 #include <utility>
 
 #include <janus/values/basic_map.hpp>
+#include <janus/values/panic.hpp>
 #include <janus/values/slice.hpp>
+#include <janus/values/type_info.hpp>
 #include <janus/values/value_shape.hpp>
 
 namespace janus {
+
+/// Returns the payload that a name from a `&mut` pattern refers to. Panics with P007 if `sum` holds
+/// another case by now.
+template <class Case, class T>
+auto& borrowed_payload(T&& sum, std::source_location where = std::source_location::current())
+{
+    if (!janus::holds<Case>(sum)) [[unlikely]] {
+        panic("P007", "a name from a `&mut` pattern was used after its variant had been replaced",
+              where);
+    }
+    return janus::as<Case>(sum);
+}
 
 namespace detail {
 
@@ -108,6 +122,24 @@ template <class Outer, class Whole, class Field> struct FieldRoute {
 
     Outer outer;
     Field Whole::* member;
+};
+
+template <class Outer, class Case> struct PayloadRoute {
+    using Value = Case;
+    static constexpr std::size_t lists = Outer::lists;
+    static constexpr bool is_pinnable = false;
+
+    Value const* find() const
+    {
+        auto const* const sum = outer.find();
+        return sum ? get_if<Case>(&sum->value) : nullptr;
+    }
+    Value& change(Pin* pins, std::source_location where) const
+    {
+        return janus::borrowed_payload<Case>(outer.change(pins, where), where);
+    }
+
+    Outer outer;
 };
 
 template <class Outer, std::size_t n> struct TupleRoute {
@@ -230,6 +262,11 @@ public:
     template <class Whole, class Field> auto field(Field Whole::* member) &&
     {
         return step(detail::FieldRoute<Route, Whole, Field>{std::move(route_), member});
+    }
+    /// Returns the place of a field of one case of a sum type.
+    template <class Case, class Field> auto payload(Field Case::* member) &&
+    {
+        return step(detail::PayloadRoute<Route, Case>{std::move(route_)}).field(member);
     }
     /// Returns the place of a tuple's element.
     template <std::size_t n> auto get() &&

@@ -86,6 +86,9 @@ Expr* BodyPart::local_ref(Local* local, Span span)
 {
     local->used = true;
     record_name(environment_, name_at_end(span, local->name), local);
+    if (Expr* const place = local->reference ? parts_.borrowed.place_of(*local, span) : nullptr) {
+        return place;
+    }
     auto* made = node<LocalRef>(ExprKind::local, span, local->type);
     made->local = local;
     return made;

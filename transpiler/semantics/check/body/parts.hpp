@@ -37,6 +37,7 @@
 #include "semantics/check/names/members.hpp"
 #include "semantics/check/names/narrowing.hpp"
 #include "semantics/check/names/places.hpp"
+#include "semantics/check/patterns/borrowed_patterns.hpp"
 #include "semantics/check/patterns/case_patterns.hpp"
 #include "semantics/check/patterns/patterns.hpp"
 #include "semantics/check/tasks/channels.hpp"
@@ -86,6 +87,7 @@ struct Parts {
 
     Patterns patterns{body, *this};
     CasePatterns case_patterns{body, *this};
+    BorrowedPatterns borrowed{body, *this};
 
     Spawning spawning{body, *this};
     Messages messages{body, *this};

@@ -46,14 +46,16 @@ void Branches::unify_branches(std::vector<Expr**> const& branches, Want want, Ty
     type = common;
 }
 
-Expr* Branches::condition(ast::Condition const& syntax, Pattern*& made)
+Expr* Branches::condition(ast::Condition const& syntax, Pattern*& made, std::vector<Stmt*>& before)
 {
     made = nullptr;
     if (!syntax.pattern) {
         return parts_.operators.boolean(syntax.value);
     }
-    Expr* value = parts_.channels.check_matched(syntax.value, syntax.pattern);
+    Expr* value = parts_.borrowed.subject(syntax.value, before);
+    value = value ? value : parts_.channels.check_matched(syntax.value, syntax.pattern);
     made = parts_.patterns.pattern(syntax.pattern, value->type);
+    parts_.borrowed.bind(made, *value);
     return value;
 }
 
@@ -64,7 +66,8 @@ Expr* Branches::if_(ast::If const& expression, Want want, TypeRef expected)
     }
     auto* made = node<If>(ExprKind::if_, expression.span, nullptr);
     body_.scopes.push();
-    made->condition = condition(expression.condition, made->pattern);
+    std::vector<Stmt*> before;
+    made->condition = condition(expression.condition, made->pattern, before);
     std::size_t const tested = body_.null_tests.mark();
     Contexts::Mark const known = parts_.contexts.mark();
     auto learn = [&](bool holds) {
@@ -92,7 +95,7 @@ Expr* Branches::if_(ast::If const& expression, Want want, TypeRef expected)
     } else {
         made->type = scalar(TypeKind::void_);
     }
-    return made;
+    return parts_.borrowed.after(before, made);
 }
 
 /// Returns whether the arm is `cancelled => …` without a guard.
@@ -109,8 +112,12 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     bool const on_result =
         std::any_of(expression.arms.begin(), expression.arms.end(),
                     [](ast::MatchArm const& arm) { return is_result_pattern(arm.pattern); });
-    made->value =
-        on_result ? parts_.channels.check_fallible(expression.value) : check(expression.value);
+    std::vector<Stmt*> before;
+    made->value = parts_.borrowed.subject(expression.value, before);
+    if (!made->value) {
+        made->value =
+            on_result ? parts_.channels.check_fallible(expression.value) : check(expression.value);
+    }
     if (std::any_of(expression.arms.begin(), expression.arms.end(),
                     [](ast::MatchArm const& arm) { return is_option_pattern(arm.pattern); })) {
         made->value = parts_.narrowing.as_declared(made->value);
@@ -123,6 +130,7 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
         body_.scopes.push();
         bool const around = std::exchange(body_.has_cancelled_arm, apart);
         arm.pattern = parts_.patterns.pattern(syntax.pattern, made->value->type);
+        parts_.borrowed.bind(arm.pattern, *made->value);
         body_.has_cancelled_arm = around;
         if (syntax.guard) {
             arm.guard = parts_.operators.boolean(syntax.guard);
@@ -142,7 +150,7 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
     if (arms.empty()) {
         made->type = scalar(TypeKind::void_);
     }
-    return made;
+    return parts_.borrowed.after(before, made);
 }
 
 /// Returns whether a `match` on this type must be exhaustive even when it is used as a statement.

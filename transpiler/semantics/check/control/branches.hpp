@@ -15,7 +15,8 @@ public:
     /// type. Stores that type in `type`.
     void unify_branches(std::vector<Expr**> const& branches, Want want, TypeRef& type,
                         TypeRef expected);
-    Expr* condition(ast::Condition const& syntax, Pattern*& pattern);
+    /// Checks the head of an `if` or a `while`. Appends what must run first to `before`.
+    Expr* condition(ast::Condition const& syntax, Pattern*& pattern, std::vector<Stmt*>& before);
     Expr* if_(ast::If const& expression, Want want, TypeRef expected);
     Expr* match(ast::Match const& expression, Want want, TypeRef expected);
     void check_exhaustive(Match& match, Want want);

@@ -34,7 +34,13 @@ private:
     Stmt* let(ast::Let const& syntax);
     Stmt* var(ast::Var const& syntax);
     Stmt* while_(ast::While const& syntax);
-    TypeRef iterated(Expr*& iterable, std::size_t patterns);
+    TypeRef iterated(Expr* iterable);
+    Pattern* loop_pattern(ast::For const& syntax, TypeRef element);
+    Expr* borrowed_collection(ast::Expr const* written, std::vector<Stmt*>& before);
+    void visit_positions(For& loop);
+    void visit_keys(For& loop);
+    For* collection_loop(ast::For const& syntax, Expr* iterable);
+    While* next_loop(ast::For const& syntax, Expr* source, std::vector<Stmt*>& before);
     Stmt* for_(ast::For const& syntax);
     Stmt* defer(ast::Defer const& syntax);
     Stmt* using_(ast::Using const& syntax, Want want);

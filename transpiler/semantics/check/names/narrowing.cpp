@@ -57,7 +57,7 @@ void Narrowing::apply_null_tests(ast::Expr const* condition, bool holds)
 
 Expr* Narrowing::as_declared(Expr* value) const
 {
-    if (value->kind != ExprKind::call) {
+    if (value->kind != ExprKind::call || value->is_borrowed_name) {
         return value;
     }
     auto const& call = as<Call>(*value);

@@ -49,6 +49,9 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
     }
     bool through_list = false;
     if (Local* local = root_local(receiver, through_list)) {
+        if (parts_.borrowed.refuse_copy(*local, receiver->span)) {
+            return;
+        }
         record_mutation(environment_, *local, method_owning_self(*local), method.text,
                         receiver->span);
         return;
@@ -101,6 +104,9 @@ bool Places::check_assignable(Expr* target, Span span)
     }
     bool through_list = false;
     if (Local* local = root_local(target, through_list)) {
+        if (parts_.borrowed.refuse_copy(*local, span)) {
+            return false;
+        }
         local->assigned = true;
         if (Function* const method = method_owning_self(*local)) {
             method->mutates_self = true;

@@ -8,6 +8,9 @@
 
 namespace janus::semantics {
 
+/// Returns the operand of `&mut e`, or null for other expressions.
+ast::Expr const* borrowed_operand(ast::Expr const* expression);
+
 class Places : public BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -20,6 +23,9 @@ public:
     void record_receiver_use(Function const& method, Expr* receiver);
     /// Returns whether the place can be assigned to, and reports an error if it cannot.
     bool check_assignable(Expr* target, Span span);
+    /// Checks the operand of `&mut`, which must be writable and, unless `type` is null, have
+    /// exactly that type. Returns the place or an error.
+    Expr* borrow(Expr* place, TypeRef type, Span span);
     /// Reads a type. For `&mut T` it returns `T` and sets `reference`.
     TypeRef read_reference(ast::Type const* syntax, bool& reference);
     /// Checks the argument of a `&mut` parameter, which is `&mut place` or the name of a reference.

@@ -19,45 +19,44 @@ TypeRef Places::read_reference(ast::Type const* syntax, bool& reference)
     return types().read(ast::as<ast::WrappedType>(*syntax).inner);
 }
 
-namespace {
-
-/// Returns the operand of `&mut e`, or null for other expressions.
-ast::Expr const* borrowed(ast::Expr const* expression)
+ast::Expr const* borrowed_operand(ast::Expr const* expression)
 {
     auto const* unary = ast::get_if<ast::Unary>(ast::without_parentheses(expression));
     return unary && unary->op == ast::UnaryOp::reference_mut ? unary->operand : nullptr;
 }
 
-} // namespace
-
-/// Checks a borrowed place, which must be writable and have exactly this type.
 Expr* Places::referenced_place(ast::Expr const* written, TypeRef type)
 {
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(written));
     Local* local = name ? find_local(name->name.text) : nullptr;
-    Expr* place = local ? local_ref(local, written->span) : check(written, type);
+    return borrow(local ? local_ref(local, written->span) : check(written, type), type,
+                  written->span);
+}
+
+Expr* Places::borrow(Expr* place, TypeRef type, Span span)
+{
     if (is_error(place)) {
         return place;
     }
-    if (place->kind == ExprKind::index) {
+    if (place->kind == ExprKind::index && !place->is_borrowed_name) {
         TypeRef const base = resolve(as<Index>(*place).base->type);
         bool const elements =
             base->kind == TypeKind::array || base->kind == TypeKind::slice || is_map(base) ||
             (base->kind == TypeKind::structure && base->structure == environment_.builtins.list);
         if (!elements) {
-            return fail(Diagnostic{Code::P0014, written->span,
+            return fail(Diagnostic{Code::P0014, span,
                                    fmt::format("an element of {} cannot be borrowed", show(base))}
                             .suggest("read it into a `var`, and write it back"));
         }
     }
     if (type && !inference_.unify(place->type, type)) {
         return fail(Diagnostic{
-            Code::S2001, written->span,
+            Code::S2001, span,
             fmt::format("expected a variable of type {}, found {}", show(type), show(place->type))}
                         .note("a `&mut` reference is never converted"));
     }
-    if (!check_assignable(place, written->span)) {
-        return error_node(written->span);
+    if (!check_assignable(place, span)) {
+        return error_node(span);
     }
     parts_.narrowing.forget_null_test(*place);
     return place;
@@ -65,7 +64,7 @@ Expr* Places::referenced_place(ast::Expr const* written, TypeRef type)
 
 Expr* Places::reference_argument(ast::Expr const* written, TypeRef type, std::string_view parameter)
 {
-    if (ast::Expr const* operand = borrowed(written)) {
+    if (ast::Expr const* operand = borrowed_operand(written)) {
         return referenced_place(operand, type);
     }
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(written));
@@ -99,7 +98,7 @@ Expr* Places::value_argument(ast::Expr const* written, TypeRef type)
 
 Stmt* Places::let_reference(ast::Let const& syntax)
 {
-    ast::Expr const* operand = syntax.value ? borrowed(syntax.value) : nullptr;
+    ast::Expr const* operand = syntax.value ? borrowed_operand(syntax.value) : nullptr;
     auto const* path = ast::get_if<ast::PathPattern>(syntax.pattern);
     bool const plain = path && path->path.size() == 1 && !path->positional && !path->named;
     bool reference = !syntax.type;
