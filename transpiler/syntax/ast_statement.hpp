@@ -37,10 +37,11 @@ struct Let : Stmt {
     Pattern* pattern = nullptr;
     Type* type = nullptr;
     Expr* value = nullptr;
-    bool constant = false; // const
-    bool mutable_ = false; // var (a, b) = …
-    bool walrus = false;   // name := e
-    bool visible = false;  // pub, export
+    Block* otherwise = nullptr; // after `else`; a single statement is a block of one
+    bool constant = false;      // const
+    bool mutable_ = false;      // var (a, b) = …
+    bool walrus = false;        // name := e
+    bool visible = false;       // pub, export
 };
 struct Var : Stmt {
     static constexpr StmtKind this_kind = StmtKind::var;

@@ -26,6 +26,13 @@ void ControlFlow::if_(Expr& expression, Target const& target)
     } else {
         condition = operands({{made.condition, use_read}}, OperandOrder::unspecified)[0];
     }
+    if (made.is_let_else) {
+        add(cpp::if_(cpp::negate(std::move(condition)),
+                     parts_.targets.into_block(*made.otherwise, Target{})));
+        parts_.matches.declare_bindings(bindings, copy, local_usage_in(*made.then));
+        body_.fresh_scope = true;
+        return into(*made.then, target);
+    }
     Target const branch = valued ? parts_.targets.declare_first(target) : target;
     IntegerFacts::Mark const mark = body_.facts.mark();
     if (!made.pattern) {

@@ -204,8 +204,8 @@ void Targets::scoped_block(Expr& expression, Target const& target)
 {
     auto& made = as<Block>(expression);
     bool const valued = target.kind == Target::Kind::declare && !is_void(expression.type);
-    bool const plain =
-        made.statements.empty() || (valued && expression.type->kind == TypeKind::function);
+    bool const plain = (made.statements.empty() && !is_let_else(made.value)) ||
+                       (valued && expression.type->kind == TypeKind::function);
     if (plain) {
         return parts_.control_flow.block(expression, target);
     }

@@ -208,7 +208,7 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
 cpp::Expr Values::branching_value(Expr& expression, Use use)
 {
     if (expression.kind == ExprKind::block && as<Block>(expression).statements.empty() &&
-        as<Block>(expression).value) {
+        as<Block>(expression).value && !is_let_else(as<Block>(expression).value)) {
         return value(*as<Block>(expression).value, use);
     }
     if (auto simple = simple_branching(expression, use)) {

@@ -416,7 +416,7 @@ void Declarer::statement(ast::Stmt const& statement, bool entry, bool script)
         declarations_.script.push_back(&statement);
         return;
     }
-    if (auto const* let = ast::get_if<ast::Let>(&statement)) {
+    if (auto const* let = ast::get_if<ast::Let>(&statement); let && !let->otherwise) {
         auto const* name = ast::get_if<ast::PathPattern>(let->pattern);
         if (name && name->path.size() == 1 && !name->positional && !name->named) {
             return global(statement, name->path[0], let->mutable_, let->visible);

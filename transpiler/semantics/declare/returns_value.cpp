@@ -59,8 +59,10 @@ bool in_statement(ast::Stmt const& statement)
     switch (statement.kind) {
     case ast::StmtKind::expression:
         return in_expression(ast::as<ast::ExprStmt>(statement).value);
-    case ast::StmtKind::let:
-        return in_expression(ast::as<ast::Let>(statement).value);
+    case ast::StmtKind::let: {
+        auto const& node = ast::as<ast::Let>(statement);
+        return in_expression(node.value) || (node.otherwise && returns_value(*node.otherwise));
+    }
     case ast::StmtKind::var:
         return in_expression(ast::as<ast::Var>(statement).value);
     case ast::StmtKind::assign:

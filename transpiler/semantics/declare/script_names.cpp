@@ -51,7 +51,7 @@ std::vector<ast::Name> bound_names(ast::Stmt const& statement)
     std::vector<ast::Name> names;
     if (auto const* var = ast::get_if<ast::Var>(&statement)) {
         names.push_back(var->name);
-    } else if (auto const* let = ast::get_if<ast::Let>(&statement)) {
+    } else if (auto const* let = ast::get_if<ast::Let>(&statement); let && !let->otherwise) {
         add_names(let->pattern, names);
     }
     std::erase_if(names, [](ast::Name name) { return !name || name.text == "_"; });

@@ -62,6 +62,7 @@ void UseSearch::statement(ast::Stmt const& statement)
     expression(statement.guard.condition);
     switch (statement.kind) {
     case ast::StmtKind::let:
+        block(ast::as<ast::Let>(statement).otherwise);
         return expression(ast::as<ast::Let>(statement).value);
     case ast::StmtKind::var:
         return expression(ast::as<ast::Var>(statement).value);

@@ -279,6 +279,9 @@ struct If : Expr {
     Pattern* pattern = nullptr; // for `if let`, the pattern that `condition` must match
     Expr* then = nullptr;
     Expr* otherwise = nullptr;
+    /// Written as `let … else`: the node ends its block, `then` is the rest of that block, and
+    /// `otherwise` has the type `never`.
+    bool is_let_else = false;
 };
 struct MatchArm {
     Span span;
@@ -445,6 +448,11 @@ template <class T, class Base> T& as(Base& node)
 template <class T, class Base> T const& as(Base const& node)
 {
     return static_cast<T const&>(node);
+}
+
+inline bool is_let_else(Expr const* node)
+{
+    return node && node->kind == ExprKind::if_ && as<If>(*node).is_let_else;
 }
 
 } // namespace janus::semantics

@@ -234,6 +234,11 @@ ast::Stmt* Builder::let_statement(NodeView node)
         case K::type:
             result->type = type(child);
             break;
+        case K::let_else: {
+            bool is_single = false;
+            result->otherwise = arm_body(child.front(), is_single);
+            break;
+        }
         case K::guard:
             report(Code::P0012, span(child), "a declaration cannot have a postfix guard");
             break;

@@ -55,6 +55,10 @@ void Dumper::plain_statement(ast::Stmt const& node)
         type(let.type);
         put(" ");
         expression(let.value);
+        if (let.otherwise) {
+            put(" else ");
+            block(let.otherwise);
+        }
         put(")");
         return;
     }

@@ -8,6 +8,26 @@
 /// arm or member, or at the next declaration.
 namespace janus::grammar {
 
+/// Detects the `else` of `let Some(v) = f() else return`, which does not end a branch.
+inline bool let_else_at(TokenInput const& in, std::uint32_t index)
+{
+    constexpr std::uint32_t max_line_tokens = 200; // keeps parsing linear on very long lines
+    for (auto const from = index; !in.list().first_on_line(index);) {
+        if (from - --index > max_line_tokens) {
+            return false;
+        }
+        if (in.kind_at(index) == T::brace_close && in.partner(index) < index) {
+            index = in.partner(index);
+        }
+        auto const kind = in.kind_at(index);
+        if (kind == T::keyword_if || kind == T::keyword_do || kind == T::word_then ||
+            kind == T::keyword_end || kind == T::brace_close) {
+            return false;
+        }
+    }
+    return in.kind_at(index) == T::keyword_let || in.kind_at(index) == T::keyword_var;
+}
+
 /// Returns how the token changes the number of open blocks: 1, 0 or -1.
 inline int block_change(TokenInput const& in, std::uint32_t index)
 {
@@ -20,7 +40,7 @@ inline int block_change(TokenInput const& in, std::uint32_t index)
         // `else do` and `else if c do` share the `end` of their `if`.
         for (auto at = index; at-- > 0 && in.kind_at(at) != T::newline;) {
             if (in.kind_at(at) == T::keyword_else) {
-                return 0;
+                return let_else_at(in, at) ? 1 : 0;
             }
             if (in.kind_at(at) == T::keyword_do || in.kind_at(at) == T::keyword_end) {
                 break;
@@ -33,23 +53,6 @@ inline int block_change(TokenInput const& in, std::uint32_t index)
     default:
         return 0;
     }
-}
-
-/// Detects the `else` of `let Some(v) = f() else return`, which does not end a branch.
-inline bool let_else_at(TokenInput const& in, std::uint32_t index)
-{
-    constexpr std::uint32_t max_line_tokens = 200; // keeps parsing linear on very long lines
-    for (auto const from = index; !in.list().first_on_line(index);) {
-        if (from - --index > max_line_tokens) {
-            return false;
-        }
-        auto const kind = in.kind_at(index);
-        if (kind == T::keyword_if || kind == T::keyword_do || kind == T::word_then ||
-            kind == T::keyword_end || kind == T::brace_close) {
-            return false;
-        }
-    }
-    return in.kind_at(index) == T::keyword_let || in.kind_at(index) == T::keyword_var;
 }
 
 /// Returns the end of the line at `index`, skipping any brackets and blocks that open on it. Stops

@@ -82,18 +82,39 @@ struct need_right_value : need<expect_expression, right_value> {};
 struct postfix_guard : node<K::guard, tok<T::keyword_when, T::keyword_unless>, need_expression> {};
 struct colon_type : seq<tok<T::colon>, need_type> {};
 
+struct expect_let_else {
+    static constexpr Code code = Code::P0006;
+    static constexpr char const* text = "`do`, or a statement such as `return`, after `else`";
+};
+struct let_else : node<K::let_else, tok<T::keyword_else>,
+                       need<expect_let_else, sor<do_block, branch_braces, simple_post>>> {};
+
+/// Detects a pattern that is more than a name.
+inline bool parts_ahead(TokenInput const& in)
+{
+    auto const next = in.kind(1);
+    return syntax::is_word(in.kind())
+               ? next == T::paren_open || next == T::brace_open || next == T::dot || next == T::at
+               : in.kind() == T::paren_open || in.kind() == T::square_open ||
+                     in.kind() == T::brace_open || in.kind() == T::dot || in.kind() == T::less_less;
+}
+/// In `if c do let _ = f() else … end`, the `else` belongs to the `if`.
+inline bool let_else_ahead(TokenInput const& in)
+{
+    return in.kind() == T::keyword_else && let_else_at(in, in.token());
+}
+struct let_value : seq<opt<colon_type>, need<expect_initialiser, initialise>, need_right_value> {};
+struct let_parts : seq<check<parts_ahead>, pattern, let_value, opt<let_else>> {};
+struct let_name : seq<need<expect_name, sor<keyword_binding, single_pattern>>, let_value,
+                      opt<check<let_else_ahead>, let_else>> {};
 struct let_statement
     : node<K::let_statement, tok<T::keyword_let, T::keyword_const>,
-           opt<tok<T::word_mut>, at<name_token>>,
-           need<expect_name, sor<keyword_binding, single_pattern>>, opt<colon_type>,
-           need<expect_initialiser, initialise>, need_right_value, opt<postfix_guard>> {};
+           opt<tok<T::word_mut>, at<name_token>>, sor<let_parts, let_name>, opt<postfix_guard>> {};
 struct var_statement
     : node<K::var_statement, tok<T::keyword_var>, need<expect_name, sor<keyword_binding, name>>,
            opt<colon_type>, opt<initialise, need_right_value>> {};
 /// `var (a, b) = pair`.
-struct var_parts
-    : node<K::let_statement, tok<T::keyword_var>, at<tok<T::paren_open>>, single_pattern,
-           opt<colon_type>, need<expect_initialiser, initialise>, need_right_value> {};
+struct var_parts : node<K::let_statement, tok<T::keyword_var>, let_parts> {};
 struct walrus_statement : node<K::walrus_statement, name, tok<T::walrus>, nl, need_expression> {};
 
 // ---------- control ----------

@@ -93,6 +93,11 @@ void ActorState::state(ast::StateField const& syntax)
     auto const* var = ast::get_if<ast::Var>(syntax.statement);
     auto const* let = ast::get_if<ast::Let>(syntax.statement);
     auto const* path = let ? ast::get_if<ast::PathPattern>(let->pattern) : nullptr;
+    if (let && let->otherwise) {
+        environment_.report(
+            Diagnostic{Code::P0010, let->otherwise->span, "a field cannot have an `else`"}.suggest(
+                "match the value in a hook, and store the parts in `var` fields"));
+    }
     if (!var && (!path || path->path.size() != 1 || path->positional || path->named)) {
         return state_parts(*let);
     }

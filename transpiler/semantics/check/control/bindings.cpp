@@ -102,9 +102,46 @@ Stmt* Statements::let(ast::Let const& syntax)
     made->pattern = parts_.patterns.declaration(syntax.pattern, type, syntax.mutable_);
     if (!parts_.patterns.irrefutable(*made->pattern) && !made_of_lists(*made->pattern)) {
         report(Diagnostic{Code::S5001, syntax.pattern->span, "this pattern may not match"}.suggest(
-            "use `if let` or `match`"));
+            "add `else do … end` for the other values, or use `if let` or `match`"));
     }
     return made;
+}
+
+/// Appends an `if let` whose first branch is still missing; `close_block` fills it in.
+void Statements::let_else(ast::Let const& syntax, std::vector<Stmt*>& statements)
+{
+    environment_.choices.clear();
+    if (syntax.visible) {
+        report(nothing_to_export(syntax.span));
+    }
+    auto* made = node<If>(ExprKind::if_, syntax.span, scalar(TypeKind::void_));
+    made->is_let_else = true;
+    Expr* value = syntax.type ? check_as(syntax.value, types().read(syntax.type))
+                              : parts_.borrowed.subject(syntax.value, statements);
+    value = value ? value : parts_.channels.check_matched(syntax.value, syntax.pattern);
+    made->condition = value;
+    made->otherwise = block(*syntax.otherwise, Want::nothing, nullptr);
+    if (resolve(made->otherwise->type)->kind != TypeKind::never) {
+        report(Diagnostic{Code::S0010, syntax.otherwise->span,
+                          "the `else` of a `let` must not continue with the next statement"}
+                   .suggest("end it with `return`, `fail`, `break`, `continue` or `panic(…)`; for "
+                            "a default value, use `??`"));
+    }
+    made->pattern = parts_.patterns.pattern(syntax.pattern, value->type, syntax.mutable_);
+    if (ast::Name const name = ast::single_name(syntax.pattern);
+        name && made->pattern->kind == PatternKind::binding && !is_error(value)) {
+        TypeKind const kind = resolve(value->type)->kind;
+        std::string const meant =
+            fmt::format("{}({})", kind == TypeKind::option ? "Some" : "Ok", name.text);
+        Diagnostic problem{Code::S5002, name.span,
+                           "a name matches every value, so the `else` never runs"};
+        report(kind == TypeKind::option || kind == TypeKind::result
+                   ? problem.suggest(fmt::format("write `{}`", meant), meant)
+                   : problem.suggest("remove the `else`"));
+        as<BindingPattern>(*made->pattern).local->type = environment_.error_type();
+    }
+    parts_.borrowed.bind(made->pattern, *value);
+    statements.push_back(wrap(made));
 }
 
 Stmt* Statements::var(ast::Var const& syntax)

@@ -107,8 +107,10 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
         }
         // A last statement with a syntax error may have been the `return`.
         diverges = diverges || (last && syntax.kind == ast::StmtKind::error);
-        if (Stmt* lowered =
-                statement(syntax, last && want == Want::outcome ? want : Want::nothing)) {
+        if (auto const* let = ast::get_if<ast::Let>(&syntax); let && let->otherwise) {
+            let_else(*let, made);
+        } else if (Stmt* lowered =
+                       statement(syntax, last && want == Want::outcome ? want : Want::nothing)) {
             made.push_back(lowered);
             if (lowered->kind == StmtKind::expression &&
                 resolve(static_cast<ExprStmt*>(lowered)->value->type)->kind == TypeKind::never) {
@@ -131,10 +133,37 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
     } else if (value) {
         type = value->type;
     }
-    auto* block = node<Block>(ExprKind::block, span, type);
-    block->statements = list(made);
-    block->value = value;
-    return block;
+    return close_block(std::move(made), value, type, span);
+}
+
+/// Makes the block. What follows a `let … else` becomes the first branch of its `if let`, so that
+/// the later passes need not know another kind of control flow.
+Expr* Statements::close_block(std::vector<Stmt*> statements, Expr* value, TypeRef type, Span span)
+{
+    auto const take_from = [&](std::size_t first, Span where) {
+        auto* made = node<Block>(ExprKind::block, where, type);
+        made->statements = list(std::vector<Stmt*>(
+            statements.begin() + static_cast<std::ptrdiff_t>(first), statements.end()));
+        made->value = value;
+        statements.resize(first);
+        return made;
+    };
+    for (std::size_t at = statements.size(); at-- > 0;) {
+        Stmt& one = *statements[at];
+        if (one.kind != StmtKind::expression || !is_let_else(as<ExprStmt>(one).value)) {
+            continue;
+        }
+        auto& test = as<If>(*as<ExprStmt>(one).value);
+        std::uint32_t const end = std::max(span.end, statements.back()->span.end);
+        test.then = take_from(at + 1, {one.span.file, one.span.end, end});
+        test.type = type;
+        test.span.end = one.span.end = end;
+        if (value) {
+            value = &test;
+            statements.pop_back();
+        }
+    }
+    return take_from(0, span);
 }
 
 } // namespace janus::semantics

@@ -32,6 +32,8 @@ private:
     Stmt* expression_statement(ast::ExprStmt const& syntax, Want want);
     void drop_if_unused(Let const& binding);
     Stmt* let(ast::Let const& syntax);
+    void let_else(ast::Let const& syntax, std::vector<Stmt*>& statements);
+    Expr* close_block(std::vector<Stmt*> statements, Expr* value, TypeRef type, Span span);
     Stmt* var(ast::Var const& syntax);
     Stmt* while_(ast::While const& syntax);
     TypeRef iterated(Expr* iterable);
