@@ -37,7 +37,10 @@ Expr* LibraryCalls::intrinsic_method(Expr* receiver, ast::Name name, CallArgumen
 
 Expr* LibraryCalls::intrinsic_value(ast::Name name, TypeRef expected)
 {
-    constexpr std::array<std::pair<std::string_view, std::size_t>, 8> known{{
+    constexpr std::array<std::pair<std::string_view, std::size_t>, 11> known{{
+        {"Some", 1},
+        {"Ok", 1},
+        {"Err", 1},
         {"print", 1},
         {"println", 1},
         {"eprint", 1},

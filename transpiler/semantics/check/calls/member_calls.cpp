@@ -210,6 +210,12 @@ Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Na
             {receiver, arguments.written.subspan(1), arguments.span, arguments.type_arguments},
             expected);
     }
+    if (Expr* const all = parts_.cases.all_cases(type, name, arguments.span)) {
+        return arguments.written.empty()
+                   ? all
+                   : wrong_argument_count("`variants`", 0, arguments.written.size(),
+                                          arguments.span);
+    }
     return no_function_of_type(type, name);
 }
 
@@ -242,7 +248,11 @@ Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
     }
     Diagnostic problem{Code::S0002, name.span,
                        fmt::format("{} has no function `{}`", show(type), name.text)};
-    suggest_nearest(problem, name.text, names);
+    if (type->variants && (name.text == "values" || name.text == "all" || name.text == "cases")) {
+        problem.suggest("`variants()` lists the variants", "variants");
+    } else {
+        suggest_nearest(problem, name.text, names);
+    }
     return fail(std::move(problem));
 }
 

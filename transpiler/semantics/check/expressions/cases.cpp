@@ -89,6 +89,67 @@ Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
 
 } // namespace
 
+Expr* Cases::case_or_function(TypeRef type, Case const& case_, Span span, TypeRef expected)
+{
+    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
+    if (case_.fields.empty() || !(wanted || (!expected && is_positional(case_)))) {
+        return bare_case(type, case_, span, false);
+    }
+    Function& function = environment_.program.functions.emplace_back();
+    function.kind = FunctionKind::closure;
+    function.span = function.declaration = span;
+    function.module = body_.context.scope->module;
+    body_.closures.push_back(&function);
+    std::vector<TypeRef> parts;
+    std::vector<Expr*> values;
+    for (Field const& field : case_.fields) {
+        parts.push_back(parts_.members.field_type(type, field));
+        function.parameters.push_back(hidden_local(span, parts.back()));
+        function.parameters.back()->kind = LocalKind::parameter;
+        values.push_back(local_ref(function.parameters.back(), span));
+    }
+    auto* value = node<ConstructCase>(ExprKind::construct_case, span, type);
+    value->case_ = &case_;
+    value->fields = list(values);
+    Expr* const converted =
+        wanted ? parts_.coercions.try_coerce(value, wanted->arguments.back()) : nullptr;
+    function.body = converted ? converted : value;
+    function.result = function.body->type;
+    parts.push_back(function.result);
+    auto* made = node<Closure>(ExprKind::closure, span,
+                               environment_.types.composite(TypeKind::function, std::move(parts)));
+    made->function = &function;
+    return made;
+}
+
+TypeRef Cases::variants_of_result(TypeRef expected)
+{
+    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
+    return wanted ? variants_of_expected(wanted->arguments.back()) : nullptr;
+}
+
+Expr* Cases::all_cases(TypeRef type, ast::Name name, Span span)
+{
+    if (type->kind != TypeKind::variants || name.text != "variants") {
+        return nullptr;
+    }
+    std::vector<Expr*> values;
+    for (Case const& case_ : type->variants->cases) {
+        if (!case_.fields.empty()) {
+            return fail(Diagnostic{Code::S2001, name.span,
+                                   fmt::format("the variants of {} cannot be listed, because `{}` "
+                                               "has a payload",
+                                               show(type), case_.name)}
+                            .at(case_.span, "declared here")
+                            .suggest("write the list yourself, with a value for each payload"));
+        }
+        values.push_back(bare_case(type, case_, span, false));
+    }
+    auto* made = node<Many>(ExprKind::list, span, environment_.list(type));
+    made->elements = list(values);
+    return made;
+}
+
 /// Returns the index of the field, or the number of fields if there is no such field.
 static std::size_t position(Case const& case_, std::string_view name)
 {
@@ -209,7 +270,8 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
     if (wanted && wanted->kind == TypeKind::one_of) {
         return parts_.messages.message_of_protocols(wanted, &literal, false);
     }
-    TypeRef const type = variants_of_expected(expected);
+    TypeRef const result = variants_of_result(expected);
+    TypeRef const type = result ? result : variants_of_expected(expected);
     if (!type) {
         Diagnostic problem{
             Code::S2002, literal.span,
@@ -224,7 +286,7 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
         return unknown_case(type, name);
     }
     return literal.has_fields ? case_with_fields(type, *case_, literal.fields, literal.span, false)
-                              : bare_case(type, *case_, literal.span, false);
+                              : case_or_function(type, *case_, literal.span, expected);
 }
 
 Expr* Cases::unknown_case(TypeRef type, ast::Name name)

@@ -28,9 +28,10 @@ Expr* Lookup::name(ast::NameExpr const& expression, TypeRef expected)
     if (Symbol const symbol = body_.context.scope->find(name.text)) {
         return symbol_value(symbol, name, expected);
     }
-    if (TypeRef const wanted = parts_.cases.variants_of_expected(expected)) {
+    TypeRef const result = parts_.cases.variants_of_result(expected);
+    if (TypeRef const wanted = result ? result : parts_.cases.variants_of_expected(expected)) {
         if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
-            return parts_.cases.bare_case(wanted, *case_, expression.span, false);
+            return parts_.cases.case_or_function(wanted, *case_, expression.span, expected);
         }
     }
     if (name.text == "None") {

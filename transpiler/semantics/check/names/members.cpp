@@ -71,7 +71,7 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
             return error_node(expression.span);
         }
         if (Case const* case_ = parts_.cases.named_case(type, expression.name)) {
-            return parts_.cases.bare_case(type, *case_, expression.span, false);
+            return parts_.cases.case_or_function(type, *case_, expression.span, expected);
         }
         if (is_integer(type) && (expression.name.text == "MAX" || expression.name.text == "MIN")) {
             auto* made = node<Integer>(ExprKind::integer, expression.span, type);
@@ -99,7 +99,8 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
         if (Expr* made = parts_.function_values.function_of_type(type, expression, expected)) {
             return made;
         }
-        return parts_.cases.unknown_case(type, expression.name);
+        Expr* const all = parts_.cases.all_cases(type, expression.name, expression.span);
+        return all ? all : parts_.cases.unknown_case(type, expression.name);
     }
     if (parts_.own_actor.is_old_state(expression.base)) {
         return parts_.own_actor.old_field(expression.name, expected);
