@@ -265,9 +265,22 @@ private:
         }
     }
 
+    bool is_in(Module const* module) const
+    {
+        return visible_.region.names && visible_.region.names->module == module;
+    }
+
+    std::vector<Function*> visible_methods(TypeRef type)
+    {
+        std::vector<Function*> methods = methods_of(environment_, type, {});
+        std::erase_if(methods,
+                      [&](Function const* one) { return one->is_private && !is_in(one->module); });
+        return methods;
+    }
+
     void add_static_members(TypeRef type)
     {
-        for (Function const* const method : methods_of(environment_, type, {})) {
+        for (Function const* const method : visible_methods(type)) {
             if (method->is_static) {
                 found_.push_back(candidate_for(method, type));
             }
@@ -289,7 +302,9 @@ private:
         }
         if (type->structure) {
             for (Field const& field : type->structure->fields) {
-                found_.push_back(candidate_for(&field, type));
+                if (!field.is_private || is_in(type->structure->module)) {
+                    found_.push_back(candidate_for(&field, type));
+                }
             }
         }
         for (std::size_t at = 0; type->kind == TypeKind::tuple && at < type->arguments.size();
@@ -297,7 +312,7 @@ private:
             found_.push_back({std::to_string(at), Kind::field, Target{type->arguments[at]}});
         }
         add_undeclared_methods(type);
-        for (Function const* const method : methods_of(environment_, type, {})) {
+        for (Function const* const method : visible_methods(type)) {
             if (!method->is_static) {
                 found_.emplace_back(candidate_for(method, type)).takes_receiver = true;
             }

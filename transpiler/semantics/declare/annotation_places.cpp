@@ -137,7 +137,7 @@ private:
         case ast::DeclKind::structure:
             fields(ast::as<ast::Struct>(syntax).fields);
             functions(ast::as<ast::Struct>(syntax).methods);
-            return check(syntax.annotations, {"settings"});
+            return check(syntax.annotations, {"opaque", "settings"});
         case ast::DeclKind::test:
             return check(syntax.annotations, {"settings"});
         case ast::DeclKind::variants:

@@ -4,6 +4,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/json_names.hpp"
 #include "semantics/declare/message_names.hpp"
+#include "semantics/declare/private_members.hpp"
 #include "semantics/declare/secrets.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/environment/built_in_traits.hpp"
@@ -489,6 +490,7 @@ void resolve_signatures(Environment& environment, Declarations& declarations)
 {
     SignatureResolver{environment, declarations}.run();
     read_secrets(environment, declarations);
+    read_private_members(environment, declarations);
 }
 
 } // namespace janus::semantics

@@ -60,6 +60,7 @@ struct Field {
     std::string_view stored_as = {}; // from `@was`, or "#7" for `@tag(7)`; if empty, `name`
     std::string_view json_name = {}; // from `@json`; if empty, `name`
     bool is_secret = false;          // @secret
+    bool is_private = false;         // only the file of the struct may name the field
 };
 
 struct TypeParameter {
@@ -147,6 +148,7 @@ struct Function : Entity {
     bool blocking = false;     // @blocking
     bool simulable = true;     // false for an `extern` without `@simulable`
     bool is_static = false;    // a method without `self`, called as `Type.method(…)`
+    bool is_private = false;   // a method that only its own file may call
     bool mutates_self = false; // a method that changes its receiver
     bool derived = false; // an impl of a built-in trait may omit it; it is derived from the fields
     Trait const* implements = nullptr; // the trait, if this is a method of a trait impl

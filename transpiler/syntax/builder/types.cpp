@@ -128,6 +128,10 @@ ast::Type* Builder::type_primary(NodeView node)
         for (NodeView const child : node) {
             if (child.kind() == K::field) {
                 ast::Field const one = field(child);
+                if (one.visible) {
+                    report(diagnostics::Code::P0010, one.span,
+                           "the fields of an anonymous struct are always public");
+                }
                 names.push_back(one.name);
                 types.push_back(one.type);
             }

@@ -23,6 +23,11 @@ TypeRef FunctionCalls::result_of(Function& function, Span span)
 {
     function.named = true;
     note_use(environment_, function);
+    if (function.is_private && function.module != body_.context.scope->module) {
+        report(
+            Diagnostic{Code::S4004, span, fmt::format("the method `{}` is private", function.name)}
+                .at(function.span, "declared here without `pub`, beside a method with it"));
+    }
     if (!function.result) {
         check_callee(environment_, function);
     }

@@ -20,12 +20,13 @@ void Methods::check_for_errors_only(CallArguments const& arguments)
     }
 }
 
-/// Returns whether the field may hold a function. If it cannot, `x.size()` calls the method `size`
-/// rather than the field.
+/// Returns whether the field is visible and may hold a function. If not, `x.size()` calls the
+/// method `size` rather than the field.
 bool Methods::holds_function(TypeRef type, Field const& field)
 {
     TypeKind const kind = resolve(parts_.members.field_type(type, field))->kind;
-    return kind == TypeKind::function || kind == TypeKind::variable || kind == TypeKind::error;
+    return !parts_.members.is_hidden(type, field) &&
+           (kind == TypeKind::function || kind == TypeKind::variable || kind == TypeKind::error);
 }
 
 bool Methods::finds_method(TypeRef type, std::string_view name)
@@ -50,7 +51,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
                                                  parts_.members.field_type(type, field));
                 callee->base = receiver;
                 callee->field = &field;
-                record_name(environment_, name.span, &field, type);
+                parts_.members.use_field(type, field, name.span);
                 return parts_.calls.call_value(callee,
                                                {nullptr, arguments.written, arguments.span});
             }

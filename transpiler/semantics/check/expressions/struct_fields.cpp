@@ -49,6 +49,9 @@ std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values
             values[at] = copied;
         } else if (Expr* given = parts_.defaults.default_of_field(field, type, span)) {
             values[at] = given;
+        } else if (parts_.members.is_hidden(type, field)) {
+            parts_.members.require_visible(type, field, span);
+            values[at] = error_node(span);
         } else {
             missing += fmt::format("{}`{}`", missing.empty() ? "" : ", ", field.name);
             values[at] = error_node(span);
@@ -139,6 +142,8 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
             continue;
         }
         record_name(environment_, name.span, &structure.fields[at], type);
+        parts_.members.require_visible(type, structure.fields[at],
+                                       name ? name.span : field.value->span);
         if (values[at]) {
             report(Diagnostic{Code::S0008, field.value->span,
                               fmt::format("field `{}` is given twice", structure.fields[at].name)});

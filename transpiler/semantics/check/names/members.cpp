@@ -134,7 +134,7 @@ Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
                 auto* made = node<FieldAccess>(ExprKind::field, span, field_type(type, field));
                 made->base = base;
                 made->field = &field;
-                record_name(environment_, name.span, &field, type);
+                use_field(type, field, name.span);
                 return made;
             }
         }
@@ -149,6 +149,28 @@ Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
         return made;
     }
     return no_member(base, name);
+}
+
+bool Members::is_hidden(TypeRef owner, Field const& field) const
+{
+    return field.is_private && owner->structure->module != body_.context.scope->module;
+}
+
+void Members::use_field(TypeRef owner, Field const& field, Span name)
+{
+    record_name(environment_, name, &field, owner);
+    require_visible(owner, field, name);
+}
+
+void Members::require_visible(TypeRef owner, Field const& field, Span use)
+{
+    if (is_hidden(owner, field)) {
+        report(Diagnostic{
+            Code::S4004, use,
+            fmt::format("the field `{}` of `{}` is private", field.name, owner->structure->name)}
+                   .at(field.span, "declared here, without `pub`")
+                   .suggest("call a function of the struct's file, or mark the field with `pub`"));
+    }
 }
 
 TypeRef Members::field_type(TypeRef owner, Field const& field)

@@ -15,6 +15,12 @@ public:
     Expr* member_of_value(Expr* base, ast::Name name, Span span);
     /// Returns the type of a field, with the type arguments of `owner` substituted.
     TypeRef field_type(TypeRef owner, Field const& field);
+    /// Returns whether the field is private to another file.
+    bool is_hidden(TypeRef owner, Field const& field) const;
+    /// Records that the source names a field, and reports a hidden one.
+    void use_field(TypeRef owner, Field const& field, Span name);
+    /// Reports a hidden field.
+    void require_visible(TypeRef owner, Field const& field, Span use);
     Expr* tuple_index(ast::TupleIndex const& expression);
     /// Reports an unknown member. `call` is the span of the whole call, if the member is called.
     Expr* no_member(Expr* base, ast::Name name, Span call = {});

@@ -57,7 +57,7 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
             continue;
         }
         auto const at = static_cast<std::size_t>(found - names.begin());
-        record_name(environment_, field.name.span, owner.fields[at], owner.type);
+        parts_.members.use_field(owner.type, *owner.fields[at], field.name.span);
         TypeRef const inner = parts_.members.field_type(owner.type, *owner.fields[at]);
         elements[at] =
             field.pattern
