@@ -47,11 +47,12 @@ constexpr std::array headers{
     Header{"supervisor.hpp", " AutoShutdown Backoff ChildSpec Intensity Restart Shutdown Strategy "
                              "Supervisor SupervisorRef child pool start "},
     Header{"testing.hpp", " RegisteredTests comparison_failed run_tests test_case "},
+    Header{"values/derived_order.hpp", " compare_fields "},
     Header{"values/fused.hpp", " fused "},
     Header{"values/header_lines.hpp", " HeaderLines "},
     Header{"values/hoisted.hpp", " Hoisted versioned "},
     Header{"values/indexed.hpp", " backwards enumerated zipped "},
-    Header{"values/loan.hpp", " CopiedLoan Loan Reference payload_of place_of "},
+    Header{"values/loan.hpp", " CopiedLoan Loan Reference borrowed_payload place_of "},
     Header{"values/trait_objects.hpp", " LentObject changeable_dyn separated "},
     Header{"values/type_spelling.hpp", " generic_name "},
 };

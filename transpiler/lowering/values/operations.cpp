@@ -1,9 +1,11 @@
 #include "lowering/values/operations.hpp"
 
+#include "lowering/bodies/value.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace janus::lowering {
 
@@ -47,10 +49,58 @@ std::vector<std::string> ordering_operators(TypeRef type)
     return {"<=>"};
 }
 
+/// Returns the `<=>` that compares the cases of two values, and then their fields.
+cpp::Function derived_comparison(ModuleContext& module, Impl const& impl)
+{
+    LocalNames names = names_around(module);
+    names.open();
+    cpp::Expr const left = cpp::name(names.take("left"));
+    cpp::Expr const right = cpp::name(names.take("right"));
+    std::string const type = module.spell(impl.type);
+    std::vector<std::string> generics;
+    for (TypeParameter const& parameter : impl.generics) {
+        generics.push_back(module.names.type_parameter(parameter.name));
+    }
+    cpp::Function made;
+    made.name = "operator<=>";
+    made.template_head = template_head(generics);
+    made.result = "inline std::strong_ordering";
+    made.in_header = true;
+    made.parameters = {{type + " const&", left.text, false}, {type + " const&", right.text, false}};
+    auto const by_fields = [&](std::vector<cpp::Expr> parts, std::string const& owner,
+                               auto const& fields) {
+        for (Field const& field : fields) {
+            parts.push_back(cpp::name(fmt::format("&{}::{}", owner, module.field(field))));
+        }
+        return cpp::jump("return", cpp::call("janus::compare_fields", std::move(parts)));
+    };
+    if (impl.type->structure) {
+        made.body.push_back(by_fields({left, right}, type, impl.type->structure->fields));
+        return made;
+    }
+    for (Case const& one : impl.type->variants->cases) {
+        std::string const payload = case_type(module, impl.type, one);
+        std::string const holds = fmt::format("janus::holds<{}>", payload);
+        std::string const cast = fmt::format("janus::as<{}>", payload);
+        if (!one.fields.empty()) {
+            made.body.push_back(cpp::if_(
+                cpp::binary("&&", cpp::call(holds, {left}), cpp::call(holds, {right})),
+                {by_fields({cpp::call(cast, {left}), cpp::call(cast, {right})},
+                           type + "::" + case_name(one, *impl.type->variants), one.fields)}));
+        }
+    }
+    made.body.push_back(cpp::jump("return", cpp::binary("<=>", cpp::call("janus::which", {left}),
+                                                        cpp::call("janus::which", {right}))));
+    return made;
+}
+
 } // namespace
 
 std::vector<cpp::Function> lower_operations(ModuleContext& module, Impl const& impl)
 {
+    if (impl.derives_order) {
+        return {derived_comparison(module, impl)};
+    }
     std::vector<cpp::Function> all;
     auto const add = [&](Function const& method, std::string result, std::string name,
                          std::string const& operation = {}) {

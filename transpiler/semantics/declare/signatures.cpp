@@ -2,6 +2,7 @@
 #include "semantics/advice/candidates.hpp"
 #include "semantics/declare/case_numbers.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/declare/derived_order.hpp"
 #include "semantics/declare/json_names.hpp"
 #include "semantics/declare/message_names.hpp"
 #include "semantics/declare/private_members.hpp"
@@ -490,6 +491,7 @@ void resolve_signatures(Environment& environment, Declarations& declarations)
 {
     SignatureResolver{environment, declarations}.run();
     read_secrets(environment, declarations);
+    derive_orders(environment, declarations);
     read_private_members(environment, declarations);
 }
 

@@ -71,8 +71,10 @@ std::string missing_impl(Environment const& environment, TypeRef type, Trait con
         return {};
     }
     if (trait == environment.builtins.ord) {
-        return fmt::format("write `impl Ord for {0}` with `func compare(self, other: {0}) -> i64`",
-                           name);
+        return fmt::format(
+            "write `impl Ord for {0} {{}}` to compare its fields in order, or give that "
+            "`impl` a `func compare(self, other: {0}) -> i64`",
+            name);
     }
     if (trait == environment.builtins.hash &&
         own_operation(environment, type, environment.builtins.eq)) {
@@ -128,6 +130,18 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
         return false;
     }
     return true;
+}
+
+Impl const* derived_order(Environment const& environment, TypeRef type)
+{
+    if (!declaring_module(type)) {
+        return nullptr;
+    }
+    auto const found = std::ranges::find_if(environment.program.impls, [&](Impl const& impl) {
+        return impl.derives_order && impl.type->structure == type->structure &&
+               impl.type->variants == type->variants;
+    });
+    return found == environment.program.impls.end() ? nullptr : &*found;
 }
 
 } // namespace janus::semantics

@@ -24,4 +24,7 @@ std::string missing_impl(Environment const& environment, TypeRef type, Trait con
 bool check_built_in_impl(Environment& environment, Impl const& impl, Module const* module,
                          Span span);
 
+/// Returns the `impl Ord` that orders values of the type by their fields, or null.
+Impl const* derived_order(Environment const& environment, TypeRef type);
+
 } // namespace janus::semantics

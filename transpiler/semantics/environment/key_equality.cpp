@@ -12,7 +12,8 @@ namespace {
 bool has_own_order(Environment& environment, TypeRef type)
 {
     auto const reject_own_order = [&](ValuePart part) -> PartVerdict {
-        if (own_operation(environment, part.type, environment.builtins.ord)) {
+        if (own_operation(environment, part.type, environment.builtins.ord) ||
+            derived_order(environment, part.type)) {
             return RejectPart{"has its own `compare`"};
         }
         return InspectPart{};

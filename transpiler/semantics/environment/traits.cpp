@@ -172,6 +172,12 @@ bool ordered(Environment const& environment, TypeRef type)
     if (implements_itself(environment, type, environment.builtins.ord)) {
         return true;
     }
+    if (Impl const* const impl = derived_order(environment, type)) {
+        return std::ranges::equal(
+            impl->type->arguments, type->arguments, [&](TypeRef parameter, TypeRef argument) {
+                return !ordered(environment, parameter) || ordered(environment, argument);
+            });
+    }
     if (type->kind == TypeKind::unique || type->kind == TypeKind::option ||
         type->structure == environment.builtins.list) {
         return ordered(environment, type->arguments[0]);

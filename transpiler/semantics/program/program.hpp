@@ -118,6 +118,7 @@ struct Impl {
     std::vector<TypeParameter> generics;
     /// For a trait impl, the methods are in the trait's order and include its default methods.
     std::vector<Function*> methods;
+    bool derives_order = false; // `impl Ord` without `compare`, which compares the fields
 };
 struct ExternType : Entity {
     bool serializable = false; ///< Has `@serializable`, so it is a value that is stored and sent.
