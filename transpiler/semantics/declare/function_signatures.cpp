@@ -41,18 +41,19 @@ std::vector<TypeParameter> make_generics(Environment& environment,
                            fmt::format("there is already a type parameter `{}`", name)}
                     .suggest("give this parameter another name"));
         }
+        made.push_back({name, environment.types.parameter(name, environment.next_identity++, {})});
+        record_type_parameter(environment, parameter.name.span, made.back().type);
+    }
+    for (std::size_t at = 0; at < made.size(); ++at) {
         std::vector<TypeRef> bounds;
-        for (ast::Type const* bound : parameter.bounds) {
-            TypeContext with_earlier = context; // `[T, C: Container[T]]`
-            with_earlier.generics.insert(with_earlier.generics.end(), made.begin(), made.end());
-            if (TypeRef const trait = bound_trait(environment, with_earlier, *bound)) {
+        for (ast::Type const* bound : syntax[at].bounds) {
+            TypeContext with_all = context; // `[C: Container[T], T]`
+            with_all.generics.insert(with_all.generics.end(), made.begin(), made.end());
+            if (TypeRef const trait = bound_trait(environment, with_all, *bound)) {
                 bounds.push_back(trait);
             }
         }
-        made.push_back({parameter.name.text,
-                        environment.types.parameter(
-                            parameter.name.text, environment.next_identity++, std::move(bounds))});
-        record_type_parameter(environment, parameter.name.span, made.back().type);
+        environment.types.add_bounds(made[at].type, std::move(bounds));
     }
     return made;
 }
@@ -66,21 +67,17 @@ void add_where_bounds(Environment& environment, Function& function, ast::Functio
     for (ast::Bound const& bound : syntax.bounds) {
         std::vector<TypeRef> bounds;
         for (ast::Type const* type : bound.bounds) {
-            if (TypeRef const trait = bound_trait(environment, context, *type)) {
+            TypeContext with_own = context;
+            with_own.generics.insert(with_own.generics.end(), function.generics.begin(),
+                                     function.generics.end());
+            if (TypeRef const trait = bound_trait(environment, with_own, *type)) {
                 bounds.push_back(trait);
             }
         }
         for (TypeParameter& parameter : function.generics) {
             if (parameter.name == bound.name.text) {
-                bounds.insert(bounds.end(), parameter.type->bounds.begin(),
-                              parameter.type->bounds.end());
-                auto const declared = environment.type_parameter_names.extract(parameter.type);
-                parameter.type = environment.types.parameter(parameter.name,
-                                                             environment.next_identity++, bounds);
-                if (declared) {
-                    record_type_parameter(environment, declared.mapped(), parameter.type);
-                    record_name(environment, bound.name.span, parameter.type);
-                }
+                environment.types.add_bounds(parameter.type, bounds);
+                record_name(environment, bound.name.span, parameter.type);
             }
         }
         for (TypeParameter const& parameter : context.generics) {

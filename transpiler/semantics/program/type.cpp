@@ -385,6 +385,15 @@ TypeRef TypeTable::parameter(std::string_view name, std::uint64_t identity,
     return intern(type);
 }
 
+void TypeTable::add_bounds(TypeRef parameter, std::vector<TypeRef> bounds)
+{
+    if (!bounds.empty()) {
+        bounds.insert(bounds.end(), parameter->bounds.begin(), parameter->bounds.end());
+        // A parameter is interned by its identity alone.
+        const_cast<Type*>(parameter)->bounds = argument_lists_.emplace_back(std::move(bounds));
+    }
+}
+
 TypeRef TypeTable::unique(std::string_view name, std::uint64_t identity,
                           std::vector<TypeRef> arguments)
 {

@@ -131,6 +131,9 @@ public:
     /// Returns a type parameter. It is `implicit` if it stands for the missing type of a parameter.
     TypeRef parameter(std::string_view name, std::uint64_t identity, std::vector<TypeRef> bounds,
                       bool implicit = false);
+    /// Adds bounds to a type parameter while its declaration is being read. They may name any
+    /// parameter of that declaration.
+    void add_bounds(TypeRef parameter, std::vector<TypeRef> bounds);
     /// Returns a `unique` type. `arguments` holds the wrapped type, followed by the type arguments.
     TypeRef unique(std::string_view name, std::uint64_t identity, std::vector<TypeRef> arguments);
     TypeRef variable(std::uint64_t identity);

@@ -3,6 +3,7 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/built_in_traits.hpp"
+#include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
 #include <utility>
@@ -70,10 +71,15 @@ static void check_type_bounds(Environment& environment, Expr const& made)
         return;
     }
     Struct const& structure = *made.type->structure;
+    Substitution arguments;
+    for (std::size_t at = 0; at < structure.generics.size(); ++at) {
+        arguments[structure.generics[at].type->number] = made.type->arguments[at];
+    }
     for (std::size_t at = 0; at < structure.generics.size(); ++at) {
         for (TypeRef const bound : structure.generics[at].type->bounds) {
-            check_bound(environment, made.type->arguments[at], bound, std::string(structure.name),
-                        made.span);
+            check_bound(environment, made.type->arguments[at],
+                        substitute(environment.types, bound, arguments),
+                        std::string(structure.name), made.span);
         }
     }
 }

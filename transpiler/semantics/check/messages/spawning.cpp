@@ -219,8 +219,10 @@ bool Spawning::instantiate_actor(ActorClass const& which, Span span, Substitutio
         TypeRef const parameter = actor.generics[at].type;
         chosen.push_back(which.type_arguments.empty() ? any(span) : which.type_arguments[at]);
         substitution[parameter->number] = chosen.back();
-        for (TypeRef const bound : parameter->bounds) {
-            pending.wanted.emplace_back(chosen.back(),
+    }
+    for (std::size_t at = 0; at < actor.generics.size(); ++at) {
+        for (TypeRef const bound : actor.generics[at].type->bounds) {
+            pending.wanted.emplace_back(chosen[at],
                                         substitute(environment_.types, bound, substitution));
         }
     }
