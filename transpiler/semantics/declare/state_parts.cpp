@@ -1,4 +1,5 @@
 #include "semantics/declare/state_parts.hpp"
+#include "semantics/program/posts.hpp"
 
 namespace janus::semantics {
 
@@ -8,6 +9,7 @@ Local* add_state(Environment& environment, Actor& actor, Field const& field)
     local->kind = LocalKind::state;
     local->mutable_ = field.mutable_;
     local->is_secret = field.is_secret;
+    local->names_grain = field.initial && names_grain(*field.initial);
     actor.state.push_back(field);
     actor.state_locals.push_back(local);
     return local;

@@ -58,4 +58,37 @@ bool may_reach(IntrinsicCall const& post, Actor const& grain)
     });
 }
 
+bool names_grain(Expr const& value)
+{
+    auto const yields_grain = [](Expr const* branch) {
+        return branch && (branch->type->kind == TypeKind::never || names_grain(*branch));
+    };
+    switch (value.kind) {
+    case ExprKind::intrinsic: {
+        auto const& call = as<IntrinsicCall>(value);
+        return call.intrinsic == Intrinsic::grain_reference ||
+               call.intrinsic == Intrinsic::activate_grain ||
+               (call.intrinsic == Intrinsic::self_ref && call.actor->grain);
+    }
+    case ExprKind::local:
+        return as<LocalRef>(value).local->names_grain && !as<LocalRef>(value).local->mutable_;
+    case ExprKind::global:
+        return !as<GlobalRef>(value).global->mutable_ &&
+               yields_grain(as<GlobalRef>(value).global->initial);
+    case ExprKind::convert: {
+        auto const& made = as<Convert>(value);
+        return made.conversion == Conversion::grain_ref ||
+               (made.conversion == Conversion::narrow_ref && names_grain(*made.operand));
+    }
+    case ExprKind::block:
+        return yields_grain(as<Block>(value).value);
+    case ExprKind::if_:
+        return yields_grain(as<If>(value).then) && yields_grain(as<If>(value).otherwise);
+    case ExprKind::match:
+        return std::ranges::all_of(as<Match>(value).arms, yields_grain, &MatchArm::body);
+    default:
+        return false;
+    }
+}
+
 } // namespace janus::semantics

@@ -21,4 +21,7 @@ Actor const* named_receiver(IntrinsicCall const& call);
 /// Returns whether the post may be addressed to a grain of this type.
 bool may_reach(IntrinsicCall const& post, Actor const& grain);
 
+/// Returns whether the expression is known to refer to a grain, as `Account("ann")` does.
+bool names_grain(Expr const& value);
+
 } // namespace janus::semantics

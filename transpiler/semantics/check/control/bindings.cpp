@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/script_globals.hpp"
 #include "semantics/declare/array_size.hpp"
+#include "semantics/program/posts.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -92,6 +93,7 @@ Stmt* Statements::let(ast::Let const& syntax)
         made->local =
             declare(name.text, name.span, declared ? declared : value->type, syntax.mutable_);
         made->local->constant = syntax.constant;
+        made->local->names_grain = !declared && names_grain(*value);
         drop_if_unused(*made);
         parts_.contexts.note(*made->local, *value);
         if (may_be_size(syntax.value)) {

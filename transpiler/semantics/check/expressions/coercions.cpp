@@ -4,6 +4,7 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/program/posts.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
@@ -54,18 +55,6 @@ bool is_plain_value_type(TypeKind result)
 }
 
 } // namespace
-
-/// Returns whether the expression is known to name a grain, as `Account("ann")` does.
-static bool names_grain(Expr const& expression)
-{
-    if (expression.kind != ExprKind::intrinsic) {
-        return false;
-    }
-    auto const& call = as<IntrinsicCall>(expression);
-    return call.intrinsic == Intrinsic::grain_reference ||
-           call.intrinsic == Intrinsic::activate_grain ||
-           (call.intrinsic == Intrinsic::self_ref && call.actor->grain);
-}
 
 /// Converts a message to a union of protocols, an actor reference to one of its protocols, or a
 /// function to another function type. Returns null if there is no conversion.
