@@ -60,7 +60,8 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
         parameter.type == function.owner) {
         return string_argument(written);
     }
-    bool const time = parameter.name == "timeout" || parameter.name == "milliseconds";
+    bool const time =
+        parameter.name == "timeout" || parameter.name == "idle" || parameter.name == "milliseconds";
     Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)
                                            : check_as(written, type);
     return parameter.type->open ? parts_.operators.with_type(value, type) : value;

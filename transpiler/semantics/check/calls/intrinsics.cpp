@@ -228,7 +228,7 @@ Expr* Intrinsics::storage_call(ast::Call const& expression, std::string_view nam
         return intrinsic(Intrinsic::cache_put,
                          {check_as(expression.arguments[0].value, body_.actor->cache_key),
                           check_as(expression.arguments[1].value, body_.actor->cache_value),
-                          check_as(expression.arguments[2].value, scalar(TypeKind::i64))},
+                          parts_.expressions.check_time(expression.arguments[2].value, true)},
                          scalar(TypeKind::void_), expression.span);
     }
     return nullptr;
