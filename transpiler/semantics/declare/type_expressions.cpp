@@ -104,6 +104,9 @@ TypeRef TypeReader::from_expression(ast::Expr const* expression)
         Symbol const qualified = symbol_of(expression);
         return qualified.is_type() ? apply(qualified, {}, expression->span) : nullptr;
     }
+    if (auto const* table = ast::get_if<ast::Table>(expression)) {
+        return record_from_table(*table);
+    }
     if (expression->kind == ast::ExprKind::array) {
         auto const& array = static_cast<ast::Many const&>(*expression);
         if (array.elements.size() != 1) {

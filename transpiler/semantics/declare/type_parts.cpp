@@ -12,20 +12,49 @@ TypeRef TypeReader::read_record(ast::RecordType const& type)
 {
     std::vector<Field> fields;
     for (std::size_t at = 0; at < type.names.size(); ++at) {
-        TypeRef const field = read(type.types[at]);
-        if (field->kind == TypeKind::error) {
-            return field;
-        }
-        if (field->open) {
-            environment_.unsupported(type.types[at]->span,
-                                     "a type parameter in an anonymous struct",
-                                     "declare it: `struct Name[T] { field: T }`");
+        fields.push_back({type.names[at].text, type.names[at].span, read(type.types[at])});
+        if (!check_record_field(fields, type.types[at]->span)) {
             return environment_.error_type();
         }
-        fields.push_back({type.names[at].text, type.names[at].span, field});
     }
     return environment_.types.structure(
         record_type(environment_, *context_.scope, std::move(fields), type.span));
+}
+
+/// Reads `{ price: i64 }` where it was parsed as a value. Returns null if it is not a type.
+TypeRef TypeReader::record_from_table(ast::Table const& table)
+{
+    std::vector<Field> fields;
+    for (ast::TableEntry const& entry : table.entries) {
+        auto const* const name = ast::get_if<ast::NameExpr>(entry.key);
+        TypeRef const type = name ? from_expression(entry.value) : nullptr;
+        if (!type) {
+            return nullptr;
+        }
+        fields.push_back({name->name.text, name->span, type});
+        if (!check_record_field(fields, entry.value->span)) {
+            return environment_.error_type();
+        }
+    }
+    return fields.empty() ? nullptr
+                          : environment_.types.structure(record_type(
+                                environment_, *context_.scope, std::move(fields), table.span));
+}
+
+/// Returns whether an anonymous struct can have the last of these fields, and reports why not.
+bool TypeReader::check_record_field(std::vector<Field> const& fields, Span type)
+{
+    Field const& last = fields.back();
+    if (std::ranges::count(fields, last.name, &Field::name) > 1) {
+        environment_.report(Code::S0008, last.span,
+                            fmt::format("field `{}` is declared twice", last.name));
+        return false;
+    }
+    if (last.type->open) {
+        environment_.unsupported(type, "a type parameter in an anonymous struct",
+                                 "declare it: `struct Name[T] { field: T }`");
+    }
+    return !last.type->open && last.type->kind != TypeKind::error;
 }
 
 TypeRef TypeReader::trait(ast::Type const& type)

@@ -62,6 +62,8 @@ private:
     TypeRef read_array(ast::ArrayType const& type);
     TypeRef read_dyn(ast::DynType const& type);
     TypeRef read_record(ast::RecordType const& type);
+    TypeRef record_from_table(ast::Table const& table);
+    bool check_record_field(std::vector<Field> const& fields, Span type);
 
     Environment& environment_;
     TypeContext const& context_;

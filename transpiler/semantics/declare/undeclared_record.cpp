@@ -76,7 +76,8 @@ Struct* record_type(Environment& environment, ModuleScope& scope, std::vector<Fi
 {
     std::string key = std::to_string(scope.module->file);
     for (Field const& field : fields) {
-        key += fmt::format(", {}: {}", field.name, to_string(field.type));
+        // Types are interned, and different ones may have the same name.
+        key += fmt::format(", {}: {}", field.name, fmt::ptr(field.type));
     }
     Struct*& known = environment.records[key];
     if (known) {

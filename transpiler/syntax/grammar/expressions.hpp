@@ -195,6 +195,34 @@ inline bool tuple_type_ahead(TokenInput const& in)
     return false;
 }
 
+/// Detects anonymous struct types that cannot be tables, such as `{ name: ?String }` or a list of
+/// them.
+inline bool record_type_ahead(TokenInput const& in)
+{
+    std::uint32_t first = in.token();
+    if (in.kind_at(first) == T::square_open || in.kind_at(first) == T::paren_open) {
+        ++first;
+    }
+    if (in.kind_at(first) != T::brace_open || in.partner(first) == no_token) {
+        return false;
+    }
+    for (std::uint32_t at = first; at < in.partner(first); ++at) {
+        T const kind = in.kind_at(at);
+        T const next = in.kind_at(at + 1);
+        bool const starts_type =
+            kind == T::colon || kind == T::square_open || kind == T::comma || kind == T::paren_open;
+        bool const is_array = kind == T::square_close && syntax::is_name(next);
+        if (is_array || (starts_type && next == T::question)) {
+            return true;
+        }
+        if (kind == T::colon && !syntax::is_name(next) && next != T::square_open &&
+            next != T::brace_open && next != T::paren_open) {
+            return false;
+        }
+    }
+    return false;
+}
+
 /// Matches an expression if it extends to the next comma or bracket, and a type otherwise. A long
 /// expression is never parsed again as a type; the enclosing list reports whatever follows it.
 struct value_or_type {
@@ -208,7 +236,7 @@ struct value_or_type {
     {
         constexpr auto required = pegtl::rewind_mode::required;
         using whole_type = seq<type, argument_end>;
-        if (tuple_type_ahead(in) &&
+        if ((tuple_type_ahead(in) || record_type_ahead(in)) &&
             Control<whole_type>::template match<Apply, required, Action, Control>(in)) {
             return true;
         }
