@@ -67,8 +67,10 @@ void Handlers::missing_cases(Variants const& protocol)
                 fmt::format("{}`{}.{}`", missing.empty() ? "" : ", ", protocol.name, case_.name);
         }
     }
-    // No socket produces every kind of event, so its owner may handle only some of them.
+    // No socket produces every kind of event, so its owner may handle only some of them. An owner
+    // with a protocol of its own may only write to the socket, and handle none.
     bool const takes_some =
+        actor_.protocols.size() > 1 ||
         std::count(missing.begin(), missing.end(), '.') < std::ssize(protocol.cases);
     if (missing.empty() || (takes_some && protocol.builtin && protocol.name == "NetEvent")) {
         return;
