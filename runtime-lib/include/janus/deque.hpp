@@ -30,6 +30,16 @@ public:
         }
     }
 
+    /// Returns a deque of the elements of any collection, from front to back.
+    template <class Items> static Deque from(Items const& items)
+    {
+        Deque made;
+        for (T const& element : detail::as_sequence(items).to_list()) {
+            made.push_back(element);
+        }
+        return made;
+    }
+
     /// Returns an empty deque. The allocator is ignored.
     template <class Allocator> static Deque with_allocator(Allocator const&) { return {}; }
 
