@@ -364,6 +364,10 @@ std::string facts_of(cpp::DataType const& type)
     // A generic message defines `wire` here, and the definition reads the facts above.
     facts += type.message ? wire_fact(type) : "";
     facts += type.codec_name.empty() ? "" : codec_fact(type);
+    if (!type.json_tag.empty()) {
+        facts += fmt::format("static constexpr std::string_view json_tag = {};\n",
+                             lowering::quoted(type.json_tag));
+    }
     return facts + json_names_fact(type);
 }
 

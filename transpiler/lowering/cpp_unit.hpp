@@ -87,6 +87,7 @@ struct DataType {
     std::string wire_name;         // from `@name` on a message, or empty
     std::vector<std::string> former_names; // from `@was` on a message
     std::string codec_name;                // of an error that has a `janus::ErrorCodec`
+    std::string json_tag;                  // from `@json(tag: …)`, or empty
     bool error = false;
     bool message = false;
     bool flags = false;

@@ -148,10 +148,15 @@ std::string_view json_name([[maybe_unused]] std::string_view case_name, std::str
     return name;
 }
 
+/// A type whose case is named by the member `json_tag` of the object that holds its fields.
+template <class T>
+concept TaggedInJson = requires { type_info<T>::json_tag; };
+
 /// Whether every value of `K` is written as a string, which can be a key of an object as it is.
 template <class K>
-inline constexpr bool is_json_text = std::is_same_v<K, String> || std::is_same_v<K, Bytes> ||
-                                     std::is_same_v<K, char32_t> || std::is_enum_v<K>;
+inline constexpr bool is_json_text =
+    std::is_same_v<K, String> || std::is_same_v<K, Bytes> || std::is_same_v<K, char32_t> ||
+    (std::is_enum_v<K> && !TaggedInJson<K>);
 template <class K, class Tag> inline constexpr bool is_json_text<Unique<K, Tag>> = is_json_text<K>;
 
 // Writes the brackets of an array or object, and the commas between its parts.
@@ -254,6 +259,26 @@ template <class T> void write_json_sum(std::string& out, T const& sum)
     });
 }
 
+template <class T> void write_json_tagged(std::string& out, T const& value)
+{
+    JsonParts parts(out, '{', '}');
+    parts.key(type_info<T>::json_tag);
+    if constexpr (std::is_enum_v<T>) {
+        std::string name;
+        write_enum(name, value);
+        write_json_text(out, json_name<T>({}, name));
+    } else {
+        write_json_text(out, json_name<T>({}, case_name(value)));
+        // The payload is written as an object of its own, which then loses its braces.
+        std::size_t const start = out.size();
+        visit_case(value, [&](auto const& payload) {
+            write_json_fields<T>(out, payload, case_name(value));
+        });
+        out[start] = ',';
+        out.resize(out.size() == start + 2 ? start : out.size() - 1);
+    }
+}
+
 /// Flags are written as they are printed: "Read | Write", or "none".
 template <class T> void write_json_enum(std::string& out, T value)
 {
@@ -317,6 +342,8 @@ template <class T> void write_json(std::string& out, T const& value)
         JsonParts parts(out, '[', ']');
         std::apply([&](auto const&... each) { ((parts.next(), write_json(out, each)), ...); },
                    value);
+    } else if constexpr (TaggedInJson<T>) {
+        detail::write_json_tagged(out, value);
     } else if constexpr (std::is_enum_v<T>) {
         write_json_enum(out, value);
     } else if constexpr (Sum<T> && !HasToText<T>) {

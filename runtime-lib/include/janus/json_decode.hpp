@@ -140,6 +140,42 @@ template <class T> void read_json_enum(T& into, JsonPlace const& from)
     }
 }
 
+template <class T, std::size_t index = 0>
+void read_json_tagged_case(T& sum, JsonPlace const& from, JsonPlace const& tag, String const& name)
+{
+    using Cases = CasesOf<decltype(T::value)>;
+    if constexpr (index == Cases::count) {
+        String names;
+        for (std::string_view const known : type_info<T>::cases) {
+            names += String(names.is_empty() ? "one of " : ", ") + String(json_name<T>({}, known));
+        }
+        tag.is_not(names);
+    } else if (name.view() == json_name<T>({}, type_info<T>::cases[index])) {
+        typename Cases::template At<index> payload{};
+        read_json_fields<T>(payload, from, type_info<T>::cases[index]);
+        sum = T{std::move(payload)};
+    } else {
+        detail::read_json_tagged_case<T, index + 1>(sum, from, tag, name);
+    }
+}
+
+template <class T> void read_json_tagged(T& into, JsonPlace const& from)
+{
+    if (from.value.kind() != "object") {
+        from.is_not("an object");
+    }
+    Option<JsonValue> const found = from.value.get(type_info<T>::json_tag);
+    JsonPlace const tag{found.unwrap_or(JsonValue()), &from, type_info<T>::json_tag};
+    if (found.is_none()) {
+        tag.fail("is missing");
+    }
+    if constexpr (std::is_enum_v<T>) {
+        read_json_enum(into, tag);
+    } else {
+        detail::read_json_tagged_case(into, from, tag, tag.value.as_string().unwrap_or(""));
+    }
+}
+
 /// Returns the JSON value that `write_json_map` made the key from.
 template <class K> JsonValue read_json_key(String const& key)
 {
@@ -213,6 +249,8 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
         from.length(std::tuple_size_v<T>);
         std::apply([&, i = 0](auto&... each) mutable { (read_json_into(each, from.at(i++)), ...); },
                    into);
+    } else if constexpr (TaggedInJson<T>) {
+        detail::read_json_tagged(into, from);
     } else if constexpr (std::is_enum_v<T>) {
         read_json_enum(into, from);
     } else if constexpr (Sum<T> && HasTypeInfo<T>) {

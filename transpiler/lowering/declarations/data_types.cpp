@@ -87,6 +87,7 @@ public:
             made.codec_name = stored_name_of_error(declared);
         }
         made.former_names.assign(declared.former_names.begin(), declared.former_names.end());
+        made.json_tag = declared.json_tag;
         made.foreign = !declared.cpp_name.empty();
         made.has_custom_equality = has_custom_equality(declared.methods);
         if (made.foreign) {

@@ -146,12 +146,12 @@ private:
                 fields(variant.fields);
             }
             if (ast::as<ast::Variants>(syntax).variants_kind == ast::VariantsKind::message) {
-                return check(syntax.annotations, {"name", "was"});
+                return check(syntax.annotations, {"json", "name", "was"});
             }
             if (ast::as<ast::Variants>(syntax).variants_kind == ast::VariantsKind::error) {
-                return check(syntax.annotations, {"name"});
+                return check(syntax.annotations, {"json", "name"});
             }
-            break;
+            return check(syntax.annotations, {"json"});
         case ast::DeclKind::trait:
             functions(ast::as<ast::Trait>(syntax).methods);
             break;

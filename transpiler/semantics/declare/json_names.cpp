@@ -50,6 +50,62 @@ void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
     }
 }
 
+/// Reports a case whose fields cannot share an object with the tag.
+void check_tagged_case(Environment& environment, Case const& one, std::string_view tag)
+{
+    auto const check = [&](auto const& fields) {
+        for (Field const& field : fields) {
+            if ((field.json_name.empty() ? field.name : field.json_name) == tag) {
+                environment.report(
+                    Diagnostic{
+                        Code::S0008, one.span,
+                        fmt::format("the tag and a field of `{}` are both called \"{}\" in JSON",
+                                    one.name, tag)}
+                        .at(field.span, "the field is declared here")
+                        .suggest("remove the field, or rename it with `@json(\"otherName\")`"));
+            }
+        }
+    };
+    if (!one.tuple || one.fields.empty()) {
+        return check(one.fields);
+    }
+    TypeRef const payload = one.fields[0].type;
+    if (one.fields.size() == 1 && payload->structure && !payload->structure->builtin) {
+        check(payload->structure->fields);
+    } else if (payload->kind != TypeKind::error) {
+        environment.report(
+            Diagnostic{
+                Code::S2030, one.span,
+                fmt::format("the payload of `{}` has no names to write beside the tag", one.name)}
+                .suggest(fmt::format(
+                    "name its fields, as in `{} {{ value: {} }}`, or give it one struct", one.name,
+                    to_string(payload))));
+    }
+}
+
+void read_json_tag(Environment& environment, Variants& variants, ast::Annotation const& annotation)
+{
+    bool const is_named =
+        annotation.arguments.size() == 1 && annotation.arguments[0].name.text == "tag";
+    auto const* const tag =
+        is_named ? ast::get_if<ast::StringLiteral>(annotation.arguments[0].value) : nullptr;
+    if (!tag || tag->value.empty() || tag->value.find('\0') != tag->value.npos ||
+        !variants.json_tag.empty()) {
+        return environment.report(
+            Diagnostic{Code::S2001, annotation.span, "`@json` on a type needs one tag"}.suggest(
+                "write `@json(tag: \"type\")`"));
+    }
+    if (variants.kind == VariantsKind::flags) {
+        return environment.report(
+            Code::S2030, annotation.span,
+            "flags cannot have a tag, because a value may have several names");
+    }
+    variants.json_tag = tag->value;
+    for (Case const& one : variants.cases) {
+        check_tagged_case(environment, one, variants.json_tag);
+    }
+}
+
 } // namespace
 
 void read_json_names(Environment& environment, Struct& structure, ast::Struct const& syntax)
@@ -68,6 +124,11 @@ void read_json_names(Environment& environment, Variants& variants, ast::Variants
                 environment.report(Code::S2001, field.span,
                                    "`@json` cannot be used on a positional field");
             }
+        }
+    }
+    for (ast::Annotation const& annotation : syntax.annotations) {
+        if (annotation.name.text == "json") {
+            read_json_tag(environment, variants, annotation);
         }
     }
 }

@@ -101,6 +101,7 @@ struct Variants : Entity {
     bool recursive = false;            // a payload contains the type itself, and is boxed
     std::string_view stored_name = {}; // from `@name` on a message or an error
     std::vector<std::string_view> former_names = {}; // from `@was` on a message, the latest first
+    std::string_view json_tag = {};  // from `@json(tag: …)`: the member that names the case
     bool reaches_secret_key = false; // a grain with a secret key receives this message
 };
 
