@@ -15,6 +15,7 @@ struct Builtin {
         any_value,
         number,
         integer_type,
+        enum_type,
         array,
         flags,
         error,

@@ -285,6 +285,9 @@ private:
                 found_.push_back(candidate_for(method, type));
             }
         }
+        if (type->variants && type->variants->payload_free) {
+            add_builtins(After::enum_type, found_);
+        }
         if (is_integer(type) || type->kind == TypeKind::void_) {
             add_builtins(is_integer(type) ? After::integer_type : After::void_type, found_);
         } else if (is_float(type) || type->structure == environment_.builtins.duration) {
