@@ -62,6 +62,7 @@ module.exports = grammar({
     $._line_end,
     $._signature_continues,
     $._else_follows,
+    $._let_else_follows,
     $._on_same_line,
     $._shared_end,
     $._argument_follows,
@@ -352,11 +353,12 @@ module.exports = grammar({
       optional($.visibility),
       choice('let', 'const', 'var'),
       optional(word($, 'mut')),
-      field('pattern', $._pattern),
+      field('pattern', $._alternatives),
       optional(typeAnnotation($)),
       optional(initializer($)),
-      optional($.guard),
+      optional(choice($.guard, $.let_else)),
     ),
+    let_else: $ => seq($._let_else_follows, 'else', $.expression_statement),
     expression_statement: $ => seq($._right_value, repeat($.guard)),
     _right_value: $ => choice($._expression, $.command_call),
     // This rule also covers the arguments after `spawn X`.
@@ -494,8 +496,10 @@ module.exports = grammar({
     field_value: $ => seq(
       field('name', choice(key($), $._literal)),
       ':',
-      field('value', $._expression),
+      // An anonymous struct type among type arguments is parsed as a map.
+      field('value', choice($._expression, alias($._field_type, $.type_argument))),
     ),
+    _field_type: $ => seq(choice('?', $.array_size), $._type),
 
     member_expression: $ => prec(SUFFIX, seq(
       field('value', choice($._expression, alias('nursery', $.identifier))),

@@ -12,6 +12,7 @@ enum Token {
     LINE_END,            // A statement ends before a closer, and at a line break unless it goes on.
     SIGNATURE_CONTINUES, // The next line begins with a clause or the body of a declaration.
     ELSE_FOLLOWS,        // An `else` continues an `if` whose branch is closed.
+    LET_ELSE_FOLLOWS,    // An `else` follows the value of a `let` on the same line.
     ON_SAME_LINE,        // `if` or `do` follows `else` directly, and needs no `end` of its own.
     SHARED_END,          // The `end` of a `receive` has also closed the actor.
     ARGUMENT_FOLLOWS,    // An argument follows without parentheses, as in `print "x"`.
@@ -381,6 +382,9 @@ static bool scan_word(TSLexer* lexer, bool const* valid, bool is_first)
     }
     if (valid[ELSE_FOLLOWS] && is_in(word, " else ") && opens_else_branch(lexer)) {
         return emit(lexer, ELSE_FOLLOWS);
+    }
+    if (valid[LET_ELSE_FOLLOWS] && !is_first && is_in(word, " else ")) {
+        return emit(lexer, LET_ELSE_FOLLOWS);
     }
     if (valid[LINE_END] && is_in(word, " end else ")) {
         return emit(lexer, LINE_END);
