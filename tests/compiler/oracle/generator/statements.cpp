@@ -158,7 +158,7 @@ std::string deferred(Writer& writer)
 /// May write a statement.
 std::string statement(Writer& writer, int depth)
 {
-    switch (writer.dice.roll(depth > 0 && writer.expressions_left > 0 ? 22 : 10)) {
+    switch (writer.dice.roll(depth > 0 && writer.expressions_left > 0 ? 30 : 10)) {
     case 0:
     case 1: {
         TypePointer const type = writer.any_type();
@@ -186,6 +186,17 @@ std::string statement(Writer& writer, int depth)
         return new_call(writer, unit_type(), depth - 1, pick_path(writer, is_mutable));
     case 21:
         return deferred(writer);
+    case 22:
+    case 23:
+    case 24:
+    case 25:
+    case 26:
+        return borrowing_statement(writer, depth - 1);
+    case 27:
+    case 28:
+        return let_else(writer, depth - 1);
+    case 29:
+        return derived_operation(writer, depth - 1);
     default:
         return change(writer, depth);
     }

@@ -188,6 +188,14 @@ std::string closure_statement(Writer& writer, int depth);
 Texts statements(Writer& writer, std::size_t count, int depth);
 std::string variable_declaration(Writer& writer, TypePointer const& type, Access access, int depth);
 
+// borrowed_patterns.cpp
+/// May write a loop or a pattern for `&mut place`, whose body changes the parts.
+std::string borrowing_statement(Writer& writer, int depth);
+/// May write a `let … else` in a loop that it can leave.
+std::string let_else(Writer& writer, int depth);
+/// Writes a use of a derived order, of a variant as a function, or of `next` by a loop.
+std::string derived_operation(Writer& writer, int depth);
+
 // grains.cpp
 /// Declares a grain, and writes a statement that calls, kills and reloads it.
 std::string drive_new_grain(Writer& writer);

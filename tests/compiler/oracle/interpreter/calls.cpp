@@ -149,6 +149,11 @@ Value call_function(Machine& machine, ast::Function const& function, std::vector
 
 Value call_closure(Machine& machine, Value const& closure, std::vector<Value> arguments)
 {
+    if (closure.kind == Kind::variant) {
+        Value made = closure;
+        made.parts = std::move(arguments);
+        return made;
+    }
     ast::Closure const& code = *closure.closure;
     Scope scope = closure.captured;
     for (std::size_t at = 0; at < arguments.size(); ++at) {
@@ -170,6 +175,13 @@ Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope)
         ast::Decl const* const type = declaration_named(machine, *member->base);
         if (!type) {
             return call_method(machine, node, *member, scope);
+        }
+        if (member->name.text == "variants") {
+            Value all = make_composite(Kind::list);
+            for (ast::Variant const& variant : as<ast::Variants>(*type).variants) {
+                all.parts.push_back(make_variant(*type, variant.name.text));
+            }
+            return all;
         }
         Value made = make_variant(*type, member->name.text);
         made.parts = evaluate_arguments(machine, node, scope);

@@ -114,7 +114,7 @@ Value evaluate_if(Machine& machine, ast::If const& node, Scope scope)
 
 Value evaluate_match(Machine& machine, ast::Match const& node, Scope scope)
 {
-    Value const subject = evaluate(machine, *node.value, scope);
+    Subject const subject = evaluate_subject(machine, *node.value, scope);
     for (ast::MatchArm const& arm : node.arms) {
         Scope inner = scope;
         if (matches(machine, *arm.pattern, subject, inner) &&

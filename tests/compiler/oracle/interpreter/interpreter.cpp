@@ -17,7 +17,7 @@ std::string_view name_of(ast::Type const& type)
 void declare_methods(Machine& machine, ast::Impl const& impl)
 {
     std::string_view const type = name_of(*impl.type);
-    if (impl.trait) {
+    if (impl.trait && name_of(*impl.trait) != "Ord") {
         auto const& trait = ast::as<ast::Trait>(*machine.declarations.at(name_of(*impl.trait)));
         for (ast::Function const* method : trait.methods) {
             machine.methods[{type, method->name.text}] = method;

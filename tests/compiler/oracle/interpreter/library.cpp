@@ -20,6 +20,15 @@ Value make_some(Value content)
     return make_composite(Kind::some, {std::move(content)});
 }
 
+/// Orders scalars, lists, and the types whose order is derived.
+bool precedes(Value const& a, Value const& b)
+{
+    if (a.number != b.number || a.text != b.text) {
+        return a.number < b.number || a.text < b.text;
+    }
+    return std::ranges::lexicographical_compare(a.parts, b.parts, precedes);
+}
+
 [[noreturn]] void lacks_method(std::string_view name)
 {
     throw Unsupported{fmt::format("the method `{}`", name)};
@@ -184,6 +193,10 @@ Value call_library_function(Machine& machine, std::string_view name, Arguments a
     }
     if (name == "min" || name == "max") {
         return arguments[(arguments[0].number < arguments[1].number) == (name == "min") ? 0 : 1];
+    }
+    if (name == "compare") {
+        return make_integer(int{precedes(arguments[1], arguments[0])} -
+                            int{precedes(arguments[0], arguments[1])});
     }
     if (name == "abs") {
         return arguments[0].number < 0 ? compute(ast::UnaryOp::minus, arguments[0]) : arguments[0];

@@ -13,7 +13,8 @@ namespace janus::oracle {
 /// whatever happens to the collections along the way.
 struct Place {
     Value* variable = nullptr;
-    /// Each step is the number of a field, the index of an element, or the key of a map.
+    /// Each step is the number of a field, the index of an element, or the key of a map. The
+    /// step into a payload is a `variant` with the name of the case and the number of the field.
     std::vector<Value> steps = {};
     /// How many of the steps a `let name = &mut place` has taken.
     std::size_t borrowed_steps = 0;
@@ -109,6 +110,17 @@ std::optional<Value> evaluate_grain_call(Machine& machine, ast::Call const& node
 // patterns.cpp
 /// Returns whether the value matches, and adds copies of the parts it binds to `scope`.
 bool matches(Machine& machine, ast::Pattern const& pattern, Value const& value, Scope& scope);
+
+/// Returns the name by which a pattern selects the value's case.
+std::string_view case_name(Value const& value);
+/// What a pattern or a loop looks at. It has a place if it is written with `&mut`.
+struct Subject {
+    Value value;
+    std::optional<Place> place = {};
+};
+Subject evaluate_subject(Machine& machine, ast::Expr const& node, Scope scope);
+/// Like the other `matches`, but binds the parts of a place instead of copies.
+bool matches(Machine& machine, ast::Pattern const& pattern, Subject const& subject, Scope& scope);
 
 // library.cpp
 Value call_library_function(Machine& machine, std::string_view name, std::vector<Value> arguments);

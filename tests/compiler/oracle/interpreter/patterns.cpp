@@ -29,27 +29,6 @@ bool all_match(Machine& machine, ast::List<ast::Pattern*> patterns, std::vector<
     return patterns.size() == parts.size();
 }
 
-/// Returns the name by which a pattern selects the value's case.
-std::string_view case_name(Value const& value)
-{
-    switch (value.kind) {
-    case Kind::some:
-        return "Some";
-    case Kind::null:
-        return "None";
-    case Kind::ok:
-        return "Ok";
-    case Kind::err:
-        return "Err";
-    case Kind::structure:
-        return value.declaration->name.text;
-    default:
-        return as<ast::Variants>(*value.declaration)
-            .variants[static_cast<std::size_t>(value.number)]
-            .name.text;
-    }
-}
-
 bool path_matches(Machine& machine, ast::PathPattern const& pattern, Value const& value,
                   Scope& scope)
 {
@@ -96,6 +75,53 @@ bool matches(Machine& machine, ast::Pattern const& pattern, Value const& value, 
     default:
         throw Unsupported{fmt::format("a pattern of kind {}", static_cast<int>(pattern.kind))};
     }
+}
+
+std::string_view case_name(Value const& value)
+{
+    switch (value.kind) {
+    case Kind::some:
+        return "Some";
+    case Kind::null:
+        return "None";
+    case Kind::ok:
+        return "Ok";
+    case Kind::err:
+        return "Err";
+    case Kind::structure:
+        return value.declaration->name.text;
+    default:
+        return as<ast::Variants>(*value.declaration)
+            .variants[static_cast<std::size_t>(value.number)]
+            .name.text;
+    }
+}
+
+Subject evaluate_subject(Machine& machine, ast::Expr const& node, Scope scope)
+{
+    auto const* const borrow = ast::get_if<ast::Unary>(&node);
+    if (!borrow || borrow->op != ast::UnaryOp::reference_mut) {
+        return {evaluate(machine, node, scope)};
+    }
+    Place const place = locate(machine, *borrow->operand, scope);
+    return {resolve(place), place};
+}
+
+bool matches(Machine& machine, ast::Pattern const& pattern, Subject const& subject, Scope& scope)
+{
+    if (!matches(machine, pattern, subject.value, scope)) {
+        return false;
+    }
+    // For a place, the generator writes only a case with a name for each field.
+    auto const* const path = subject.place ? ast::get_if<ast::PathPattern>(&pattern) : nullptr;
+    for (std::size_t at = 0; path && at < path->elements.size(); ++at) {
+        Place part = *subject.place;
+        part.steps.push_back({.kind = Kind::variant,
+                              .number = static_cast<Number>(at),
+                              .text = std::string(case_name(subject.value))});
+        scope = machine.bind(scope, ast::single_name(path->elements[at]).text, part);
+    }
+    return true;
 }
 
 } // namespace janus::oracle

@@ -29,6 +29,9 @@ Value* find_part(Value& whole, Value const& step)
     if (whole.kind == Value::Kind::structure) {
         return &field(whole, step.text);
     }
+    if (step.kind == Value::Kind::variant && step.text != case_name(whole)) {
+        throw Panic{whole.kind == Value::Kind::variant ? "P007" : "P005"};
+    }
     bool const is_map = whole.kind == Value::Kind::map;
     Number const at = is_map ? static_cast<Number>(position_of(whole, step)) : step.number;
     if (at < 0 || at >= static_cast<Number>(whole.parts.size())) {

@@ -45,7 +45,11 @@ void run_deferred(Deferred const& deferred)
 void declare(Machine& machine, ast::Let const& node, Scope& scope)
 {
     auto const* const borrow = ast::get_if<ast::Unary>(node.value);
-    if (borrow && borrow->op == ast::UnaryOp::reference_mut) {
+    if (node.otherwise) {
+        if (!holds(machine, {node.pattern, node.value}, scope)) {
+            run_block(machine, *node.otherwise, scope);
+        }
+    } else if (borrow && borrow->op == ast::UnaryOp::reference_mut) {
         Place place = locate(machine, *borrow->operand, scope);
         resolve(place); // A missing element panics here, even if the name is never used.
         place.borrowed_steps = place.steps.size();
@@ -108,10 +112,20 @@ void run_while(Machine& machine, ast::While const& node, Scope scope)
 std::vector<Value> items_of(Machine& machine, ast::Expr const& iterable, Scope scope)
 {
     auto const* const range = ast::get_if<ast::Range>(&iterable);
-    if (!range) {
-        return evaluate(machine, iterable, scope).parts;
-    }
     std::vector<Value> items;
+    if (!range) {
+        Value const source = evaluate(machine, iterable, scope);
+        if (source.kind != Value::Kind::structure) {
+            return source.parts;
+        }
+        // The only `next` has no effect outside its receiver, so it can run ahead of the loop.
+        ast::Function const& next = *machine.methods.at({source.declaration->name.text, "next"});
+        Place const copy = machine.new_variable(source);
+        for (Value item; (item = call_function(machine, next, {copy})).kind == Value::Kind::some;) {
+            items.push_back(item.parts[0]);
+        }
+        return items;
+    }
     Number const low = evaluate(machine, *range->low, scope).number;
     Number const high = evaluate(machine, *range->high, scope).number;
     for (Number at = low; range->exclusive ? at < high : at <= high; ++at) {
@@ -121,8 +135,29 @@ std::vector<Value> items_of(Machine& machine, ast::Expr const& iterable, Scope s
     return items;
 }
 
+/// Visits the positions or the keys that the collection has when the loop begins.
+void run_borrowing_for(Machine& machine, ast::For const& node, Scope scope)
+{
+    Subject const subject = evaluate_subject(machine, *node.iterable, scope);
+    for (Number at = 0; Value const& item : subject.value.parts) {
+        Scope inner = scope;
+        Place element = *subject.place;
+        element.steps.push_back(node.patterns.size() == 1 ? make_integer(at++) : item.parts[0]);
+        if (node.patterns.size() == 2) {
+            matches(machine, *node.patterns[0], item.parts[0], inner);
+        }
+        inner = machine.bind(inner, ast::single_name(node.patterns.back()).text, element);
+        if (!run_iteration(machine, *node.body, inner)) {
+            return;
+        }
+    }
+}
+
 void run_for(Machine& machine, ast::For const& node, Scope scope)
 {
+    if (node.iterable->kind == ast::ExprKind::unary) {
+        return run_borrowing_for(machine, node, scope);
+    }
     for (Value const& item : items_of(machine, *node.iterable, scope)) {
         Scope inner = scope;
         for (std::size_t at = 0; at < node.patterns.size(); ++at) {
@@ -192,9 +227,9 @@ Value execute(Machine& machine, ast::Stmt const& node, Scope& scope)
 
 bool holds(Machine& machine, ast::Condition const& condition, Scope& scope)
 {
-    Value const value = evaluate(machine, *condition.value, scope);
-    return condition.pattern ? matches(machine, *condition.pattern, value, scope)
-                             : value.number != 0;
+    Subject const subject = evaluate_subject(machine, *condition.value, scope);
+    return condition.pattern ? matches(machine, *condition.pattern, subject, scope)
+                             : subject.value.number != 0;
 }
 
 } // namespace janus::oracle
