@@ -4,7 +4,7 @@
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 set(prefix "${JANUS_TEST_PREFIX}lsp")
 foreach(name completion navigation editing display projects editors bad_input examples
-    random_requests)
+    patterns random_requests)
   add_test(NAME "${prefix}/${name}" COMMAND bash "${here}/with_library.sh"
     "$<TARGET_FILE:janusc>" "${CMAKE_CURRENT_BINARY_DIR}/npm" "${here}/${name}.js")
 endforeach()
