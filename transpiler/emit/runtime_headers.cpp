@@ -48,6 +48,7 @@ constexpr std::array headers{
                              "Supervisor SupervisorRef child pool start "},
     Header{"testing.hpp", " RegisteredTests comparison_failed run_tests test_case "},
     Header{"values/derived_order.hpp", " compare_fields "},
+    Header{"values/empty_at_exit.hpp", " EmptyAtExit "},
     Header{"values/fused.hpp", " fused "},
     Header{"values/header_lines.hpp", " HeaderLines "},
     Header{"values/hoisted.hpp", " Hoisted versioned "},

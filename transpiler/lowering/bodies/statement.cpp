@@ -106,6 +106,11 @@ void Statements::declare_cell(Local const& local, cpp::Expr value)
     add(cpp::declare("auto", name,
                      cpp::call(fmt::format("std::make_shared<{}>", module_.spell(local.type)),
                                std::move(initial))));
+    if (local.is_emptied) {
+        std::string const type = fmt::format("janus::EmptyAtExit<{}>", module_.spell(local.type));
+        add(declaration(type + " const", names_.make("emptied"),
+                        cpp::construct(type, {cpp::prefix("*", cpp::name(name))})));
+    }
 }
 
 bool Statements::is_reply_receiver(Expr const& value) const

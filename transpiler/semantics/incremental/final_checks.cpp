@@ -1,6 +1,7 @@
 #include "semantics/incremental/final_checks.hpp"
 
 #include "semantics/analyse/backfilled_fields.hpp"
+#include "semantics/analyse/closure_cycles.hpp"
 #include "semantics/analyse/dropped_values.hpp"
 #include "semantics/analyse/early_replies.hpp"
 #include "semantics/analyse/exclusivity.hpp"
@@ -240,6 +241,7 @@ void FinalChecks::check_flow_of(OwnerResults& results)
     check_outside_actors(owner, diagnostics);
     check_imported_methods(owner, diagnostics);
     reject_lost_writes(owner, diagnostics);
+    check_closure_cycles(owner, diagnostics);
     reject_replaced_subjects(owner, diagnostics);
     bool const uses_indirect_accesses = check_exclusivity(program, owner, diagnostics);
     bool const traces_views = check_stored_views(program, owner, diagnostics);

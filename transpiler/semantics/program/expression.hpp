@@ -54,6 +54,8 @@ struct Local {
     bool is_kept = false;
     /// The local is marked `@secret`, or is bound to a secret value.
     bool is_secret = false;
+    /// The shared cell may hold a closure that captures it, so it is emptied when its block ends.
+    bool is_emptied = false;
     /// The initial value is known to refer to a grain, although its type is `ActorRef`.
     bool names_grain = false;
     /// For a name in a pattern, the matched place that `&mut` could lend instead; otherwise empty.
