@@ -83,8 +83,8 @@ public:
 private:
     void check(Expr const* value)
     {
-        while (value && value->kind == ExprKind::block) {
-            value = as<Block>(*value).value;
+        while (value && (value->kind == ExprKind::block || is_let_else(value))) {
+            value = is_let_else(value) ? as<If>(*value).then : as<Block>(*value).value;
         }
         Expr const* const viewed = value ? viewed_by(*value) : nullptr;
         bool const views_copy =

@@ -86,8 +86,12 @@ struct expect_let_else {
     static constexpr Code code = Code::P0006;
     static constexpr char const* text = "`do`, or a statement such as `return`, after `else`";
 };
-struct let_else : node<K::let_else, tok<T::keyword_else>,
-                       need<expect_let_else, sor<do_block, branch_braces, simple_post>>> {};
+struct block_without_do
+    : node<K::block, enclosed<missing_opening<expect_let_else, indented_line_ahead>, statements,
+                              keyword_end>> {};
+struct let_else
+    : node<K::let_else, tok<T::keyword_else>,
+           need<expect_let_else, sor<do_block, branch_braces, block_without_do, simple_post>>> {};
 
 /// Detects a pattern that is more than a name.
 inline bool parts_ahead(TokenInput const& in)

@@ -172,8 +172,8 @@ private:
         }
         bool const binding = kind(first) == T::keyword_let || kind(first) == T::keyword_var;
         if (kind(at_) == T::keyword_else && binding) {
-            return Diagnostic(Code::P0018, span(at_, at_), "a `let` cannot have an `else`")
-                .suggest("write `let value = … ?? return`, or `if let Some(value) = … do`");
+            return Diagnostic(Code::P0018, span(at_, at_), "only a pattern can have an `else`")
+                .suggest("write `Some(value)` for the name, or `?? return` for the `else`");
         }
         if (auto const word_try = foreign_try(); word_try != 0) {
             return not_janus(word_try, word_try + 1,

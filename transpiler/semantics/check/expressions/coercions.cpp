@@ -38,6 +38,10 @@ Expr* Coercions::literal_as_float(Expr* literal, TypeRef numeric)
         }
         return value ? literal : nullptr;
     }
+    if (is_let_else(literal) && literal_as_float(as<If>(*literal).then, numeric)) {
+        literal->type = numeric;
+        return literal;
+    }
     if (literal->kind != ExprKind::integer) {
         return nullptr;
     }
@@ -241,6 +245,9 @@ TypeRef Coercions::common_type(std::vector<Expr*> const& branches)
 
 Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
 {
+    while (is_let_else(expression)) { // The value is at the end of the block.
+        expression = as<Block>(*as<If>(*expression).then).value;
+    }
     TypeRef const from = resolve(expression->type);
     TypeRef const to = resolve(expected);
     if (auto untyped =
