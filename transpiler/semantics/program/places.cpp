@@ -29,7 +29,7 @@ Expr const& changed_root(Expr const& place)
 
 bool is_inside_option(Expr const& place)
 {
-    for (Expr const* node = &place; node; node = around(*node)) {
+    for (Expr const* node = &place; node && !node->is_borrowed_name; node = around(*node)) {
         if (node->kind == ExprKind::call && around(*node)) {
             return true;
         }

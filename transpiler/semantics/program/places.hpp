@@ -12,7 +12,7 @@ Expr const* around(Expr const& place);
 Expr const& changed_root(Expr const& place);
 
 /// Returns whether the place is in the content of an option, and so is destroyed when the option
-/// becomes null.
+/// becomes null. An option that a `&mut` pattern has looked into does not count.
 bool is_inside_option(Expr const& place);
 /// Returns the local that an assignment to the place changes, or null if the root is not a local.
 Local* changed_local(Expr const& place);
