@@ -53,9 +53,11 @@ Pattern* Patterns::many_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
 
 Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings)
 {
-    TypeRef element = parts_.literals.list_element(type);
+    TypeKind const kind = resolve(type)->kind;
+    bool const is_wrapped = kind == TypeKind::option || kind == TypeKind::result;
+    TypeRef element = is_wrapped ? nullptr : parts_.literals.list_element(type);
     if (!element) {
-        if (resolve(type)->kind != TypeKind::error) {
+        if (kind != TypeKind::error) {
             report_mismatch(syntax.span, fmt::format("a list pattern cannot match {}", show(type)));
         }
         type = element = environment_.error_type();
