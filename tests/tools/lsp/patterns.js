@@ -51,6 +51,7 @@ editorTest("completion knows the bound names and the visible members", files, as
     assert.deepEqual(await offered("let all = Color.", ["variants"]), ["variants"]);
     const members = ["name", "next", "waiting", "reset"];
     assert.deepEqual(await offered("waiting_line.", members), ["name", "next"]);
+    assert.deepEqual(await offered("let other = queue.Line { ", members), ["name"]);
 });
 
 editorTest("a change of a copy is fixed with `&mut`", files, async (editor) => {

@@ -164,9 +164,12 @@ private:
                 return case_.name != tokens_.text(opener_ - 1);
             });
         }
+        auto const* const scope = at_.index().names_at(tokens_.span(opener_).begin).region.names;
         auto const add = [&](auto const& fields) {
+            auto const* const owner = types.front().as<Struct>();
+            bool const shows_all = !owner || (scope && scope->module == owner->module);
             for (Field const& field : fields) {
-                if (!is_given(field.name)) {
+                if (!is_given(field.name) && (shows_all || !field.is_private)) {
                     found.push_back(candidate_for(&field, types.front().owner));
                 }
             }
