@@ -124,19 +124,21 @@ def janus_string(value):
             return janus_not_made()
         text = bytes(int(content[at]) & 0xFF for at in range(size))
         return JanusValue(text.decode(errors="replace"), hint="string")
-    # A pointer to a count, a capacity and the text; then the length.
+    # A pointer to the text, and then the length.
     pointer, length = (
         int.from_bytes(bytes(int(content[at]) & 0xFF for at in range(first, first + 8)), "little")
         for first in (0, 8)
     )
-    start = gdb.Value(pointer + 16).cast(gdb.lookup_type("char").pointer())
+    start = gdb.Value(pointer).cast(gdb.lookup_type("char").pointer())
     return JanusValue(start.lazy_string("utf-8", length), hint="string")
 
 
 def janus_elements(value):
     """Returns the data pointer, size and capacity of a List."""
     array = value["elements_"]
-    return array["data_"], int(array["size_"]), int(array["capacity_"])
+    data, header = array["data_"], array["header_"]
+    capacity = (int(header["limit"]) - int(data)) // data.type.target().sizeof if header else 0
+    return data, int(array["size_"]), capacity
 
 
 def janus_list(value):

@@ -11,6 +11,7 @@
 #include <janus/string.hpp>
 #include <janus/values/hash.hpp>
 #include <janus/values/index.hpp>
+#include <janus/values/reuse.hpp>
 
 namespace janus {
 
@@ -53,10 +54,10 @@ public:
     Bytes slice(std::int64_t first, std::int64_t end,
                 std::source_location where = std::source_location::current()) const
     {
-        return Bytes(bytes_.slice(first, end, where));
+        return Bytes(janus::sublist(bytes_, first, end, where));
     }
     /// Returns a copy of the bytes from `first` to the end.
-    Bytes slice(Index first) const { return Bytes(bytes_.slice(first)); }
+    Bytes slice(Index first) const { return slice(first.value, len(), first.where); }
     /// Returns whether `part` occurs as a contiguous run.
     bool contains(Bytes const& part) const;
     /// Returns the number in the `width` bits (1 to 64) that start at bit `first`. Bit 0 is the
@@ -67,11 +68,14 @@ public:
     /// Returns the bytes as a list.
     List<std::uint8_t> const& to_list() const { return bytes_; }
 
-    friend Bytes operator+(Bytes head, Bytes const& tail)
+    /// Does the same as `append`.
+    Bytes& operator+=(Bytes const& tail)
     {
-        head.append(tail);
-        return head;
+        append(tail);
+        return *this;
     }
+    friend Bytes operator+(Bytes&& head, Bytes const& tail) { return std::move(head += tail); }
+    friend Bytes operator+(Bytes const& head, Bytes const& tail) { return Bytes(head) + tail; }
     friend bool operator==(Bytes const& a, Bytes const& b) { return a.view() == b.view(); }
     friend std::strong_ordering operator<=>(Bytes const& a, Bytes const& b)
     {

@@ -30,6 +30,8 @@ namespace janus {
 
 namespace detail {
 
+struct ListStorage;
+
 // Returns the number of bits without the leading zeros.
 template <Number T> int significant_bits(T value)
 {
@@ -169,6 +171,11 @@ public:
         }
         T* const data = elements_.data();
         T taken(std::move(data[at]));
+        constexpr std::size_t max_shifted = 16; // A short queue shifts, and so keeps its capacity.
+        if (at == 0 && elements_.size() > max_shifted) {
+            elements_.drop_front(1);
+            return taken;
+        }
         for (std::size_t i = at + 1; i < elements_.size(); ++i) {
             data[i - 1] = std::move(data[i]);
         }
@@ -333,11 +340,12 @@ public:
         }
     }
 
-    friend List operator+(List head, List const& tail)
+    friend List operator+(List&& head, List const& tail)
     {
         head.extend(tail);
-        return head;
+        return std::move(head);
     }
+    friend List operator+(List const& head, List const& tail) { return List(head) + tail; }
     friend bool operator==(List const& a, List const& b)
     {
         detail::check_nesting_of<T>();
@@ -368,6 +376,7 @@ private:
     template <class, class> friend class Sequence;
     template <class, bool> friend class Hoisted;
     friend detail::JournalAccess;
+    friend detail::ListStorage;
 
     // Removes the elements that are not marked in `kept`. The elements before the first removed one
     // are not touched, so that the journal records only the rest.

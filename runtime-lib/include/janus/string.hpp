@@ -18,13 +18,21 @@ namespace janus {
 
 /// An immutable string, normally in UTF-8. Lengths and positions count bytes, and a position out of
 /// bounds panics with P001. Up to 23 bytes are stored inline. Longer strings are shared between
-/// copies with an atomic reference count, so copying never allocates. Several threads may read one
-/// string.
+/// copies with an atomic reference count, so copying never allocates. A part of a string shares the
+/// buffer too if it fills half of it. Several threads may read one string.
 class String {
 public:
     String() noexcept { set_inline_size(0); }
     /// Copies the bytes without checking that they are UTF-8.
-    String(std::string_view text) { assign(text); }
+    String(std::string_view text)
+    {
+        if (text.size() > inline_capacity) {
+            assign_shared(text);
+            return;
+        }
+        std::char_traits<char>::copy(bytes_, text.data(), text.size());
+        set_inline_size(text.size());
+    }
     String(char const* text) : String(std::string_view(text)) {}
     String(std::string const& text) : String(std::string_view(text)) {}
     String(String const& other) noexcept
@@ -39,15 +47,16 @@ public:
         std::memcpy(bytes_, other.bytes_, sizeof bytes_);
         other.set_inline_size(0);
     }
-    String& operator=(String const& other) noexcept
-    {
-        String copy(other);
-        swap(copy);
-        return *this;
-    }
+    String& operator=(String const& other) noexcept { return *this = String(other); }
     String& operator=(String&& other) noexcept
     {
-        swap(other);
+        if (this != &other) {
+            if (is_shared()) {
+                release();
+            }
+            std::memcpy(bytes_, other.bytes_, sizeof bytes_);
+            other.set_inline_size(0);
+        }
         return *this;
     }
     ~String()
@@ -167,6 +176,9 @@ public:
 
     /// Does the same as `to_int`, but returns null instead of an error.
     Option<std::int64_t> parse_int() const;
+    /// Parses an integer whose digits above 9 are letters of either case. Panics with P004 unless
+    /// `radix` is from 2 to 36.
+    Option<std::int64_t> parse_int(Index radix) const;
     /// Does the same as `to_float`, but returns null instead of an error.
     Option<double> parse_float() const;
     /// Parses a decimal integer, which may have a sign and surrounding ASCII white space.
@@ -178,12 +190,18 @@ public:
 
     /// Appends `tail`, in place if no copy shares the buffer.
     String& operator+=(std::string_view tail);
-    friend String operator+(String head, String const& tail)
+    friend String operator+(String&& head, String const& tail) { return std::move(head += tail); }
+    friend String operator+(String&& head, std::string_view tail)
     {
-        return std::move(head += tail.view());
+        return std::move(head += tail);
     }
-    friend String operator+(String head, std::string_view tail) { return std::move(head += tail); }
-    friend String operator+(String head, char const* tail) { return std::move(head += tail); }
+    friend String operator+(String&& head, char const* tail) { return std::move(head += tail); }
+    friend String operator+(String const& head, String const& tail) { return String(head) + tail; }
+    friend String operator+(String const& head, std::string_view tail)
+    {
+        return String(head) + tail;
+    }
+    friend String operator+(String const& head, char const* tail) { return String(head) + tail; }
 
     friend bool operator==(String const& a, String const& b) noexcept
     {
@@ -200,7 +218,10 @@ public:
     std::size_t out_of_line() const noexcept { return is_shared() ? shared_view().size() : 0; }
 
 private:
-    // The last byte holds the inline size, or `shared_mark` if the text is on the heap.
+    // The last byte holds the inline size, or `shared_mark` if the text is on the heap. The bytes
+    // then hold the address of the text, its size, and its 32-bit offset in the buffer.
+    static constexpr std::size_t size_at = 8;
+    static constexpr std::size_t offset_at = 16;
     static constexpr std::size_t inline_capacity = 23;
     static constexpr unsigned char shared_mark = 0xFF;
     struct Buffer;
@@ -217,18 +238,28 @@ private:
     {
         bytes_[inline_capacity] = static_cast<char>(size);
     }
-    void swap(String& other) noexcept
+    template <class T> T stored(std::size_t at) const noexcept
     {
-        char held[sizeof bytes_];
-        std::memcpy(held, bytes_, sizeof held);
-        std::memcpy(bytes_, other.bytes_, sizeof held);
-        std::memcpy(other.bytes_, held, sizeof held);
+        T value;
+        std::memcpy(&value, bytes_ + at, sizeof value);
+        return value;
     }
-    void assign(std::string_view text);
+    std::string_view shared_view() const noexcept
+    {
+        return {stored<char*>(0), stored<std::size_t>(size_at)};
+    }
+    void assign_shared(std::string_view text);
     void reserve(std::size_t size); // The string must be empty.
-    void adopt(Buffer* buffer, std::size_t size) noexcept;
+    void adopt(Buffer* buffer, std::size_t size, std::uint32_t offset = 0) noexcept;
+    // Returns `text`, which must be a part of `view()`, as a string.
+    String part(std::string_view text) const
+    {
+        return text.size() <= inline_capacity ? String(text) : long_part(text);
+    }
+    String long_part(std::string_view text) const;
+    Option<std::tuple<String, String>> around(std::size_t at, std::size_t size) const;
+    template <class Convert> String map_bytes(Convert convert) const;
     Buffer* buffer() const noexcept;
-    std::string_view shared_view() const noexcept;
     void retain() const noexcept;
     void release() noexcept;
 

@@ -26,6 +26,7 @@
 #include <janus/values/print.hpp>
 #include <janus/values/range.hpp>
 #include <janus/values/recursive.hpp>
+#include <janus/values/reuse.hpp>
 #include <janus/values/slice.hpp>
 #include <janus/values/stack.hpp>
 #include <janus/values/text.hpp>

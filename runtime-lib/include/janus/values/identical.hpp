@@ -24,6 +24,11 @@ template <class T> bool identical(T const& a, T const& b);
 
 template <class T> bool identical_elements(T const& a, T const& b)
 {
+    if constexpr (Collection<T>) {
+        if (a.len() != b.len()) {
+            return false;
+        }
+    }
     auto left = a.begin();
     auto right = b.begin();
     for (; left != a.end() && right != b.end(); ++left, ++right) {

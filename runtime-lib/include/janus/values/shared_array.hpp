@@ -4,6 +4,9 @@
 // copying an element throws, the array is unchanged. One thread may change an array while other
 // threads use its copies.
 //
+// An array may begin after the start of its storage. The elements before it stay constructed until
+// the storage is freed.
+//
 // An ArrayView, which a slice holds, keeps the storage of one array alive and sees the array's
 // writes. If the array moves to other storage, the views keep the old elements and learn why.
 
@@ -41,6 +44,8 @@ struct StorageWatch {
     StorageWatch* next = nullptr;
 };
 
+struct ArrayHeader;
+
 /// What the views of one block of storage know about the array that they were taken of.
 struct Viewing {
     enum class Fate : std::uint8_t {
@@ -51,8 +56,8 @@ struct Viewing {
     };
 
     Fate fate = Fate::attached;
-    std::size_t left = 0;      // number of elements that outlive the array for the sake of views
-    void* successor = nullptr; // counted as a view of that storage
+    std::size_t left = 0; // number of elements that outlive the array for the sake of views
+    ArrayHeader* successor = nullptr; // counted as a view of that storage
     StorageWatch* watches = nullptr;
 
     /// Records that the array leaves `size` elements behind, and notifies the watches.
@@ -63,17 +68,22 @@ struct ArrayHeader {
     // This bit is set in `count` while a journal is open. The array then looks shared, so that each
     // change takes the slow path, and arrays without a journal pay nothing.
     static constexpr std::size_t journaled = ~(~std::size_t{0} >> 1);
+    // This bit is set in `count` once an array ends before `constructed`. The storage then looks
+    // shared forever, so that no array appends over the elements after its end.
+    static constexpr std::size_t truncated = journaled >> 1;
 
     std::atomic<std::size_t> count{1}; // arrays and views
     std::atomic<std::size_t> views{0};
     Viewing* viewing = nullptr; // owned; allocated for the first view
     Journal journal;
+    void* limit = nullptr;                   // the end of the allocated space
+    std::atomic<std::size_t> constructed{0}; // the number of elements if `truncated`, or else 0
 
     // Drops one reference, and returns whether it was the last.
     bool release() noexcept
     {
         return count.load(std::memory_order_acquire) == 1 ||
-               (count.fetch_sub(1, std::memory_order_acq_rel) & ~journaled) == 1;
+               (count.fetch_sub(1, std::memory_order_acq_rel) & (truncated - 1)) == 1;
     }
     // Returns the journal: moved out if the array is unshared, and otherwise copied.
     Journal take_journal();
@@ -87,23 +97,19 @@ template <class T> class SharedArray {
 public:
     SharedArray() noexcept = default;
     SharedArray(SharedArray const& other)
-        : data_(other.data_), size_(other.size_), capacity_(other.capacity_)
+        : data_(other.data_), size_(other.size_), header_(other.header_)
     {
-        if (!data_) {
-            return;
-        }
-        if (header()->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
+        if (is_viewed()) [[unlikely]] {
             // A copy does not see what is written through a view.
-            T* const source = std::exchange(data_, nullptr);
-            capacity_ = size_;
-            copy_from(source);
-            return;
+            header_ = copy_of(data_, size_);
+            data_ = start_of(header_);
+        } else if (header_) {
+            header_->count.fetch_add(1, std::memory_order_relaxed);
         }
-        header()->count.fetch_add(1, std::memory_order_relaxed);
     }
     SharedArray(SharedArray&& other) noexcept
         : data_(std::exchange(other.data_, nullptr)), size_(std::exchange(other.size_, 0)),
-          capacity_(std::exchange(other.capacity_, 0))
+          header_(std::exchange(other.header_, nullptr))
     {}
     SharedArray& operator=(SharedArray other) noexcept
     {
@@ -112,21 +118,22 @@ public:
     }
     ~SharedArray()
     {
-        if (!data_) {
-            return;
-        }
-        if (header()->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
-            header()->viewing->leave(size_);
-        }
-        if (header()->release()) {
-            destroy(data_, size_);
+        if (header_) {
+            release(header_, data_ + size_);
         }
     }
 
     T* data() const noexcept { return data_; }
     std::size_t size() const noexcept { return size_; }
-    std::size_t capacity() const noexcept { return capacity_; }
+    std::size_t capacity() const noexcept
+    {
+        return header_ ? static_cast<std::size_t>(static_cast<T*>(header_->limit) - data_) : 0;
+    }
 
+    bool is_viewed() const noexcept
+    {
+        return header_ && header_->views.load(std::memory_order_relaxed) != 0;
+    }
     bool is_own() const noexcept { return !must_move(0); }
 
     // Unshares the array and ensures the capacity. Any element may be changed afterwards.
@@ -147,35 +154,31 @@ public:
     // Prepares a write to an existing element. Views stay attached and see the write.
     void own_element(std::size_t at)
     {
-        if (header()->count.load(std::memory_order_acquire) != 1 && !only_viewed()) [[unlikely]] {
+        if (header_->count.load(std::memory_order_acquire) != 1 && !only_viewed()) [[unlikely]] {
             own_and_note(at, size_);
         }
     }
     // Records that the first element was removed. Call it after `own_for(0, …)`.
-    void shift() noexcept { header()->journal.shift(1); }
+    void shift() noexcept { header_->journal.shift(1); }
     // Returns whether no other array shares the elements. Views do not count.
     bool only_viewed() const noexcept
     {
-        return data_ && header()->count.load(std::memory_order_acquire) -
-                                header()->views.load(std::memory_order_relaxed) ==
-                            1;
+        return header_ && header_->count.load(std::memory_order_acquire) -
+                                  header_->views.load(std::memory_order_relaxed) ==
+                              1;
     }
 
     // The new element is built before any reallocation, because `arguments` may refer to an
     // element.
     template <class... Arguments> T& append(Arguments&&... arguments)
     {
-        if (data_ && size_ < capacity_ && header()->count.load(std::memory_order_acquire) == 1)
-            [[likely]] {
+        if (header_ && data_ + size_ != header_->limit &&
+            header_->count.load(std::memory_order_acquire) == 1) [[likely]] {
             T* const made = std::construct_at(data_ + size_, std::forward<Arguments>(arguments)...);
             ++size_;
             return *made;
         }
-        T element(std::forward<Arguments>(arguments)...);
-        own_for(size_, size_ + 1);
-        T* const made = std::construct_at(data_ + size_, std::move(element));
-        ++size_;
-        return *made;
+        return append_slowly(T(std::forward<Arguments>(arguments)...));
     }
     // The array must be empty.
     void fill(std::size_t count, T const& value)
@@ -190,11 +193,46 @@ public:
         size_ -= count;
         std::destroy_n(data_ + size_, count);
     }
+    // Removes the first `count` elements without moving the others. The array must be unshared.
+    void drop_front(std::size_t count)
+    {
+        for (std::size_t at = 0; at < count; ++at) {
+            [[maybe_unused]] T const dropped(std::move(data_[at]));
+        }
+        data_ += count;
+        size_ -= count;
+    }
+    // Returns `count` elements from `first` on. They share this storage if they fill half of it, so
+    // that a small part never keeps much memory alive, and a series of ever shorter parts takes
+    // linear time.
+    SharedArray part(std::size_t first, std::size_t count) const
+    {
+        if (count == 0) {
+            return {};
+        }
+        T* const start = start_of(header_);
+        if (count * 2 < static_cast<std::size_t>(static_cast<T*>(header_->limit) - start) ||
+            is_viewed() || header_->journal.is_open()) {
+            return SharedArray(copy_of(data_ + first, count), count);
+        }
+        if (first + count < size_) {
+            // Threads that race here store the same number, because their arrays all end there.
+            if (header_->constructed.load(std::memory_order_relaxed) == 0) {
+                header_->constructed.store(static_cast<std::size_t>(data_ + size_ - start),
+                                           std::memory_order_relaxed);
+            }
+            header_->count.fetch_or(Header::truncated, std::memory_order_relaxed);
+        }
+        SharedArray made(*this);
+        made.data_ += first;
+        made.size_ = count;
+        return made;
+    }
     void swap(SharedArray& other) noexcept
     {
         std::swap(data_, other.data_);
         std::swap(size_, other.size_);
-        std::swap(capacity_, other.capacity_);
+        std::swap(header_, other.header_);
     }
 
 private:
@@ -209,25 +247,48 @@ private:
     static constexpr bool is_over_aligned = alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__;
     static constexpr std::size_t offset = (sizeof(Header) + alignment - 1) / alignment * alignment;
 
-    Header* header() const noexcept
+    SharedArray(Header* header, std::size_t size) noexcept
+        : data_(start_of(header)), size_(size), header_(header)
+    {}
+
+    static T* start_of(Header* header) noexcept
     {
-        return reinterpret_cast<Header*>(reinterpret_cast<char*>(data_) - offset);
+        return reinterpret_cast<T*>(reinterpret_cast<char*>(header) + offset);
+    }
+    [[gnu::noinline]] T& append_slowly(T element)
+    {
+        own_for(size_, size_ + 1);
+        T* const made = std::construct_at(data_ + size_, std::move(element));
+        ++size_;
+        return *made;
+    }
+    // This is not inlined, so that compilers inline the destructor, and omit it after a move.
+    [[gnu::noinline]] static void release(Header* header, T* end) noexcept
+    {
+        auto const size = static_cast<std::size_t>(end - start_of(header));
+        if (header->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
+            header->viewing->leave(size);
+        }
+        if (header->release()) {
+            std::size_t const constructed = header->constructed.load(std::memory_order_relaxed);
+            destroy(header, constructed != 0 ? constructed : size);
+        }
     }
     bool must_move(std::size_t min_capacity) const noexcept
     {
-        return !data_ ? min_capacity != 0
-                      : min_capacity > capacity_ ||
-                            header()->count.load(std::memory_order_acquire) != 1;
+        return !header_ ? min_capacity != 0
+                        : min_capacity > capacity() ||
+                              header_->count.load(std::memory_order_acquire) != 1;
     }
     // Unshares or grows the storage, and returns the journal that it had.
     Journal make_own(std::size_t min_capacity, bool appends = false)
     {
         Journal journal =
-            data_ && header()->journal.is_open() ? header()->take_journal() : Journal();
+            header_ && header_->journal.is_open() ? header_->take_journal() : Journal();
         // Appending does not disturb the elements that views see.
-        if (must_move(min_capacity) && !(appends && min_capacity <= capacity_ && only_viewed())) {
-            move_to(min_capacity <= capacity_ ? (min_capacity < size_ ? size_ : min_capacity)
-                                              : grown(min_capacity),
+        if (must_move(min_capacity) && !(appends && min_capacity <= capacity() && only_viewed())) {
+            move_to(min_capacity <= capacity() ? (min_capacity < size_ ? size_ : min_capacity)
+                                               : grown(min_capacity),
                     appends);
         }
         return journal;
@@ -236,16 +297,16 @@ private:
     {
         if (Journal journal = make_own(min_capacity, at == size_); journal.is_open()) {
             journal.note(at);
-            header()->set_journal(std::move(journal));
+            header_->set_journal(std::move(journal));
         }
     }
     std::size_t grown(std::size_t min_capacity) const noexcept
     {
-        std::size_t const doubled = capacity_ * 2;
+        std::size_t const doubled = capacity() * 2;
         std::size_t const wanted = min_capacity > doubled ? min_capacity : doubled;
         return wanted < 4 ? 4 : wanted;
     }
-    static T* allocate(std::size_t capacity)
+    static Header* allocate(std::size_t capacity)
     {
         if (capacity > (static_cast<std::size_t>(PTRDIFF_MAX) - offset) / sizeof(T)) {
             throw std::length_error("list too long");
@@ -254,57 +315,55 @@ private:
         char* const memory =
             static_cast<char*>(is_over_aligned ? ::operator new(bytes, std::align_val_t{alignment})
                                                : ::operator new(bytes));
-        ::new (memory) Header;
-        return reinterpret_cast<T*>(memory + offset);
+        auto* const header = ::new (memory) Header;
+        header->limit = memory + bytes;
+        return header;
     }
-    static void deallocate(T* data) noexcept
+    static void deallocate(Header* header) noexcept
     {
-        auto* const header = reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - offset);
         delete header->viewing;
         header->~Header();
         is_over_aligned ? ::operator delete(header, std::align_val_t{alignment})
                         : ::operator delete(header);
     }
-    [[gnu::always_inline]] static void destroy(T* data, std::size_t size) noexcept
+    [[gnu::always_inline]] static void destroy(Header* header, std::size_t size) noexcept
     {
         if constexpr (is_recursive<T>) {
             if (is_stack_low()) [[unlikely]] {
-                auto const later = [](void* elements, std::size_t count) noexcept {
-                    std::destroy_n(static_cast<T*>(elements), count);
-                    deallocate(static_cast<T*>(elements));
+                auto const later = [](void* storage, std::size_t count) noexcept {
+                    std::destroy_n(start_of(static_cast<Header*>(storage)), count);
+                    deallocate(static_cast<Header*>(storage));
                 };
-                detail::drop_iteratively(later, data, size);
+                detail::drop_iteratively(later, header, size);
                 return;
             }
         }
-        std::destroy_n(data, size);
-        deallocate(data);
+        std::destroy_n(start_of(header), size);
+        deallocate(header);
     }
-    void copy_from(T const* source)
+    static Header* copy_of(T const* source, std::size_t count)
     {
         check_nesting_of<T>();
-        T* const made = allocate(capacity_);
+        Header* const made = allocate(count);
         try {
-            std::uninitialized_copy_n(source, size_, made);
+            std::uninitialized_copy_n(source, count, start_of(made));
         } catch (...) {
             deallocate(made);
             throw;
         }
-        data_ = made;
+        return made;
     }
     void move_to(std::size_t capacity, bool appends)
     {
-        SharedArray made;
-        made.data_ = allocate(capacity);
-        made.capacity_ = capacity;
-        if (data_ && header()->count.load(std::memory_order_acquire) == 1) {
+        SharedArray made(allocate(capacity), 0);
+        if (header_ && header_->count.load(std::memory_order_acquire) == 1) {
             std::uninitialized_move_n(data_, size_, made.data_);
         } else {
             std::uninitialized_copy_n(data_, size_, made.data_);
         }
         made.size_ = size_;
-        if (data_ && header()->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
-            Viewing& viewing = *header()->viewing;
+        if (is_viewed()) [[unlikely]] {
+            Viewing& viewing = *header_->viewing;
             viewing.successor = appends ? ArrayView<T>(made).release() : nullptr;
             viewing.fate = appends ? Viewing::Fate::grown : Viewing::Fate::rearranged;
         }
@@ -313,7 +372,7 @@ private:
 
     T* data_ = nullptr;
     Length size_ = 0;
-    Length capacity_ = 0;
+    Header* header_ = nullptr; // null, like `data_`, while there is no storage
 };
 
 // Keeps the elements of an array alive and writable in place. Only one thread may use it.
@@ -321,85 +380,90 @@ template <class T> class ArrayView {
 public:
     ArrayView() noexcept = default;
     // The array must not share its elements with another array.
-    explicit ArrayView(SharedArray<T> const& array) : data_(array.data_)
+    explicit ArrayView(SharedArray<T> const& array) : data_(array.data_), header_(array.header_)
     {
-        if (data_ && !header()->viewing) {
-            header()->viewing = new Viewing;
+        if (header_ && !header_->viewing) {
+            header_->viewing = new Viewing;
         }
         enter();
     }
-    ArrayView(ArrayView const& other) noexcept : data_(other.data_) { enter(); }
-    ArrayView(ArrayView&& other) noexcept : data_(std::exchange(other.data_, nullptr)) {}
+    ArrayView(ArrayView const& other) noexcept : data_(other.data_), header_(other.header_)
+    {
+        enter();
+    }
+    ArrayView(ArrayView&& other) noexcept : data_(other.data_), header_(other.release()) {}
     ArrayView& operator=(ArrayView other) noexcept
     {
         std::swap(data_, other.data_);
+        std::swap(header_, other.header_);
         return *this;
     }
-    ~ArrayView()
-    {
-        if (!data_) {
-            return;
-        }
-        header()->views.fetch_sub(1, std::memory_order_relaxed);
-        if (header()->release()) {
-            void* const successor = viewing().successor;
-            SharedArray<T>::destroy(data_, viewing().left);
-            end(successor);
-        }
-    }
+    ~ArrayView() { end(header_); }
 
     /// Gives up the view without ending it. The caller passes the result to `end` later.
-    void* release() noexcept { return std::exchange(data_, nullptr); }
+    ArrayHeader* release() noexcept
+    {
+        data_ = nullptr;
+        return std::exchange(header_, nullptr);
+    }
     /// Ends a view that was given up with `release`. Does nothing for null.
     static void end(void* released) noexcept
     {
-        ArrayView view;
-        view.data_ = static_cast<T*>(released);
+        for (auto* header = static_cast<ArrayHeader*>(released); header != nullptr;) {
+            header->views.fetch_sub(1, std::memory_order_relaxed);
+            if (!header->release()) {
+                return;
+            }
+            ArrayHeader* const successor = header->viewing->successor;
+            SharedArray<T>::destroy(header, header->viewing->left);
+            header = successor;
+        }
     }
 
-    T* data() const noexcept { return data_; }
     /// The view must not be empty.
-    Viewing& viewing() const noexcept { return *header()->viewing; }
+    Viewing& viewing() const noexcept { return *header_->viewing; }
     /// Returns a view of the storage `current()`.
     ArrayView followed() const noexcept
     {
         ArrayView made;
         made.data_ = current();
+        made.header_ = current_header();
         made.enter();
         return made;
     }
-    /// Returns the storage that holds the viewed elements now, following the array as it grows.
+    /// Returns where the array's elements are now, following the array as it grows.
     T* current() const noexcept
     {
-        T* data = data_;
-        while (data && header_of(data)->viewing->successor) [[unlikely]] {
-            data = static_cast<T*>(header_of(data)->viewing->successor);
+        if (header_ && header_->viewing->successor) [[unlikely]] {
+            return SharedArray<T>::start_of(current_header());
         }
-        return data;
+        return data_;
     }
-    /// Returns whether the array has left the storage `current` to rearrange its elements.
-    static bool is_stale(T* current) noexcept
+    /// Returns whether the array has left the storage `current()` to rearrange its elements.
+    bool is_stale() const noexcept
     {
-        return current && header_of(current)->viewing->fate == Viewing::Fate::rearranged;
+        return header_ && current_header()->viewing->fate == Viewing::Fate::rearranged;
     }
 
 private:
-    using Header = typename SharedArray<T>::Header;
-
-    static Header* header_of(T* data) noexcept
+    ArrayHeader* current_header() const noexcept
     {
-        return reinterpret_cast<Header*>(reinterpret_cast<char*>(data) - SharedArray<T>::offset);
+        ArrayHeader* header = header_;
+        while (header && header->viewing->successor) [[unlikely]] {
+            header = header->viewing->successor;
+        }
+        return header;
     }
-    Header* header() const noexcept { return header_of(data_); }
     void enter() noexcept
     {
-        if (data_) {
-            header()->count.fetch_add(1, std::memory_order_relaxed);
-            header()->views.fetch_add(1, std::memory_order_relaxed);
+        if (header_) {
+            header_->count.fetch_add(1, std::memory_order_relaxed);
+            header_->views.fetch_add(1, std::memory_order_relaxed);
         }
     }
 
     T* data_ = nullptr;
+    ArrayHeader* header_ = nullptr;
 };
 
 } // namespace janus::detail

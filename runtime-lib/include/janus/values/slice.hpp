@@ -125,11 +125,10 @@ private:
     }
     T* writable(std::source_location where) const
     {
-        T* const data = held_.current();
-        if (detail::ArrayView<T>::is_stale(data)) [[unlikely]] {
+        if (held_.is_stale()) [[unlikely]] {
             detail::panic_stale_view(where);
         }
-        return data + offset_;
+        return held_.current() + offset_;
     }
     void write(List<T> const& elements, std::source_location where) const
     {

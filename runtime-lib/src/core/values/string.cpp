@@ -25,15 +25,8 @@ struct String::Buffer {
     }
 };
 
-void String::assign(std::string_view text)
+void String::assign_shared(std::string_view text)
 {
-    if (text.size() <= inline_capacity) {
-        if (!text.empty()) {
-            std::memcpy(bytes_, text.data(), text.size());
-        }
-        set_inline_size(text.size());
-        return;
-    }
     Buffer* const made = Buffer::create(text.size());
     std::memcpy(made->text(), text.data(), text.size());
     adopt(made, text.size());
@@ -46,25 +39,34 @@ void String::reserve(std::size_t size)
     }
 }
 
-void String::adopt(Buffer* buffer, std::size_t size) noexcept
+void String::adopt(Buffer* buffer, std::size_t size, std::uint32_t offset) noexcept
 {
-    std::memcpy(bytes_, &buffer, sizeof buffer);
-    std::memcpy(bytes_ + sizeof buffer, &size, sizeof size);
+    char* const text = buffer->text() + offset;
+    std::memcpy(bytes_, &text, sizeof text);
+    std::memcpy(bytes_ + size_at, &size, sizeof size);
+    std::memcpy(bytes_ + offset_at, &offset, sizeof offset);
     bytes_[inline_capacity] = static_cast<char>(shared_mark);
 }
 
 String::Buffer* String::buffer() const noexcept
 {
-    Buffer* held = nullptr;
-    std::memcpy(&held, bytes_, sizeof held);
-    return held;
+    return reinterpret_cast<Buffer*>(stored<char*>(0) - stored<std::uint32_t>(offset_at)) - 1;
 }
 
-std::string_view String::shared_view() const noexcept
+// A part below half of the buffer is copied, so that it does not keep much memory alive. A series
+// of ever shorter parts still takes linear time.
+String String::long_part(std::string_view text) const
 {
-    std::size_t size = 0;
-    std::memcpy(&size, bytes_ + sizeof(Buffer*), sizeof size);
-    return {buffer()->text(), size};
+    Buffer* const held = buffer();
+    auto const offset = static_cast<std::size_t>(text.data() - held->text());
+    String made;
+    if (text.size() < held->capacity / 2 || offset > UINT32_MAX) {
+        made.assign_shared(text);
+    } else {
+        retain();
+        made.adopt(held, text.size(), static_cast<std::uint32_t>(offset));
+    }
+    return made;
 }
 
 void String::retain() const noexcept
@@ -97,9 +99,10 @@ String& String::operator+=(std::string_view tail)
     }
     if (is_shared()) {
         Buffer* const held = buffer();
-        if (held->capacity >= size && held->count.load(std::memory_order_acquire) == 1) {
-            std::memmove(held->text() + head.size(), tail.data(), tail.size());
-            adopt(held, size);
+        if (held->capacity >= stored<std::uint32_t>(offset_at) + size &&
+            held->count.load(std::memory_order_acquire) == 1) {
+            std::memmove(stored<char*>(0) + head.size(), tail.data(), tail.size());
+            std::memcpy(bytes_ + size_at, &size, sizeof size);
             return *this;
         }
     }

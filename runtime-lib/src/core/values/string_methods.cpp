@@ -42,12 +42,15 @@ detail::Decoded first_character(std::string_view text)
 }
 
 // Returns the length in bytes of the white space character that `text` starts with, or 0.
-std::size_t space_size(std::string_view text)
+inline std::size_t space_size(std::string_view text)
 {
     if (text.empty()) {
         return 0;
     }
-    detail::Decoded const first = first_character(text);
+    if (characters::is_ascii(static_cast<unsigned char>(text.front()))) [[likely]] {
+        return is_ascii_space(text.front()) ? 1 : 0;
+    }
+    detail::Decoded const first = detail::decode_utf8(text);
     return characters::is_whitespace(first.character) ? first.size : 0;
 }
 
@@ -67,6 +70,8 @@ std::string_view without_trailing_space(std::string_view text)
         if (space_size(text.substr(text.size() - size)) == size) {
             text.remove_suffix(size);
             size = 1;
+        } else if (characters::is_ascii(static_cast<unsigned char>(text.back()))) {
+            break;
         } else {
             ++size;
         }
@@ -86,7 +91,7 @@ std::string_view without_ascii_space(std::string_view text)
 }
 
 // Converts the case of the non-ASCII characters. Bytes that are not UTF-8 are kept.
-String convert_beyond_ascii(String const& text, char32_t (*convert)(char32_t))
+String convert_beyond_ascii(String text, char32_t (*convert)(char32_t))
 {
     std::string_view rest = text.view();
     auto const is_ascii = [](unsigned char byte) { return characters::is_ascii(byte); };
@@ -120,7 +125,7 @@ Option<std::int64_t> position(std::size_t found)
 }
 
 // Accepts a leading `+` and surrounding white space.
-template <class T> Result<T, ParseError> parse(std::string_view text)
+template <class T> Result<T, ParseError> parse(std::string_view text, auto... radix)
 {
     text = without_ascii_space(text);
     if (text.empty()) {
@@ -130,7 +135,8 @@ template <class T> Result<T, ParseError> parse(std::string_view text)
         text.remove_prefix(1);
     }
     T value{};
-    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+    auto const [end, error] =
+        std::from_chars(text.data(), text.data() + text.size(), value, radix...);
     if (error == std::errc::result_out_of_range) {
         return ParseError::OutOfRange{};
     }
@@ -156,16 +162,31 @@ std::string padding(String const& text, std::int64_t width, std::string_view fil
     return made;
 }
 
-// Returns the text before and after the `size` bytes at `at`, unless nothing was found.
-Option<std::tuple<String, String>> around(std::string_view text, std::size_t at, std::size_t size)
+// Searches for a single byte, which most separators are, without a further comparison.
+inline std::size_t find_part(std::string_view text, std::string_view part)
 {
-    if (at == std::string_view::npos) {
-        return none;
-    }
-    return std::tuple<String, String>(text.substr(0, at), text.substr(at + size));
+    return part.size() == 1 ? text.find(part.front()) : text.find(part);
 }
 
 } // namespace
+
+// Returns the text before and after the `size` bytes at `at`, unless nothing was found.
+Option<std::tuple<String, String>> String::around(std::size_t at, std::size_t size) const
+{
+    Option<std::tuple<String, String>> parts;
+    if (std::string_view const text = view(); at != text.npos) {
+        parts.emplace(part(text.substr(0, at)), part(text.substr(at + size)));
+    }
+    return parts;
+}
+
+template <class Convert> String String::map_bytes(Convert convert) const
+{
+    String made = is_shared() ? String(view()) : *this;
+    std::string_view const text = made.view();
+    std::ranges::transform(text, const_cast<char*>(text.data()), convert);
+    return made;
+}
 
 String String::pad_start(std::int64_t width, std::string_view fill) const
 {
@@ -179,12 +200,12 @@ String String::pad_end(std::int64_t width, std::string_view fill) const
 
 bool String::contains(std::string_view part) const noexcept
 {
-    return view().find(part) != std::string_view::npos;
+    return find_part(view(), part) != std::string_view::npos;
 }
 
 Option<std::int64_t> String::index_of(std::string_view part) const
 {
-    return position(view().find(part));
+    return position(find_part(view(), part));
 }
 
 Option<std::int64_t> String::last_index_of(std::string_view part) const
@@ -196,26 +217,18 @@ String String::substring(std::int64_t first, std::int64_t end, std::source_locat
 {
     std::string_view const text = view();
     detail::check_slice(first, end, text.size(), where);
-    return String(
+    return part(
         text.substr(static_cast<std::size_t>(first), static_cast<std::size_t>(end - first)));
 }
 
 String String::to_ascii_uppercase() const
 {
-    std::string made(view());
-    for (char& byte : made) {
-        byte = upper(byte);
-    }
-    return String(made);
+    return map_bytes([](char byte) { return upper(byte); });
 }
 
 String String::to_ascii_lowercase() const
 {
-    std::string made(view());
-    for (char& byte : made) {
-        byte = lower(byte);
-    }
-    return String(made);
+    return map_bytes([](char byte) { return lower(byte); });
 }
 
 String String::to_upper() const
@@ -230,22 +243,22 @@ String String::to_lower() const
 
 String String::trim_ascii() const
 {
-    return String(without_ascii_space(view()));
+    return part(without_ascii_space(view()));
 }
 
 String String::trim() const
 {
-    return String(without_trailing_space(without_leading_space(view())));
+    return part(without_trailing_space(without_leading_space(view())));
 }
 
 String String::trim_start() const
 {
-    return String(without_leading_space(view()));
+    return part(without_leading_space(view()));
 }
 
 String String::trim_end() const
 {
-    return String(without_trailing_space(view()));
+    return part(without_trailing_space(view()));
 }
 
 String String::replace(std::string_view from, std::string_view to) const
@@ -298,7 +311,7 @@ List<String> String::splitn(Index count, std::string_view separator) const
     std::string_view rest = view();
     while (parts.len() < count.value - 1 && !rest.empty()) {
         std::size_t const at =
-            separator.empty() ? detail::decode_utf8(rest).size : rest.find(separator);
+            separator.empty() ? detail::decode_utf8(rest).size : find_part(rest, separator);
         if (at == rest.npos) {
             break;
         }
@@ -307,29 +320,29 @@ List<String> String::splitn(Index count, std::string_view separator) const
         rest.remove_prefix(at + separator.size());
     }
     if (count.value > 0 && !(separator.empty() && rest.empty())) {
-        parts.push(String(rest));
+        parts.push(part(rest));
     }
     return parts;
 }
 
 Option<std::tuple<String, String>> String::split_once(std::string_view separator) const
 {
-    return around(view(), view().find(separator), separator.size());
+    return around(find_part(view(), separator), separator.size());
 }
 
 Option<std::tuple<String, String>> String::rsplit_once(std::string_view separator) const
 {
-    return around(view(), view().rfind(separator), separator.size());
+    return around(view().rfind(separator), separator.size());
 }
 
 Option<String> String::strip_prefix(std::string_view prefix) const
 {
-    return starts_with(prefix) ? some(String(view().substr(prefix.size()))) : none;
+    return starts_with(prefix) ? some(part(view().substr(prefix.size()))) : none;
 }
 
 Option<String> String::strip_suffix(std::string_view suffix) const
 {
-    return ends_with(suffix) ? some(String(view().substr(0, view().size() - suffix.size()))) : none;
+    return ends_with(suffix) ? some(part(view().substr(0, view().size() - suffix.size()))) : none;
 }
 
 List<String> String::lines() const
@@ -406,6 +419,17 @@ bool String::eq_ignore_ascii_case(std::string_view other) const noexcept
 Option<std::int64_t> String::parse_int() const
 {
     auto const parsed = to_int();
+    return parsed.is_ok() ? Option<std::int64_t>(*parsed) : Option<std::int64_t>();
+}
+
+Option<std::int64_t> String::parse_int(Index radix) const
+{
+    constexpr std::int64_t max_radix = 36; // ten digits and 26 letters
+    if (radix.value < 2 || radix.value > max_radix) {
+        panic("P004", janus::concat("`parse_int` needs a radix from 2 to 36, not ", radix.value),
+              radix.where);
+    }
+    auto const parsed = parse<std::int64_t>(view(), static_cast<int>(radix.value));
     return parsed.is_ok() ? Option<std::int64_t>(*parsed) : Option<std::int64_t>();
 }
 

@@ -16,11 +16,15 @@ void write_unsigned(std::string& out, u128 value)
 {
     char digits[40];
     char* at = digits + sizeof digits;
-    do {
+    for (; value > UINT64_MAX; value /= 10) {
         *--at = static_cast<char>('0' + static_cast<int>(value % 10));
-        value /= 10;
-    } while (value != 0);
-    out.append(at, digits + sizeof digits);
+    }
+    auto low = static_cast<std::uint64_t>(value); // Dividing 64 bits is much faster.
+    do {
+        *--at = static_cast<char>('0' + static_cast<int>(low % 10));
+        low /= 10;
+    } while (low != 0);
+    out.append(at, static_cast<std::size_t>(digits + sizeof digits - at));
 }
 
 void panic_secret_key(std::source_location where)

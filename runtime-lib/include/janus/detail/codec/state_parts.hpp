@@ -18,7 +18,7 @@ struct JournalAccess {
     {
         C const& all = *static_cast<C const*>(place);
         if constexpr (ListShape<C>) {
-            return all.elements_.data() ? &all.elements_.header()->journal : nullptr;
+            return all.elements_.data() ? &all.elements_.header_->journal : nullptr;
         } else if constexpr (DequeShape<C>) {
             return all.elements_.get() ? &all.elements_.get()->journal : nullptr;
         } else {
@@ -74,12 +74,12 @@ struct JournalAccess {
             return 0;
         }
         if constexpr (ListShape<C>) {
-            if (all.elements_.header()->views.load(std::memory_order_relaxed) != 0) {
+            if (all.elements_.header_->views.load(std::memory_order_relaxed) != 0) {
                 return 0;
             }
             Journal journal = all.elements_.make_own(all.elements_.size());
             std::uint64_t const baseline = restart(journal);
-            all.elements_.header()->set_journal(std::move(journal));
+            all.elements_.header_->set_journal(std::move(journal));
             return baseline;
         } else if constexpr (DequeShape<C>) {
             return restart(all.elements_.own().journal);
