@@ -64,6 +64,9 @@ public:
     /// Removes an element, and returns whether it was present.
     bool remove(T const& element)
     {
+        if (table_.is_own()) {
+            return table_.own().remove(element).is_some();
+        }
         if (!contains(element)) {
             return false;
         }

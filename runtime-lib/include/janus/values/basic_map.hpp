@@ -9,6 +9,7 @@
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>
+#include <janus/values/reuse.hpp>
 #include <janus/values/sequence.hpp>
 #include <janus/values/shared.hpp>
 #include <janus/values/stack.hpp>
@@ -110,11 +111,15 @@ public:
     /// Removes `key` and returns its value, or returns null if the key is absent.
     Option<V> remove(K const& key)
     {
-        if (!contains(key)) {
-            return none;
+        if (!table_.is_own()) {
+            if (!contains(key)) {
+                return none;
+            }
+            K const held(key); // `key` may be a part of the table that this map is about to leave.
+            table_.own();
+            return remove(held);
         }
-        K const held(key);
-        auto taken = table_.own().remove(held);
+        auto taken = table_.own().remove(key);
         return taken ? Option<V>(std::move(std::get<1>(*taken))) : Option<V>();
     }
     /// Removes all entries.
@@ -171,6 +176,40 @@ public:
         return value;
     }
 
+    /// Used by generated code. Works like `get` for a value that is replaced before it is read
+    /// again, and may move the value out of its entry.
+    Option<V> take_value(K const& key)
+    {
+        if (!table_.is_own()) {
+            return get(key);
+        }
+        value_type* const entry = table_.own().change(key);
+        return entry ? Option<V>(std::move(std::get<1>(*entry))) : Option<V>();
+    }
+    /// Used by generated code. Works like `update`, but passes the stored value as an rvalue.
+    /// `function` must neither wait nor use the map.
+    template <class F> bool update_in_place(K const& key, F&& function)
+    {
+        if (!table_.is_own()) [[unlikely]] {
+            return update(key, [&function](V value) { return function(std::move(value)); });
+        }
+        value_type* const entry = table_.own().change(key);
+        if (entry) {
+            V& value = std::get<1>(*entry);
+            if constexpr (requires { janus::without_views(value); }) {
+                janus::without_views(value);
+            }
+            value = function(std::move(value));
+        }
+        return entry != nullptr;
+    }
+    template <class F> void update_in_place(K const& key, V initial, F&& function)
+    {
+        if (!update_in_place(key, function)) {
+            set(key, function(std::move(initial)));
+        }
+    }
+
     // The next four methods first call the function with copies, and then change the map, so the
     // function may change the map as well. If the function waits, the map must not be moved or
     // destroyed until the task has ended.
@@ -222,12 +261,15 @@ public:
                 return true;
             });
     }
-    /// Returns the keys in the order of iteration.
-    List<K> keys() const { return column<0>(); }
-    /// Returns the values in the order of iteration.
-    List<V> values() const { return column<1>(); }
-    /// Returns the entries in the order of iteration.
-    List<value_type> entries() const { return this->to_list(); }
+    /// Returns the first `limit` keys in the order of iteration.
+    List<K> keys(std::int64_t limit = INT64_MAX) const { return column<0>(limit); }
+    /// Returns the first `limit` values in the order of iteration.
+    List<V> values(std::int64_t limit = INT64_MAX) const { return column<1>(limit); }
+    /// Returns the first `limit` entries in the order of iteration.
+    List<value_type> entries(std::int64_t limit = INT64_MAX) const
+    {
+        return limit < len() ? this->take(limit) : this->to_list();
+    }
 
     /// Returns whether both maps have equal entries, in any order.
     friend bool operator==(BasicMap const& a, BasicMap const& b)
@@ -253,12 +295,13 @@ private:
             return entry && std::get<1>(*entry) == std::get<1>(wanted);
         });
     }
-    template <std::size_t part> auto column() const
+    template <std::size_t part> auto column(std::int64_t limit) const
     {
         List<std::tuple_element_t<part, value_type>> parts;
-        parts.reserve(len());
-        for (value_type const& entry : *this) {
-            parts.push(std::get<part>(entry));
+        std::int64_t const count = limit < len() ? limit : len();
+        parts.reserve(count);
+        for (auto entry = begin(); parts.len() < count; ++entry) {
+            parts.push(std::get<part>(*entry));
         }
         return parts;
     }

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include <janus/option.hpp>
-#include <janus/values/hash.hpp>
 #include <janus/values/journal.hpp>
+#include <janus/values/table_keys.hpp>
 
 namespace janus::detail {
 
@@ -35,16 +35,18 @@ public:
 
     std::size_t size() const { return size_; }
     std::vector<Slot> const& slots() const { return slots_; }
+    // Returns the number of holes before the oldest entry.
+    std::size_t leading_holes() const { return leading_holes_; }
 
     template <class Key> Entry const* find(Key const& key) const
     {
-        std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
+        std::size_t const at = position(key, detail::table_hash(key));
         return at == missing ? nullptr : &*slots_[at].entry;
     }
     // Returns the entry with that key for changing it, or null.
     template <class Key> Entry* change(Key const& key)
     {
-        std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
+        std::size_t const at = position(key, detail::table_hash(key));
         if (at == missing) {
             return nullptr;
         }
@@ -55,26 +57,19 @@ public:
     // Returns the entry with that key, and whether it was just created by `make()`.
     template <class Key, class Make> std::pair<Entry*, bool> insert(Key const& key, Make make)
     {
-        auto const hash = static_cast<std::uint32_t>(hash_of(key));
+        auto const hash = detail::table_hash(key);
         if (std::size_t const at = position(key, hash); at != missing) {
             if constexpr (!std::is_same_v<Key, Entry>) { // An element of a set cannot change.
                 journal_.note(slots_[at].number);
             }
             return {&*slots_[at].entry, false};
         }
-        if ((slots_.size() + 1) * 2 > index_.size()) {
-            rebuild();
-        }
-        slots_.push_back(Slot{hash, next_number_, Option<Entry>(make())});
-        journal_.note(next_number_++);
-        place(hash, slots_.size() - 1);
-        ++size_;
-        return {&*slots_.back().entry, true};
+        return {&add(hash, make), true};
     }
 
     template <class Key> Option<Entry> remove(Key const& key)
     {
-        std::size_t const at = position(key, static_cast<std::uint32_t>(hash_of(key)));
+        std::size_t const at = position(key, detail::table_hash(key));
         if (at == missing) {
             return none;
         }
@@ -84,6 +79,9 @@ public:
         --size_;
         if (size_ == 0) {
             *this = HashTable();
+        }
+        while (size_ != 0 && !slots_[leading_holes_].entry) {
+            ++leading_holes_;
         }
         return taken;
     }
@@ -97,26 +95,39 @@ private:
     // A hole stays in the index until the next rebuild, and probing skips it.
     template <class Key> std::size_t position(Key const& key, std::uint32_t hash) const
     {
-        if (index_.empty()) {
+        std::size_t const mask = mask_;
+        if (mask == 0) {
             return missing;
         }
-        std::size_t const mask = index_.size() - 1;
         for (std::size_t at = hash & mask;; at = (at + 1) & mask) {
             std::uint32_t const found = index_[at];
             if (found == unused) {
                 return missing;
             }
             Slot const& slot = slots_[found];
-            if (slot.hash == hash && slot.entry && KeyOf{}(*slot.entry) == key) {
+            if (slot.hash == hash && slot.entry && detail::is_same_key(KeyOf{}(*slot.entry), key)) {
                 return found;
             }
         }
     }
+    template <class Make> [[gnu::noinline]] Entry& add(std::uint32_t hash, Make& make)
+    {
+        if ((slots_.size() + 1) * 2 > index_.size()) {
+            rebuild();
+        }
+        slots_.push_back(Slot{hash, next_number_, Option<Entry>(make())});
+        journal_.note(next_number_++);
+        ++size_;
+        place(hash, slots_.size() - 1);
+        return *slots_.back().entry;
+    }
     void place(std::uint32_t hash, std::size_t slot)
     {
-        std::size_t const mask = index_.size() - 1;
+        std::size_t const mask = mask_;
         std::size_t at = hash & mask;
-        while (index_[at] != unused) {
+        // Reusing the place of a hole keeps the probes short for a key that is often removed.
+        bool const has_holes = size_ != slots_.size();
+        while (index_[at] != unused && !(has_holes && !slots_[index_[at]].entry)) {
             at = (at + 1) & mask;
         }
         index_[at] = static_cast<std::uint32_t>(slot);
@@ -138,12 +149,14 @@ private:
                 }
             }
             slots_.erase(slots_.begin() + static_cast<std::ptrdiff_t>(out), slots_.end());
+            leading_holes_ = 0;
         }
         std::size_t index_size = 8;
         while (index_size < size_ * 4) {
             index_size *= 2;
         }
         index_.assign(index_size, unused);
+        mask_ = static_cast<std::uint32_t>(index_size - 1);
         for (std::size_t i = 0; i < slots_.size(); ++i) {
             place(slots_[i].hash, i);
         }
@@ -151,8 +164,10 @@ private:
 
     std::vector<Slot> slots_;
     std::vector<std::uint32_t> index_;
-    std::size_t size_ = 0;
+    std::uint32_t size_ = 0;
+    std::uint32_t mask_ = 0; // the size of `index_` minus 1, or 0 while it is empty
     std::uint32_t next_number_ = 0;
+    std::uint32_t leading_holes_ = 0;
     Journal journal_;
 };
 
@@ -171,6 +186,13 @@ public:
     {
         ++at_;
         skip();
+        return *this;
+    }
+    TableIterator& operator--()
+    {
+        do {
+            --at_;
+        } while (!at_->entry);
         return *this;
     }
     TableIterator operator++(int)
@@ -200,7 +222,7 @@ template <class Table> auto table_begin(Table const* table)
 {
     using Slot = typename Table::Slot;
     using Entry = typename decltype(Slot::entry)::value_type;
-    return table ? TableIterator<Entry, Slot>(table->slots().data(),
+    return table ? TableIterator<Entry, Slot>(table->slots().data() + table->leading_holes(),
                                               table->slots().data() + table->slots().size())
                  : TableIterator<Entry, Slot>();
 }

@@ -36,15 +36,16 @@ public:
     // Returns null while the pointer is empty.
     T const* get() const noexcept { return held_ ? &held_->content : nullptr; }
 
+    // Returns whether there is a content that no copy shares.
+    bool is_own() const noexcept
+    {
+        return held_ && held_->count.load(std::memory_order_acquire) == 1;
+    }
     // Returns the content for writing. Creates it if it is absent, and copies it if it is shared.
     T& own()
     {
-        if (!held_) {
-            held_ = new Held{};
-        } else if (held_->count.load(std::memory_order_acquire) != 1) {
-            Shared made;
-            made.held_ = new Held{.content = held_->content};
-            std::swap(held_, made.held_);
+        if (!is_own()) [[unlikely]] {
+            make_own();
         }
         return held_->content;
     }
@@ -54,6 +55,13 @@ private:
         T content{};
         std::atomic<std::size_t> count{1}; // during destruction, the link of the deferred list
     };
+
+    [[gnu::noinline]] void make_own()
+    {
+        Shared made;
+        made.held_ = held_ ? new Held{.content = held_->content} : new Held{};
+        std::swap(held_, made.held_);
+    }
 
     // Values nested more than `max_depth` deep are deferred to the outermost call, which bounds the
     // stack.
