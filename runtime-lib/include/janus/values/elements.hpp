@@ -2,6 +2,7 @@
 // Reads the elements of any kind of collection, and adds elements to any kind. The adapters in
 // sequence.hpp are made of these helpers.
 
+#include <cstdint>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -49,22 +50,35 @@ template <class Items> auto as_sequence(Items const& items)
 // moved, because moving a collection does not move its elements.
 template <class Items> class Cursor {
 public:
-    explicit Cursor(Items items) : items_(std::move(items)), at_(items_.begin()) {}
+    explicit Cursor(Items items) : items_(std::move(items)), at_(items_.begin()), end_(items_.end())
+    {}
     Cursor(Cursor&&) = default;
 
     Option<typename Items::value_type> next()
     {
-        if (at_ == items_.end()) {
+        if (at_ == end_) {
             return none;
         }
         Option<typename Items::value_type> element(*at_);
         ++at_;
+        ++taken_;
         return element;
     }
+    Option<typename Items::value_type> next_back()
+    {
+        if (at_ == end_) {
+            return none;
+        }
+        ++taken_;
+        return Option<typename Items::value_type>(*--end_);
+    }
+    std::int64_t remaining() const { return items_.len() - taken_; }
 
 private:
     Items items_;
     decltype(items_.begin()) at_;
+    decltype(items_.begin()) end_;
+    std::int64_t taken_ = 0;
 };
 
 // Returns an object whose `next()` yields the elements. An iterator is returned as it is.

@@ -13,10 +13,22 @@
 
 namespace janus {
 
+namespace detail {
+
+enum class Side : std::uint8_t { front, back };
+
+// What an iterator can do besides producing its first element. Each level includes those before it.
+enum class Traversal : std::uint8_t { forward, reversible, sized };
+
+} // namespace detail
+
 /// A lazy sequence. Adapters that produce elements do nothing until an element is requested, so
 /// their functions must not wait. Copies share one position, so each element is returned only once.
 /// An iterator belongs to one actor.
 template <class T> class Iter : public Sequence<Iter<T>, T> {
+    using Side = detail::Side;
+    using Traversal = detail::Traversal;
+
 public:
     /// A producer of elements. `next` returns null at the end.
     class Source {
@@ -31,6 +43,12 @@ public:
     private:
         template <class> friend class Iter;
 
+        // These two are called only if `traversal_` allows it.
+        virtual Option<T> next_back() { return none; }
+        virtual std::int64_t remaining() const { return 0; }
+
+        Option<T> peeked_; // the first element, if `peek` has already produced it
+        Traversal traversal_ = Traversal::forward;
         int unchecked_adapters_ = 0; // how many nest in a call of `next` without a stack check
     };
 
@@ -41,7 +59,10 @@ public:
     /// Returns an iterator over the elements that a collection has now.
     template <class Items> static Iter over(Items const& items)
     {
-        return calling([cursor = detail::cursor_of(items)]() mutable { return cursor.next(); });
+        return two_sided(detail::Cursor(detail::as_sequence(items)), Traversal::sized,
+                         [](auto& cursor, Side side) {
+                             return side == Side::front ? cursor.next() : cursor.next_back();
+                         });
     }
     static Iter over(Iter const& items) { return items; }
 
@@ -53,15 +74,83 @@ public:
         return source_ ? Iter(*this).pull() : Option<T>();
     }
 
+    /// Returns the element that `next` will return, or null at the end.
+    Option<T> peek() const
+    {
+        Iter const held(*this);
+        Option<T> element = held.next();
+        if (element.is_some()) {
+            held.source_->peeked_ = element;
+        }
+        return element;
+    }
+
+    // The next four methods replace those of `Sequence`, so that `rev` stays lazy after them.
+
+    /// Returns an iterator over `function(element)`.
+    template <class F> auto map(F function) const
+    {
+        using U = detail::Returned<F, T const&>;
+        return as_input().template derive<U>(
+            traversal(), [function = std::move(function)](Iter& input, Side side) mutable {
+                Option<T> const element = input.pull(side);
+                return element.is_some() ? Option<U>(detail::value_of(function, *element))
+                                         : Option<U>();
+            });
+    }
+    /// Returns an iterator over the contents of the options that `function` returns.
+    template <class F> auto filter_map(F function) const
+    {
+        using U = typename detail::Returned<F, T const&>::value_type;
+        return as_input().template derive<U>(
+            traversal() == Traversal::sized ? Traversal::reversible : traversal(),
+            [function = std::move(function)](Iter& input, Side side) mutable {
+                while (Option<T> const element = input.pull(side)) {
+                    if (Option<U> found = function(*element)) {
+                        return found;
+                    }
+                }
+                return Option<U>();
+            });
+    }
+    /// Returns an iterator over the elements for which `keep` is true.
+    template <class F> Iter filter(F keep) const
+    {
+        return filter_map([keep = std::move(keep)](T const& element) mutable {
+            return keep(element) ? Option<T>(element) : Option<T>();
+        });
+    }
+    /// Returns an iterator over pairs of a position and its element.
+    auto enumerate() const
+    {
+        using Pair = std::tuple<std::int64_t, T>;
+        return as_input().template derive<Pair>(
+            traversal() == Traversal::sized ? Traversal::sized : Traversal::forward,
+            [index = std::int64_t{0}](Iter& input, Side side) mutable {
+                Option<T> element = input.pull(side);
+                if (element.is_none()) {
+                    return Option<Pair>();
+                }
+                std::int64_t const at = side == Side::front ? index++ : index + input.remaining();
+                return Option<Pair>(Pair(at, *std::move(element)));
+            });
+    }
+
     /// Returns an iterator over these elements followed by the elements of `other`.
     template <class Items> Iter chain(Items const& other) const
     {
         return Iter<Iter>::over(List<Iter>{*this, over(other)}).flatten();
     }
 
-    /// Returns the elements in reverse order. Requesting the first one reads all of them.
+    /// Returns the elements in reverse order. If they can only be produced from the front, as after
+    /// `take_while`, requesting the first one reads all of them.
     Iter rev() const
     {
+        if (traversal() != Traversal::forward) {
+            return as_input().template derive<T>(traversal(), [](Iter& input, Side side) {
+                return input.pull(side == Side::front ? Side::back : Side::front);
+            });
+        }
         return Iter<Iter>::over(List<Iter>::filled(*this, 1)).flat_map([](Iter const& all) {
             return all.reversed();
         });
@@ -127,14 +216,63 @@ private:
     template <class> friend class Iter;
 
     // Does what `next` does, for a handle that the program cannot reach.
-    Option<T> pull() const { return source_ ? source_->next() : Option<T>(); }
+    Option<T> pull(Side side = Side::front) const
+    {
+        if (!source_) {
+            return none;
+        }
+        if (side == Side::front) {
+            return source_->peeked_.is_some() ? source_->peeked_.take() : source_->next();
+        }
+        Option<T> element = source_->next_back();
+        return element.is_some() ? std::move(element) : source_->peeked_.take();
+    }
+    Traversal traversal() const { return source_ ? source_->traversal_ : Traversal::forward; }
+    // The iterator must be `sized`.
+    std::int64_t remaining() const
+    {
+        detail::check_nesting();
+        return source_->remaining() + (source_->peeked_.is_some() ? 1 : 0);
+    }
+
+    // Returns an adapter whose elements come from `produce(*this, side)`.
+    template <class U, class Produce> Iter<U> derive(Traversal level, Produce produce) const
+    {
+        Iter<U> adapted = Iter<U>::two_sided(*this, level, std::move(produce));
+        adapted.source_->unchecked_adapters_ = source_ ? source_->unchecked_adapters_ + 1 : 1;
+        return adapted;
+    }
+    template <class Input, class Produce> class TwoSided final : public Source {
+    public:
+        TwoSided(Input input, Produce produce)
+            : input_(std::move(input)), produce_(std::move(produce))
+        {}
+        Option<T> next() override { return produce_(input_, Side::front); }
+
+    private:
+        Option<T> next_back() override { return produce_(input_, Side::back); }
+        std::int64_t remaining() const override { return input_.remaining(); }
+
+        Input input_;
+        Produce produce_;
+    };
+    template <class Input, class Produce>
+    static Iter two_sided(Input input, Traversal level, Produce produce)
+    {
+        Iter made(std::make_shared<TwoSided<Input, Produce>>(std::move(input), std::move(produce)));
+        made.source_->traversal_ = level;
+        return made;
+    }
 
     // A loop can stack any number of adapters. Only a long chain pays for checks of the stack.
     Iter as_input() const
     {
         constexpr int max_unchecked_adapters = 16;
         if (source_ && source_->unchecked_adapters_ >= max_unchecked_adapters) {
-            return calling([input = *this] { return input.next(); });
+            return two_sided(*this, traversal(), [](Iter& input, Side side) {
+                detail::check_nesting();
+                return input.pull(side);
+            });
         }
         return *this;
     }

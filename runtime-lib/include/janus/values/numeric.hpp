@@ -139,6 +139,23 @@ T clamp(T value, std::type_identity_t<T> low, std::type_identity_t<T> high,
     return value < low ? low : high < value ? high : value;
 }
 
+/// Returns the remainder of `a / b` that is not negative. Panics like `%` if an integer `b` is 0.
+template <class T>
+constexpr T rem_euclid(T a, std::type_identity_t<T> b,
+                       std::source_location where = std::source_location::current())
+{
+    T const rest = janus::remainder(a, b, where);
+    return rest < T{} ? static_cast<T>(b < T{} ? rest - b : rest + b) : rest;
+}
+
+/// Returns the number of bits that are set in the two's complement of `value`.
+template <Integer T> constexpr std::int64_t count_ones(T value)
+{
+    auto const bits = static_cast<u128>(static_cast<detail::unsigned_of<T>>(value));
+    return __builtin_popcountll(static_cast<std::uint64_t>(bits)) +
+           __builtin_popcountll(static_cast<std::uint64_t>(bits >> 64));
+}
+
 /// Returns a quiet NaN of the floating-point type `T`.
 template <class T> constexpr T not_a_number()
 {

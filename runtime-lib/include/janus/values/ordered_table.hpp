@@ -61,6 +61,11 @@ public:
             ++node;
             return *this;
         }
+        Iterator& operator--()
+        {
+            --node;
+            return *this;
+        }
         Iterator previous() const { return {std::prev(node)}; }
         friend bool operator==(Iterator const& a, Iterator const& b) { return a.node == b.node; }
     };

@@ -36,6 +36,13 @@ public:
             }
             return *this;
         }
+        /// Steps back to the previous number, which must exist.
+        constexpr Iterator& operator--()
+        {
+            value_ = at_end_ ? last_ : static_cast<T>(value_ - 1);
+            at_end_ = false;
+            return *this;
+        }
         constexpr Iterator operator++(int)
         {
             Iterator const before = *this;
@@ -60,7 +67,7 @@ public:
     {}
 
     constexpr Iterator begin() const { return Iterator(first_, last_, empty_); }
-    constexpr Iterator end() const { return Iterator(); }
+    constexpr Iterator end() const { return Iterator(last_, last_, true); }
     /// Returns whether the range has no numbers.
     constexpr bool is_empty() const { return empty_; }
     /// Used by the runtime's codec to send the range to another node.
@@ -87,7 +94,9 @@ public:
     /// Returns the count of numbers. Panics with P002 if it does not fit.
     constexpr std::int64_t len() const
     {
-        return empty_ ? 0 : convert<std::int64_t>(static_cast<i128>(last_) - first_ + 1);
+        return empty_ ? 0
+                      : convert<std::int64_t>(static_cast<u128>(last_) - static_cast<u128>(first_) +
+                                              1);
     }
 
     friend constexpr bool operator==(Range const& a, Range const& b)

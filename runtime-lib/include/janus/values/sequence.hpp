@@ -246,6 +246,13 @@ public:
         });
         return total;
     }
+    /// Returns the product of the elements, or 1 for none. Panics with P002 if an integer
+    /// overflows.
+    T product(std::source_location where = std::source_location::current()) const
+    {
+        return fold(T{1},
+                    [where](T total, T element) { return janus::multiply(total, element, where); });
+    }
 
     // -- Extremes. Each method returns null if there are no elements.
 
@@ -287,6 +294,17 @@ public:
     auto to_map() const
     {
         return collect<HashMap<std::tuple_element_t<0, T>, std::tuple_element_t<1, T>>>();
+    }
+    /// Returns two lists for elements that are pairs: their first parts, and their second parts.
+    auto unzip() const
+    {
+        std::tuple<List<std::tuple_element_t<0, T>>, List<std::tuple_element_t<1, T>>> parts;
+        self().feed([&parts](T const& pair) {
+            std::get<0>(parts).push(std::get<0>(pair));
+            std::get<1>(parts).push(std::get<1>(pair));
+            return true;
+        });
+        return parts;
     }
     /// Returns two lists: the elements for which `holds` is true, and the others.
     template <class F> auto partition(F holds) const
