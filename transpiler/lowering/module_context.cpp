@@ -1,5 +1,6 @@
 #include "lowering/module_context.hpp"
 
+#include "ownership/storage.hpp"
 #include <fmt/format.h>
 
 #include "lowering/spelling/names.hpp"
@@ -270,10 +271,7 @@ bool is_void(TypeRef type)
 
 bool is_small(TypeRef type)
 {
-    if (type->kind < TypeKind::void_) {
-        return true;
-    }
-    return type->kind == TypeKind::variants && type->variants->payload_free;
+    return ownership::is_scalar(type);
 }
 
 } // namespace janus::lowering

@@ -6,6 +6,7 @@
 #include "diagnostics/diagnostics.hpp"
 #include "lowering/spelling/comments.hpp"
 #include "lowering/spelling/entity_names.hpp"
+#include "ownership/consumption.hpp"
 #include "semantics/program/program.hpp"
 #include "source/source_file.hpp"
 
@@ -28,6 +29,7 @@ struct ModuleContext {
     EntityNames const& names;
     diagnostics::Diagnostics& diagnostics;
     Comments comments;
+    ownership::Consumption consumption{program};
     bool wrap;             // integer arithmetic wraps around instead of panicking
     bool tests = false;    // failed assertions show the values they compared
     bool compares = false; // at least one assertion shows its values

@@ -66,7 +66,7 @@ void clash::on_Message(::clash::Message m, janus::Reply<::clash::Message> reply)
 {
     std::int64_t const count_2 = m.Message_;
     reply.send(m);
-    Message = m.text;
+    Message = std::move(m.text);
     std::int64_t number = janus::add(count_2, run_());
     message = janus::add(number, serialize_(3));
 }

@@ -60,7 +60,7 @@ void Gauge::on_Reset_or_Clear()
 
 janus::List<std::int64_t> rate(std::tuple<GaugeMsg, std::int64_t> const& entry)
 {
-    auto const& first_value = std::get<0>(entry);
+    auto& first_value = std::get<0>(entry);
     auto const& second = std::get<1>(entry);
     std::int64_t first{};
     if (janus::which(first_value) == GaugeMsg::Case::Set && second == 1) {

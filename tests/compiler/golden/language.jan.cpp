@@ -96,7 +96,7 @@ janus::Behaviour Act::run(janus::Mailbox<M>& inbox)
 
 janus::List<janus::String> Act::initial_log_lines()
 {
-    return names.map([](janus::String const& s) -> janus::String { return s + "!"; });
+    return names.map([](janus::String s) -> janus::String { return std::move(s) + "!"; });
 }
 
 void Act::handle(M& message)
@@ -147,7 +147,7 @@ void Act::on_Bad()
 janus::String classify2(std::tuple<std::int64_t, janus::Option<janus::String>> const& t)
 {
     auto const& first = std::get<0>(t);
-    auto const& second = std::get<1>(t);
+    auto& second = std::get<1>(t);
     if (first == 0) {
         return "zero";
     } else if (second.is_some() && first > 5) {
@@ -167,11 +167,11 @@ std::int64_t lists(janus::List<std::int64_t> const& xs)
     if (xs.len() == 0) {
         return 0;
     } else if (xs.len() == 1) {
-        std::int64_t const a = xs[0];
+        std::int64_t const a = xs.at(0);
         return a;
     } else {
-        std::int64_t const a = xs[0];
-        std::int64_t const b = xs[xs.len() - 1];
+        std::int64_t const a = xs.at(0);
+        std::int64_t const b = xs.at(xs.len() - 1);
         return janus::add(janus::multiply(a, 10), b);
     }
 }
@@ -241,8 +241,7 @@ janus::Task<> main_()
     janus::println(depth(Node{"r", janus::List<Node>{Node{"c", janus::List<Node>{}}}}));
     Stack<std::int64_t> s{janus::List<std::int64_t>{1}};
     language::put<std::int64_t>(s, std::int64_t{5});
-    janus::Option<std::int64_t> top_result = language::top<std::int64_t>(s);
-    janus::println(top_result, s);
+    janus::println(language::top<std::int64_t>(s), s);
     janus::Result<std::int64_t, janus::Error> open_result = open(7);
     std::int64_t number{};
     if (open_result.is_ok()) {
@@ -304,7 +303,7 @@ janus::Task<> main_()
         area_result = area(*o);
     }
     janus::println(side, " ", area_result);
-    janus::List<std::int64_t> both = janus::List<std::int64_t>{1, 2} + janus::List<std::int64_t>{3};
+    janus::List<std::int64_t> both = janus::appended(janus::List<std::int64_t>{1, 2}, 3);
     janus::println(both, both.len(), limit, ratio, names);
     janus::Deque<std::int64_t> q;
     q.push_back(1);

@@ -75,7 +75,7 @@ void Shop::handle(StockMsg& message)
 void Shop::on_Add(janus::String item, std::int64_t count, janus::Reply<janus::Unit> reply)
 {
     // What is there already counts too.
-    stock.set(item, janus::add(stock.get(item).unwrap_or(0), count));
+    stock.update_in_place(item, 0, [&](std::int64_t before) { return janus::add(before, count); });
     reply.send();
 }
 

@@ -88,10 +88,7 @@ void Till::on_Pay(std::int64_t amount, janus::Reply<std::int64_t> reply)
     if (price_result.is_ok()) {
         std::int64_t const rest = *price_result;
         sum = janus::add(sum, janus::subtract(amount, rest));
-        by.set(
-            "all",
-            by.get("all").unwrap_or(janus::List<std::int64_t>{})
-                + janus::List<std::int64_t>{amount});
+        by.slot("all").push(amount);
         last = std::tuple<janus::String, std::int64_t>{"paid", amount};
         log.send(LogMsg::Line{janus::concat("paid ", amount, ", rest ", rest)});
         reply.send(rest);
@@ -191,7 +188,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
     janus::HashMap<janus::String, std::int64_t> counts;
     janus::List<janus::String> const items_2 = janus::String("a b a c a").split(" ");
     for (janus::String const& w : items_2) {
-        counts.set(w, janus::add(counts.get_or(w, 0), 1));
+        counts.update_in_place(w, 0, [&](std::int64_t before) { return janus::add(before, 1); });
     }
     janus::println(counts, " ", counts.at("a"));
     std::tuple<janus::String, std::int64_t> best = counts.entries().fold(

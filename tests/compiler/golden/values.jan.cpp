@@ -215,11 +215,10 @@ void main_()
     janus::Deferred const deferred{[&]() { janus::println("bye"); }};
     janus::List<std::int64_t> items{3, 1, 2};
     items.sort();
-    janus::List<std::int64_t> items_copy = items;
     janus::List<std::int64_t> map_result =
         items.map([](std::int64_t v) -> std::int64_t { return janus::multiply(v, 2); });
     janus::println(
-        items_copy, map_result,
+        items, map_result,
         items.fold(std::int64_t{0}, [](std::int64_t acc, std::int64_t v) -> std::int64_t {
             return janus::add(acc, v);
         }));

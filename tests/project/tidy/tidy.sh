@@ -153,12 +153,13 @@ semantics/check: source diagnostics syntax semantics/program semantics/exhaustiv
 semantics/check: semantics/environment semantics/advice semantics/declare
 semantics/analyse: source diagnostics syntax semantics/program semantics/environment semantics/check
 semantics/generics: source diagnostics syntax semantics/program semantics/environment
-lowering: source diagnostics syntax semantics
+ownership: source semantics
+lowering: source diagnostics syntax semantics ownership
 emit: source lowering
 documentation: source diagnostics syntax
 driver: platform source diagnostics syntax semantics lowering emit documentation
 driver/main: driver lsp
-ide: source diagnostics syntax semantics driver
+ide: source diagnostics syntax semantics ownership driver
 lsp: platform source diagnostics syntax semantics driver ide'
 
 runtime_layers='

@@ -5,6 +5,7 @@
 #include "lowering/values/library_arguments.hpp"
 #include "lowering/values/local_usage.hpp"
 #include "lowering/values/written_order.hpp"
+#include "ownership/storage.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/substitute.hpp"
 
@@ -103,7 +104,10 @@ std::vector<Operand> Calls::arguments_of(Function const& function,
         }
         // A `&dyn` argument stands for the object in its place, as a receiver does.
         bool const is_place = self || arguments[i]->type->kind == TypeKind::dyn;
-        wanted.push_back({arguments[i], {deduced, by_value && !self}, is_place});
+        bool const is_consumed =
+            i < function.parameters.size() &&
+            module_.consumption.takes_by_value(function, *function.parameters[i]);
+        wanted.push_back({arguments[i], {deduced, is_consumed || (by_value && !self)}, is_place});
     }
     return wanted;
 }
@@ -152,6 +156,15 @@ cpp::Expr Calls::call(Expr& expression)
     if (auto fused = parts_.pipelines.pipeline(made)) {
         return std::move(*fused);
     }
+    if (body_.liveness.copies_at(&made).empty()) {
+        if (auto const append = ownership::as_append(module_.program, made)) {
+            parts_.reuse.append(*append);
+            return cpp::name("");
+        }
+        if (auto update = parts_.reuse.accumulated(ownership::entry_write(made))) {
+            return std::move(*update);
+        }
+    }
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
     if (runtime && !function.suspends && is_result_of_void(made.type) &&
         function.result->kind == TypeKind::result) {
@@ -182,7 +195,8 @@ cpp::Expr Calls::call(Expr& expression)
     // A method that waits keeps a reference to its receiver, which would outlive a temporary.
     if (function.suspends && function.owner && !function.is_static &&
         !is_small(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
-        arguments[0].kind != cpp::ExprKind::name && !function.mutates_self) {
+        arguments[0].kind != cpp::ExprKind::name && !function.mutates_self &&
+        !module_.consumption.takes_by_value(function, *function.parameters[0])) {
         arguments[0] =
             cpp::name(temporary("receiver", made.arguments[0]->type, std::move(arguments[0])));
     }
@@ -309,6 +323,22 @@ bool is_reply_method(Function const& function, std::string_view name)
            function.owner->structure->name == "Reply";
 }
 
+static std::vector<Operand> builtin_operands(Call const& call)
+{
+    Function const& function = *call.function;
+    bool const declared = function.owner || !function.module;
+    bool const deduced = !function.generics.empty() || !declared;
+    std::vector<Operand> wanted;
+    for (std::size_t i = 0; i < call.arguments.size(); ++i) {
+        bool const receiver = i == 0 && function.owner && !function.is_static;
+        bool const is_start = i == 1 && ownership::library_method(call, {"fold", "reduce"});
+        Use const use{deduced || receiver, is_start || (!receiver && function.mutates_self)};
+        bool const changed = (receiver && function.mutates_self) || borrows(function, i);
+        wanted.push_back({call.arguments[i], use, receiver, changed});
+    }
+    return wanted;
+}
+
 cpp::Expr Calls::call_builtin(Expr& expression)
 {
     auto& made = as<Call>(expression);
@@ -319,16 +349,8 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
     std::string const name = foreign_name(function, made.type_arguments);
-    bool const declared = function.owner || !function.module;
-    bool const deduced = !function.generics.empty() || !declared;
-    std::vector<Operand> wanted_operands;
-    for (std::size_t i = 0; i < made.arguments.size(); ++i) {
-        bool const receiver = i == 0 && function.owner && !function.is_static;
-        Use const use{deduced || receiver, !receiver && function.mutates_self};
-        bool const changed = (receiver && function.mutates_self) || borrows(function, i);
-        wanted_operands.push_back({made.arguments[i], use, receiver, changed});
-    }
-    auto parts = in_written_order(made, wanted_operands);
+    parts_.reuse.prepare(made);
+    auto parts = in_written_order(made, builtin_operands(made));
     annotate_function_types(made, TypeKind::parameter, parts); // for the initial value of `fold`
     spread_functions(made, parts);
     if (made.in_parallel) {
@@ -368,7 +390,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     if (waits_for_reply && !parts.empty()) {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
     }
-    cpp::Expr called = cpp::method(receiver, name, std::move(parts));
+    cpp::Expr called = parts_.reuse.method(made, receiver, name, std::move(parts));
     if (!function.suspends) {
         return called;
     }

@@ -125,15 +125,20 @@ std::vector<cpp::Parameter> Closures::closure_parameters(Function& function, Bod
     LocalUsage const usage = local_usage_in(*function.body);
     std::vector<cpp::Parameter> parameters;
     for (Local const* parameter : function.parameters) {
+        bool const borrows_entry = parts_.reuse.borrows_entry(function);
+        bool const is_owned =
+            !parameter->reference &&
+            (by_value || borrows_entry || module_.consumption.takes_by_value(function, *parameter));
         std::string const type = parameter->reference ? module_.spell(parameter->type) + "&"
-                                 : by_value           ? module_.spell(parameter->type)
+                                 : borrows_entry      ? module_.spell(parameter->type) + "&&"
+                                 : is_owned           ? module_.spell(parameter->type)
                                                       : module_.spell_parameter(parameter->type);
         bool const used = usage.uses(parameter);
         std::string const hint = parameter->name.empty() || parameter->name == "_"
                                      ? std::string("argument")
                                      : std::string(parameter->name);
         std::string const name = used ? names_.take(hint) : std::string();
-        inner.bind(parameter, cpp::name(name), by_value);
+        inner.bind(parameter, cpp::name(name), is_owned);
         parameters.push_back({type, name, false});
     }
     return parameters;

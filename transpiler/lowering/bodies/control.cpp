@@ -22,6 +22,8 @@ void ControlFlow::if_(Expr& expression, Target const& target)
         cpp::Expr const matched = parts_.matches.subject(*made.condition);
         parts_.patterns.test(*made.pattern, matched, bindings);
         copy = is_mutable_place(*made.condition) || may_change(*made.then, *made.condition);
+        parts_.moves.plan_bindings(*made.condition, *made.pattern,
+                                   is_mutable_place(*made.condition));
         condition = all_of(bindings.conditions);
     } else {
         condition = operands({{made.condition, use_read}}, OperandOrder::unspecified)[0];
@@ -50,9 +52,10 @@ void ControlFlow::if_(Expr& expression, Target const& target)
     body_.facts.forget(mark);
     if (then.empty() && !otherwise.empty()) {
         add(cpp::if_(cpp::negate(std::move(condition)), std::move(otherwise)));
-        return;
+    } else {
+        add(cpp::if_(std::move(condition), std::move(then), std::move(otherwise)));
     }
-    add(cpp::if_(std::move(condition), std::move(then), std::move(otherwise)));
+    parts_.moves.end_match(made, *made.condition, target);
 }
 
 void ControlFlow::block(Expr& expression, Target const& target)
@@ -133,8 +136,7 @@ cpp::Expr ControlFlow::attempt(Expr& operand, std::string& name)
     if (held && made.parts.empty()) {
         name = made.text;
     } else if (made.kind == cpp::ExprKind::call && made.parts.size() == 2 &&
-               made.parts[0].text == "std::move" &&
-               body_.temporaries.contains(made.parts[1].text)) {
+               made.parts[0].text == "std::move" && is_temporary(made.parts[1])) {
         name = made.parts[1].text;
     } else {
         name =
@@ -320,6 +322,7 @@ void ControlFlow::option_chain(Expr& expression, Target const& target)
             static_cast<void>(attempt(*made.operand, name));
         }
         option = cpp::name(name);
+        parts_.moves.note_subject(*made.operand, option);
         bind(made.local, cpp::prefix("*", option));
     }
     Target const branch = target.kind == Target::Kind::discard || is_void(expression.type)
@@ -331,6 +334,7 @@ void ControlFlow::option_chain(Expr& expression, Target const& target)
         absent.push_back(cpp::assign(target.place, cpp::name("janus::none")));
     }
     add(cpp::if_(cpp::method(option, "is_some", {}), std::move(present), std::move(absent)));
+    parts_.moves.end_match(made, *made.operand, target);
     if (target.kind == Target::Kind::return_) {
         parts_.regions.leave(none_result());
     }

@@ -1,7 +1,6 @@
 #include "lowering/bodies/function_body.hpp"
 
 #include "lowering/bodies/parts.hpp"
-#include "lowering/values/last_use.hpp"
 
 #include <algorithm>
 
@@ -40,7 +39,7 @@ std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
 {
     Stmts statements;
     body_.out = &statements;
-    body_.last_uses = last_uses(body);
+    parts_.moves.analyse(body);
     body_.usage = std::move(usage);
     check_stack(body);
     parts_.loops.begin_turn(body);
@@ -74,7 +73,7 @@ std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
 cpp::Expr FunctionBodies::lower_value(Expr& expression, std::vector<cpp::Stmt>& before)
 {
     body_.out = &before;
-    body_.last_uses = last_uses(expression);
+    parts_.moves.analyse(expression);
     body_.usage = local_usage_in(expression);
     check_stack(expression);
     cpp::Expr lowered = value(expression, use_store);

@@ -46,7 +46,7 @@ std::string view_for(Expr const& iterable, For const& loop)
         return {};
     }
     std::string_view const name = call.function->name;
-    if (name == "reversed") {
+    if (name == "reversed" || name == "rev") {
         return "janus::backwards";
     }
     if (&iterable != loop.iterable || loop.pattern->kind != PatternKind::tuple) {
@@ -56,6 +56,36 @@ std::string view_for(Expr const& iterable, For const& loop)
         return "janus::zipped";
     }
     return name == "enumerate" ? "janus::enumerated" : "";
+}
+
+/// Returns whether the body ends with `break` or `return`, and has no `continue`.
+bool runs_at_most_once(For const& loop)
+{
+    struct Finder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            continues = continues || slot->kind == ExprKind::continue_;
+            for_each_child(*slot, *this);
+        }
+        bool continues = false;
+    } finder;
+    Expr const* last = loop.body;
+    while (last && (last->kind == ExprKind::block || last->kind == ExprKind::convert)) {
+        if (last->kind == ExprKind::convert) {
+            last = as<Convert>(*last).operand;
+            continue;
+        }
+        auto const& block = as<Block>(*last);
+        bool const has_last = !block.value && !block.statements.empty() &&
+                              block.statements.back()->kind == StmtKind::expression;
+        last = has_last ? as<ExprStmt>(*block.statements.back()).value : block.value;
+    }
+    if (!last || (last->kind != ExprKind::break_ && last->kind != ExprKind::return_)) {
+        return false;
+    }
+    for_each_child(*loop.body, finder);
+    return !finder.continues;
 }
 
 /// Returns whether a loop in the body may end the turn. Loops inside closures do not count.
@@ -150,6 +180,7 @@ void Loops::while_(Stmt& statement)
         if (made.pattern) {
             cpp::Expr const matched = parts_.matches.subject(*made.condition);
             parts_.patterns.test(*made.pattern, matched, bindings);
+            parts_.moves.plan_bindings(*made.condition, *made.pattern, true);
             condition = all_of(bindings.conditions);
         } else if (made.condition) {
             condition = value(*made.condition, use_read);
@@ -281,6 +312,16 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
     bool const is_slice = iterable.type->kind == TypeKind::slice;
     bool const changes = ((place || is_slice) && is_changed_by(body_accesses, iterable)) ||
                          (place && is_snapshot && !analyse_iteration(loop));
+    if (&iterable == loop.iterable && runs_at_most_once(loop)) {
+        parts_.reuse.needs_only_first(iterable);
+        // A copy of the whole table would make the body's change of the table take linear time.
+        if (changes && (is_map(iterable.type) || is_library_type(iterable.type, {"Set"}))) {
+            std::string const name = names_.make("first");
+            add(cpp::declare("auto const", name,
+                             cpp::method(value(iterable), "take", {cpp::name("1")})));
+            return cpp::name(name);
+        }
+    }
     cpp::Expr made = value(iterable, {true, place && changes});
     if (is_slice && changes) {
         made = parts_.operands.snapshot(iterable, std::move(made));

@@ -74,17 +74,17 @@ cpp::Expr Matches::subject(Expr& expression, bool is_changed)
         return parts_.places.place(expression, Effect::none, Intent::read);
     }
     cpp::Expr made = value(expression, use_read);
-    if (is_changed) {
-        return cpp::name(temporary(hint_for(expression), expression.type,
-                                   parts_.operands.snapshot(expression, std::move(made))));
-    }
     bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index &&
                       effect_of(expression) != Effect::any;
     bool const held = made.kind == cpp::ExprKind::name && body_.temporaries.contains(made.text);
-    if (path || held) {
-        return made;
+    if (is_changed) {
+        made = parts_.operands.snapshot(expression, std::move(made));
     }
-    return cpp::name(temporary(hint_for(expression), expression.type, std::move(made)));
+    if (is_changed || (!path && !held)) {
+        made = cpp::name(temporary(hint_for(expression), expression.type, std::move(made)));
+    }
+    parts_.moves.note_subject(expression, made);
+    return made;
 }
 
 cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
@@ -103,14 +103,17 @@ cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
             elements.push_back(
                 is_constant ? made : cpp::name(temporary(hint_for(*element), element->type, made)));
         }
-        return cpp::construct("", std::move(elements));
+        cpp::Expr all = cpp::construct("", std::move(elements));
+        parts_.moves.note_subject(tuple, all);
+        return all;
     }
     constexpr char const* ordinals[] = {"first", "second", "third", "fourth"};
     cpp::Expr const whole = subject(tuple, is_changed);
     for (std::size_t at = 0; at < tuple.type->arguments.size(); ++at) {
         std::string const name =
             names_.make(unused_hint(at < std::size(ordinals) ? ordinals[at] : "element"));
-        add(cpp::declare("auto const&", name, cpp::call(fmt::format("std::get<{}>", at), {whole})));
+        add(cpp::declare(is_small(tuple.type->arguments[at]) ? "auto const&" : "auto&", name,
+                         cpp::call(fmt::format("std::get<{}>", at), {whole})));
         elements.push_back(cpp::name(name));
     }
     return cpp::construct("", std::move(elements));
@@ -165,8 +168,12 @@ void Matches::match(Expr& expression, Target const& target)
     Target const arms = never || target.kind == Target::Kind::discard
                             ? target
                             : parts_.targets.declare_first(target);
+    for (MatchArm const& arm : made.arms) {
+        parts_.moves.plan_bindings(*made.value, *arm.pattern, is_mutable_place(*made.value));
+    }
     if (can_switch(made)) {
-        return match_switch(made, matched, arms);
+        match_switch(made, matched, arms);
+        return parts_.moves.end_match(made, *made.value, target);
     }
     Stmts chain = collected([&] { match_chain(made, matched, arms); });
     for (std::size_t at = 0; is_split && at < matched.parts.size(); ++at) {
@@ -176,6 +183,7 @@ void Matches::match(Expr& expression, Target const& target)
         }
     }
     add_all(std::move(chain));
+    parts_.moves.end_match(made, *made.value, target);
 }
 
 std::vector<cpp::Stmt> Matches::arm_body(Expr& body, Bindings const& bindings, bool copy,
@@ -219,7 +227,9 @@ Bindings Matches::with_named_cases(Bindings bindings, LocalUsage const& used)
 
 void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage const& used)
 {
-    Bindings const named = with_named_cases(bindings, used);
+    Bindings moved = bindings;
+    copy = parts_.moves.move_bindings(moved) || copy; // A reference could point into a moved part.
+    Bindings const named = with_named_cases(std::move(moved), used);
     for (auto const& [local, path] : named.locals) {
         if (!used.uses(local)) {
             bind(local, path);
@@ -233,16 +243,14 @@ void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage c
             parts_.statements.declare_cell(*local, path);
             continue;
         }
-        bool const rvalue = path.kind == cpp::ExprKind::call &&
-                            path.parts[0].kind == cpp::ExprKind::member &&
-                            path.parts[0].text == "slice";
+        bool const rvalue = is_rest_of_list(path);
         bool const changes = local->mutable_ || local->assigned;
         std::string const qualifier = changes          ? ""
                                       : small          ? " const"
                                       : copy || rvalue ? ""
                                                        : " const&";
         add(cpp::declare(type + qualifier, name, path));
-        bind(local, cpp::name(name), copy && !small);
+        bind(local, cpp::name(name), (copy || rvalue || changes) && !small);
     }
 }
 
@@ -256,7 +264,8 @@ bool Matches::declare_structured(CasePattern const& pattern, cpp::Expr const& pa
             return false;
         }
         Local const* local = as<BindingPattern>(*element).local;
-        if (!body_.usage.uses(local) || local->shared_cell || local->mutable_ || local->assigned) {
+        if (!body_.usage.uses(local) || local->shared_cell || local->mutable_ || local->assigned ||
+            parts_.moves.is_moved_binding(local)) {
             return false;
         }
     }

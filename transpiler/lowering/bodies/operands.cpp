@@ -4,6 +4,7 @@
 #include "lowering/bodies/operands.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "ownership/storage.hpp"
 #include "semantics/analyse/overlap.hpp"
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/places.hpp"
@@ -103,10 +104,17 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
     }
     bool const is_place =
         operand.borrows ? path_of(expression).has_value() : operand.place && is_stored(expression);
+    // C++ could copy a receiver that is passed by value before the other operands have changed it.
+    bool const is_by_value = operand.use.taken && expression.type->kind != TypeKind::dyn;
+    if (is_place && is_by_value && parts_.moves.can_take(expression)) {
+        return {cpp::move(parts_.places.place(expression, later)),
+                std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
+    }
     if (is_place) {
         return {
             parts_.places.place(expression, later, operand.borrows ? Intent::change : Intent::read),
-            std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
+            std::min(effect_of(expression), Effect::panics), true,
+            is_by_value || can_move(expression)};
     }
     cpp::Expr text = value(expression, operand.use);
     Effect const effect = is_temporary(text) ? Effect::none : effect_of(expression);
@@ -126,6 +134,81 @@ void Operands::keep(Operand const& operand, Lowered& lowered)
     body_.temporaries.insert(held.text);
     add(declaration(spelled, held.text, std::move(lowered.text)));
     lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};
+}
+
+/// Returns whether the operand is a variable with storage that no other operand changes. Keeping a
+/// copy of it would make the next change of the variable take linear time.
+bool Operands::is_left_alone(std::vector<Operand> const& wanted, std::size_t at) const
+{
+    Expr& variable = *wanted[at].expression;
+    constexpr std::size_t max_operands = 32; // bounds the time for a long list literal
+    if (!root_of(variable) || effect_of(variable) > Effect::reads || variable.copies_objects ||
+        wanted.size() > max_operands || can_move(variable) ||
+        !ownership::holds_storage(variable.type)) {
+        return false;
+    }
+    return std::ranges::none_of(wanted, [&](Operand const& other) {
+        return effect_of(*other.expression) == Effect::any &&
+               may_change(*other.expression, variable);
+    });
+}
+
+/// Evaluates the operands that name one of `locals`, apart from the one at `except`. Returns false,
+/// and does nothing, if such an operand can only be evaluated by the operation itself.
+bool Operands::finish_reading(std::vector<Operand> const& wanted, std::vector<Lowered>& lowered,
+                              std::vector<Local const*> const& locals, std::size_t except)
+{
+    std::vector<bool> reads;
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
+        Expr& operand = *wanted[at].expression;
+        auto const named = ownership::locals_named_in(operand);
+        reads.push_back(at != except && !is_void(operand.type) && !is_temporary(lowered[at].text) &&
+                        std::ranges::find_first_of(named, locals) != named.end());
+        if (reads.back() && (lowered[at].is_place || operand.kind == ExprKind::closure)) {
+            return false;
+        }
+    }
+    while (!reads.empty() && !reads.back()) {
+        reads.pop_back();
+    }
+    for (std::size_t at = 0; at < reads.size(); ++at) {
+        if (reads[at] ||
+            (at != except && !lowered[at].is_place && lowered[at].effect != Effect::none)) {
+            keep(wanted[at], lowered[at]);
+        }
+    }
+    return true;
+}
+
+/// Moves the operands that only other operands still need, as in `xs = f(xs, xs.len)`, and releases
+/// the dead copies of what the operation changes.
+void Operands::unshare(std::vector<Operand> const& wanted, std::vector<Lowered>& lowered,
+                       Expr const* operation)
+{
+    for (std::size_t at = 0; at < wanted.size(); ++at) {
+        Expr const& operand = *wanted[at].expression;
+        if (wanted[at].use.taken && !is_temporary(lowered[at].text) &&
+            parts_.moves.can_take(operand, ownership::Finality::after_operands) &&
+            is_left_alone(wanted, at) && finish_reading(wanted, lowered, {root_of(operand)}, at)) {
+            lowered[at].text = cpp::move(std::move(lowered[at].text));
+        }
+        // In `(xs ++ [x], xs.len)`, the concatenation can come last if no operand has an effect.
+        Binary const* const joined = ownership::as_concatenation(operand);
+        if (joined && body_.liveness.finality(operand) == ownership::Finality::after_operands &&
+            parts_.moves.is_owned(*joined->left) && !operand.copies_objects &&
+            !is_temporary(lowered[at].text) &&
+            std::ranges::count(lowered, Effect::any, &Lowered::effect) == 0 &&
+            finish_reading(wanted, lowered, {root_of(*joined->left)}, at)) {
+            cpp::Expr& head = lowered[at].text.parts.end()[-2]; // of `a + b` or `appended(a, b)`
+            head = cpp::move(std::move(head));
+        }
+    }
+    for (ownership::SharedCopy const& copy : body_.liveness.copies_at(operation)) {
+        if (body_.liveness.is_dead(copy) &&
+            finish_reading(wanted, lowered, copy.locals, wanted.size())) {
+            parts_.moves.release(copy);
+        }
+    }
 }
 
 /// Returns whether an operand that is not a place has to be evaluated before the operation.
@@ -211,8 +294,12 @@ std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, Op
         for (cpp::Stmt& statement : before) {
             add(std::move(statement));
         }
+        if (!one.is_place && one.effect == Effect::reads && is_left_alone(wanted, at)) {
+            one.effect = Effect::none;
+        }
         lowered.push_back(std::move(one));
     }
+    unshare(wanted, lowered, operation);
     std::vector<bool> needs_snapshot = needed_snapshots(wanted, lowered, operation);
     // A snapshot of a place is taken after the other operands, like the lookup of an element.
     bool names_snapshots = operation && waits(*operation);

@@ -30,6 +30,11 @@ private:
     bool is_viewed_late(semantics::Expr const& call, semantics::Expr const& argument) const;
     Lowered lower_operand(Operand const& operand, Effect later, semantics::Expr const* operation);
     void keep(Operand const& operand, Lowered& lowered);
+    bool is_left_alone(std::vector<Operand> const& wanted, std::size_t at) const;
+    bool finish_reading(std::vector<Operand> const& wanted, std::vector<Lowered>& lowered,
+                        std::vector<semantics::Local const*> const& locals, std::size_t except);
+    void unshare(std::vector<Operand> const& wanted, std::vector<Lowered>& lowered,
+                 semantics::Expr const* operation);
     bool must_keep(std::vector<Operand> const& wanted, std::vector<Lowered> const& lowered,
                    std::size_t at, OperandOrder order) const;
     std::vector<bool> needed_snapshots(std::vector<Operand> const& wanted,

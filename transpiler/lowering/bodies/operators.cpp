@@ -150,6 +150,9 @@ cpp::Expr Operators::binary(Expr& expression)
                            made.op == BinaryOp::greater_equal;
         return cpp::name(equal ? "true" : "false");
     }
+    if (auto longer = parts_.reuse.appended(made)) {
+        return std::move(*longer);
+    }
     bool const deduces = spelling_of(made.op).symbol.empty() || is_literal(*made.right) ||
                          (is_integer(type) && !spelling_of(made.op).function.empty());
     bool const joins = type->kind == TypeKind::structure;

@@ -81,7 +81,9 @@ std::string BodyPart::declare_temporary(std::string name, TypeRef type, cpp::Exp
 
 bool BodyPart::is_temporary(cpp::Expr const& text) const
 {
-    return text.kind == cpp::ExprKind::name && body_.temporaries.contains(text.text);
+    bool const is_moved = text.kind == cpp::ExprKind::call && text.parts[0].text == "std::move";
+    cpp::Expr const& variable = is_moved ? text.parts[1] : text;
+    return variable.kind == cpp::ExprKind::name && body_.temporaries.contains(variable.text);
 }
 
 bool BodyPart::is_changed_by(Accesses const& code, Expr const& value) const

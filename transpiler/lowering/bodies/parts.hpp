@@ -11,12 +11,14 @@
 #include "lowering/bodies/loans.hpp"
 #include "lowering/bodies/loop.hpp"
 #include "lowering/bodies/match.hpp"
+#include "lowering/bodies/moves.hpp"
 #include "lowering/bodies/operands.hpp"
 #include "lowering/bodies/operators.hpp"
 #include "lowering/bodies/pattern.hpp"
 #include "lowering/bodies/pipeline.hpp"
 #include "lowering/bodies/places.hpp"
 #include "lowering/bodies/region.hpp"
+#include "lowering/bodies/reuse.hpp"
 #include "lowering/bodies/statement.hpp"
 #include "lowering/bodies/target.hpp"
 #include "lowering/bodies/tight_loop.hpp"
@@ -38,6 +40,8 @@ struct Parts {
     Operands operands{body, *this};
     Places places{body, *this};
     Loans loans{body, *this};
+    Moves moves{body, *this};
+    Reuse reuse{body, *this};
     Closures closures{body, *this};
     Intrinsics intrinsics{body, *this};
     ControlFlow control_flow{body, *this};

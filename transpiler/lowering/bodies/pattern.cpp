@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
+#include "ownership/storage.hpp"
 
 namespace janus::lowering {
 
@@ -37,6 +38,12 @@ cpp::Expr all_of(std::vector<cpp::Expr> conditions)
         all = cpp::binary("&&", std::move(all), std::move(conditions[i]));
     }
     return all;
+}
+
+bool is_rest_of_list(cpp::Expr const& path)
+{
+    return path.kind == cpp::ExprKind::call &&
+           (path.parts[0].text == "slice" || path.parts[0].text == "janus::rest_of");
 }
 
 void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindings)
@@ -189,17 +196,28 @@ void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Binding
         append(bindings.conditions,
                cpp::binary(pattern.has_rest ? ">=" : "==", length, number(front + back)));
     }
+    auto const element = [&](cpp::Expr at) { // The non-const `[]` of a list would unshare it.
+        return is_list(pattern.type) ? cpp::method(subject, "at", {std::move(at)})
+                                     : cpp::index(subject, std::move(at));
+    };
     for (std::size_t i = 0; i < front; ++i) {
-        test(*pattern.front[i], cpp::index(subject, number(i)), bindings);
+        test(*pattern.front[i], element(number(i)), bindings);
     }
     for (std::size_t i = 0; i < back; ++i) {
-        test(*pattern.back[i], cpp::index(subject, cpp::binary("-", length, number(back - i))),
-             bindings);
+        test(*pattern.back[i], element(cpp::binary("-", length, number(back - i))), bindings);
     }
     if (!pattern.rest) {
         return;
     }
     std::vector<cpp::Expr> bounds{number(front)};
+    if (ownership::can_share_parts(module_.program, pattern.type)) {
+        bounds.insert(bounds.begin(), subject);
+        if (back > 0) {
+            bounds.push_back(number(back));
+        }
+        bindings.locals.emplace_back(pattern.rest, cpp::call("janus::rest_of", std::move(bounds)));
+        return;
+    }
     bool const view = pattern.type->kind == TypeKind::slice;
     if (back > 0) {
         bounds.push_back(cpp::binary("-", length, number(back)));

@@ -13,6 +13,8 @@ struct Bindings {
 
 /// Joins the conditions with `&&`. Returns `true` if there are none.
 cpp::Expr all_of(std::vector<cpp::Expr> conditions);
+/// Returns whether the expression of a binding makes a new list or new bytes for a `..rest`.
+bool is_rest_of_list(cpp::Expr const& path);
 
 class Patterns : BodyPart {
 public:

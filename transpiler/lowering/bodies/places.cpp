@@ -3,6 +3,7 @@
 #include "lowering/bodies/places.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "ownership/storage.hpp"
 #include "semantics/program/places.hpp"
 
 #include <algorithm>
@@ -101,6 +102,10 @@ cpp::Expr Places::slice(Expr& expression)
             end = cpp::call("janus::add", {end, cpp::literal("1", cpp::Literal::number)});
         }
         bounds.push_back(std::move(end));
+    }
+    if (made.base->type == made.type && ownership::can_share_parts(module_.program, made.type)) {
+        bounds.insert(bounds.begin(), parts[0]);
+        return cpp::call("janus::sublist", std::move(bounds));
     }
     if (expression.type->kind != TypeKind::slice) {
         return cpp::method(parts[0], "slice", std::move(bounds));

@@ -6,6 +6,7 @@
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/integer_facts.hpp"
 #include "lowering/values/local_usage.hpp"
+#include "ownership/liveness.hpp"
 
 #include <map>
 #include <optional>
@@ -119,7 +120,7 @@ struct BodyState {
     std::string actor_object; // the pointer that replaces `this` in a closure that waits
 
     // The results of analysing the body.
-    std::vector<semantics::Expr const*> last_uses;
+    ownership::Liveness liveness;
     LocalUsage usage;
     IntegerFacts facts;
 

@@ -213,6 +213,7 @@ void Statements::let_pattern(Let& let)
     Bindings bindings;
     cpp::Expr const whole = parts_.matches.subject(*let.value);
     parts_.patterns.test(*let.pattern, whole, bindings);
+    parts_.moves.plan_bindings(*let.value, *let.pattern, true);
     if (!bindings.conditions.empty()) {
         Stmts otherwise;
         otherwise.push_back(cpp::expression(cpp::call(
@@ -233,6 +234,17 @@ static bool lookup_order_matters(Assign& assignment)
 void Statements::assign(Stmt& statement)
 {
     auto& made = as<Assign>(statement);
+    for (ownership::SharedCopy const& copy : body_.liveness.copies_at(&made)) {
+        if (body_.liveness.is_dead(copy)) {
+            parts_.moves.release(copy);
+        }
+    }
+    if (auto const append = ownership::as_append(module_.program, made)) {
+        return parts_.reuse.append(*append);
+    }
+    if (auto update = parts_.reuse.accumulated(ownership::entry_write(made))) {
+        return add(cpp::expression(std::move(*update)));
+    }
     bool const inserts = made.target->kind == ExprKind::index && !made.compound &&
                          is_map(as<Index>(*made.target).base->type);
     if (inserts) {

@@ -44,14 +44,21 @@ void Targets::finish_unit(Target const& target)
     }
 }
 
-/// Returns the local that the value is or is converted from, if a view of that local may exist.
-static Local const* aliased_local(Expr const& value)
+/// Returns the local that the value is or is converted from, unless it is a scalar.
+static Local const* returned_local(Expr const& value)
 {
+    if (value.kind == ExprKind::block && as<Block>(value).statements.empty() &&
+        as<Block>(value).value) {
+        return returned_local(*as<Block>(value).value);
+    }
+    if (value.kind == ExprKind::coalesce) {
+        return returned_local(*as<Coalesce>(value).operand);
+    }
     if (value.kind == ExprKind::convert) {
-        return aliased_local(*as<Convert>(value).operand);
+        return returned_local(*as<Convert>(value).operand);
     }
     Local const* const local = value.kind == ExprKind::local ? as<LocalRef>(value).local : nullptr;
-    return local && local->has_alias && !is_small(local->type) ? local : nullptr;
+    return local && !is_small(local->type) ? local : nullptr;
 }
 
 void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
@@ -78,10 +85,11 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
         if (from.kind == ExprKind::local && body_.deferred.contains(as<LocalRef>(from).local) &&
             !is_small(from.type)) {
             value = cpp::call(module_.spell(from.type), {std::move(value)});
-        } else if (Local const* const viewed = aliased_local(from);
-                   viewed && value.kind == cpp::ExprKind::name &&
+        } else if (Local const* const viewed = returned_local(from);
+                   viewed && (viewed->has_alias || body_.deferred.contains(viewed)) &&
+                   value.kind == cpp::ExprKind::name &&
                    value.text == parts_.values.spelled(*viewed, from.span).text) {
-            // C++ would move the variable, and a list that is moved keeps its views.
+            // C++ would move the variable into the result, and a moved list keeps its views.
             value = cpp::call(module_.spell(viewed->type), {std::move(value)});
         }
         return parts_.regions.leave(std::move(value));

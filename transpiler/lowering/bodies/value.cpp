@@ -7,7 +7,6 @@
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
-#include <functional>
 
 #include <fmt/format.h>
 
@@ -30,7 +29,7 @@ cpp::Expr Values::value(Expr& expression, Use use)
     bool const never = expression.type && expression.type->kind == TypeKind::never;
     bool const nothing = expression.type && expression.type->kind == TypeKind::void_;
     if (!never && (!nothing || is_stored_value(expression))) {
-        return written(expression, use);
+        return use.taken ? parts_.moves.taken(expression, use) : written(expression, use);
     }
     into(expression, Target{});
     return cpp::name(never ? "janus::Never{}" : "janus::Unit{}");
@@ -77,6 +76,9 @@ cpp::Expr Values::written(Expr& expression, Use use)
         auto& made = as<Index>(expression);
         if (body_.hoisted.contains(&made)) {
             return parts_.tight_loops.hoisted_element(made, "at", value(*made.index, use_pass));
+        }
+        if (made.index->kind == ExprKind::integer && as<Integer>(*made.index).low == 0) {
+            parts_.reuse.needs_only_first(*made.base);
         }
         // `janus::element` takes an array and its index as the arguments of one call.
         bool const is_array = made.base->type->kind == TypeKind::array;
@@ -307,8 +309,9 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
             !parts_.targets.is_simple(*made.otherwise)) {
             return std::nullopt;
         }
-        auto parts = operands({{made.operand, use_read}, {made.otherwise, use_store}},
-                              OperandOrder::left_to_right);
+        auto parts = operands(
+            {{made.operand, is_small(made.type) ? use_read : part}, {made.otherwise, use_store}},
+            OperandOrder::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
     }
     if (expression.kind == ExprKind::catch_) {
@@ -340,11 +343,6 @@ cpp::Expr Values::spelled(Local const& local, Span span)
     return cpp::name(spell_name(local.name));
 }
 
-bool Values::is_last_use(Expr const& read) const
-{
-    return std::binary_search(body_.last_uses.begin(), body_.last_uses.end(), &read, std::less<>{});
-}
-
 cpp::Expr Values::local(Expr const& expression, Use use)
 {
     Local const& local = *as<LocalRef>(expression).local;
@@ -360,9 +358,7 @@ cpp::Expr Values::local(Expr const& expression, Use use)
     if (use.taken && body_.reply_receivers.contains(&local)) {
         return sends_ ? made : cpp::method(std::move(made), "held", {});
     }
-    bool const moves = use.taken && body_.owned.contains(&local) && !local.shared_cell &&
-                       is_last_use(expression) && !is_small(local.type);
-    return moves ? cpp::move(std::move(made)) : made;
+    return made;
 }
 
 cpp::Expr Values::field(Expr& expression, Use)

@@ -35,7 +35,6 @@ public:
 private:
     cpp::Expr global(semantics::Global const& read) const;
     cpp::Expr local(semantics::Expr const& expression, Use use);
-    bool is_last_use(semantics::Expr const& read) const;
     cpp::Expr field(semantics::Expr& expression, Use use);
     cpp::Expr interpolation(semantics::Expr& expression);
     cpp::Expr record(semantics::Expr& expression);

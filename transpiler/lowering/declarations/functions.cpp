@@ -132,9 +132,12 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     bool const by_value = member || function.suspends;
     for (Local const* parameter : function.parameters) {
         bool const changes = is_changed_in_place(function, *parameter);
-        std::string const type = parameter_type(module, function, *parameter);
+        bool const is_consumed = module.consumption.takes_by_value(function, *parameter);
+        std::string const type = is_consumed ? module.spell(parameter->type)
+                                             : parameter_type(module, function, *parameter);
         std::string const name = names.take(parameter->name);
-        body.bind(parameter, cpp::name(name), by_value && !parameter->self && !changes);
+        body.bind(parameter, cpp::name(name),
+                  is_consumed || (by_value && !parameter->self && !changes));
         made.parameters.push_back({type, name, !usage.uses(parameter)});
     }
     made.body = body.lower(*function.body, std::move(usage));

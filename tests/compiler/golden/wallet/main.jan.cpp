@@ -208,8 +208,8 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::Htt
     janus::String method = request.method;
     janus::List<janus::String> segments = request.segments();
     janus::Result<janus::Unit> outcome{};
-    if (method == "GET" && segments.len() == 2 && segments[0] == "accounts") {
-        janus::String const& owner = segments[1];
+    if (method == "GET" && segments.len() == 2 && segments.at(0) == "accounts") {
+        janus::String const& owner = segments.at(1);
         janus::Asking<std::int64_t> balance_request =
             janus::grain<Account>(owner).ask(AccountMsg::Balance{});
         janus::Result<std::int64_t> balance_reply = co_await balance_request;
@@ -217,8 +217,8 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::Htt
             co_return std::move(balance_reply).failure();
         }
         co_return janus::http_json(*balance_reply);
-    } else if (method == "GET" && segments.len() == 2 && segments[0] == "cities") {
-        janus::String const& city = segments[1];
+    } else if (method == "GET" && segments.len() == 2 && segments.at(0) == "cities") {
+        janus::String const& city = segments.at(1);
         janus::Query<janus::Option<janus::String>, AccountRow> const by_city_query =
             {.equals = janus::Option<janus::String>(city), .limit = 100};
         auto by_city_task = janus::grain_query<Account>("city", by_city_query);
@@ -227,8 +227,8 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::Htt
             co_return std::move(by_city_result).failure();
         }
         co_return janus::http_json(*std::move(by_city_result));
-    } else if (method == "POST" && segments.len() == 2 && segments[0] == "accounts") {
-        janus::String const& owner = segments[1];
+    } else if (method == "POST" && segments.len() == 2 && segments.at(0) == "accounts") {
+        janus::String const& owner = segments.at(1);
         janus::ActorRef<AccountMsg> account = janus::grain<Account>(owner);
         auto open_request = janus::ask_with_key(
             account, AccountMsg::Open{form.get("city").unwrap_or(""), form.get("webhook")}, key);
@@ -236,9 +236,9 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::Htt
         outcome = open_reply;
     } else if (method == "POST"
         && segments.len() == 3
-        && segments[0] == "accounts"
-        && segments[2] == "transfers") {
-        janus::String const& owner = segments[1];
+        && segments.at(0) == "accounts"
+        && segments.at(2) == "transfers") {
+        janus::String const& owner = segments.at(1);
         janus::ActorRef<AccountMsg> account = janus::grain<Account>(owner);
         janus::String to = form.get("to").unwrap_or("");
         janus::Option<janus::String> get_result = form.get("amount");

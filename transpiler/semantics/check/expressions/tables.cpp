@@ -99,7 +99,8 @@ Expr* Literals::spread_table(MapLiteral* table, std::vector<Spread> const& sprea
     whole->local = environment_.make_local("", span, table->type);
     whole->local->mutable_ = true;
     body_.locals.push_back(whole->local);
-    whole->value = part(0, spreads.front().at);
+    // Beginning with the first map lets `m = {..m, k: v}` move it.
+    whole->value = spreads.front().at == 0 ? spreads.front().map : part(0, spreads.front().at);
     std::vector<Stmt*> statements{whole};
     auto const add = [&](Expr* more) {
         statements.push_back(wrap(call_builtin(extend, {local_ref(whole->local, span), more},
@@ -107,7 +108,9 @@ Expr* Literals::spread_table(MapLiteral* table, std::vector<Spread> const& sprea
     };
     for (std::size_t i = 0; i < spreads.size(); ++i) {
         std::size_t const end = i + 1 < spreads.size() ? spreads[i + 1].at : entries.size();
-        add(spreads[i].map);
+        if (spreads[i].map != whole->value) {
+            add(spreads[i].map);
+        }
         if (end > spreads[i].at) {
             add(part(spreads[i].at, end));
         }

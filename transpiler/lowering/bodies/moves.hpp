@@ -1,0 +1,48 @@
+//! Turns the results of the liveness analysis into `std::move`, and releases dead copies.
+#pragma once
+
+#include "lowering/bodies/part.hpp"
+#include "lowering/bodies/pattern.hpp"
+
+namespace janus::lowering {
+
+class Moves : BodyPart {
+public:
+    using BodyPart::BodyPart;
+
+    /// Analyses the body. Without this call, nothing is moved.
+    void analyse(semantics::Expr& body);
+
+    /// Returns whether the place belongs to a C++ variable of this body that is not a reference.
+    bool is_owned(semantics::Expr const& place) const;
+    /// Returns whether the read of a place has this finality, and moving from it is worthwhile.
+    bool can_take(semantics::Expr const& read,
+                  ownership::Finality when = ownership::Finality::last) const;
+    /// Returns the value for a receiver that keeps it, moved where that is possible.
+    cpp::Expr taken(semantics::Expr& expression, Use use);
+
+    /// Notes that `subject` is the C++ expression for the matched `value`.
+    void note_subject(semantics::Expr const& value, cpp::Expr const& subject);
+    /// Decides whether the names of the pattern take their parts out of `value`, after
+    /// `note_subject`. `copies` says that they would otherwise be copies instead of references.
+    void plan_bindings(semantics::Expr const& value, semantics::Pattern& pattern, bool copies);
+    bool is_moved_binding(semantics::Local const* local) const
+    {
+        return moved_bindings_.contains(local);
+    }
+    /// Adds the planned moves to the bindings, and returns whether there are any.
+    bool move_bindings(Bindings& bindings) const;
+
+    /// Empties the variables that hold a dead copy.
+    void release(ownership::SharedCopy const& copy);
+    /// Empties the temporary for a matched value after its arms, if later code changes the
+    /// original.
+    void end_match(semantics::Expr const& whole, semantics::Expr const& value,
+                   Target const& target);
+
+private:
+    std::map<semantics::Expr const*, cpp::Expr> temporary_subjects_;
+    std::set<semantics::Local const*> moved_bindings_;
+};
+
+} // namespace janus::lowering

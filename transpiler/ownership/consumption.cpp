@@ -1,0 +1,227 @@
+#include "ownership/consumption.hpp"
+
+#include "ownership/shared_copies.hpp"
+#include "ownership/storage.hpp"
+#include "semantics/analyse/accesses.hpp"
+#include "semantics/program/containment.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
+
+namespace janus::ownership {
+
+using namespace semantics;
+
+class Consumption::Reader final : public Visitor {
+public:
+    Reader(Consumption& results, std::vector<Transfer>& transfers)
+        : found_(results), listed_(transfers)
+    {}
+
+    using Visitor::visit;
+
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::closure) {
+            if (Expr* const body = as<Closure>(*slot).function->body) {
+                found_.read(*body);
+            }
+            return;
+        }
+        if (Binary const* const joined = as_concatenation(*slot)) {
+            transfer(joined->left, {});
+        } else if (slot->kind == ExprKind::if_) {
+            match(as<If>(*slot).condition, as<If>(*slot).pattern);
+        } else if (slot->kind == ExprKind::match) {
+            for (MatchArm const& arm : as<Match>(*slot).arms) {
+                match(as<Match>(*slot).value, arm.pattern);
+            }
+        } else if (!arguments_of(*slot).empty()) {
+            visit_call(*slot);
+        }
+        for_each_child(*slot, *this);
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::let) {
+            auto const& let = as<Let>(*slot);
+            match(let.value, let.pattern);
+            if (let.local && !let.local->reference) {
+                transfer(let.value, {nullptr, let.local});
+            }
+        } else if (slot->kind == StmtKind::while_) {
+            match(as<While>(*slot).condition, as<While>(*slot).pattern);
+        } else if (slot->kind == StmtKind::assign) {
+            auto const& assignment = as<Assign>(*slot);
+            std::optional<Path> const path = path_of(*assignment.target);
+            if (path && (path->has(PathStep::Kind::shared) ||
+                         (assignment.compound && holds_storage(assignment.target->type)))) {
+                found_.consumed_.insert(path->local);
+            } else if (path && path->local && path->steps.empty()) {
+                transfer(assignment.value, {nullptr, path->local});
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+private:
+    void visit_call(Expr const& call)
+    {
+        for (Expr const* changed : changed_arguments(call)) {
+            if (holds_storage(changed->type)) {
+                found_.consumed_.insert(changed_local(*changed));
+            }
+        }
+        auto const arguments = arguments_of(call);
+        if (library_method(call, {"fold", "reduce"})) {
+            return transfer(arguments[1], {});
+        }
+        Function const* const callee = call.kind == ExprKind::call
+                                           ? as<Call>(call).function
+                                           : named_function(*as<CallValue>(call).callee);
+        for (std::size_t at = 0; at < arguments.size(); ++at) {
+            if (!callee && arguments[at]->type == call.type) {
+                transfer(arguments[at], {});
+            } else if (callee && at < callee->parameters.size() &&
+                       found_.can_take_by_value(*callee, *callee->parameters[at])) {
+                transfer(arguments[at], {nullptr, callee->parameters[at]});
+            }
+        }
+    }
+
+    void match(Expr const* value, Pattern* pattern)
+    {
+        if (pattern) {
+            for (Local const* local : movable_bindings(*pattern)) {
+                transfer(value, {nullptr, local, pattern});
+            }
+        }
+    }
+
+    /// Records a transfer to `target` for each place from which the value may come.
+    void transfer(Expr const* value, Transfer target)
+    {
+        if (!value || !holds_storage(value->type)) {
+            return;
+        }
+        for (Expr const* origin : origins_of(*value)) {
+            transfer(origin, target);
+        }
+        std::optional<Path> const path =
+            origins_of(*value).empty() ? copied_place(*value) : std::nullopt;
+        if (!path) {
+            return;
+        }
+        listed_.push_back({value, target.into, target.pattern});
+        if (path->local && path->is_fixed()) {
+            if (target.into) {
+                found_.passed_to_.emplace(path->local, target.into);
+            } else {
+                found_.consumed_.insert(path->local);
+            }
+        }
+    }
+
+    /// Returns the expressions whose values become the value of this one, or parts of it.
+    static std::vector<Expr const*> origins_of(Expr const& value)
+    {
+        std::vector<Expr const*> origins;
+        switch (value.kind) {
+        case ExprKind::if_:
+            return {as<If>(value).then, as<If>(value).otherwise};
+        case ExprKind::match:
+            std::ranges::transform(as<Match>(value).arms, std::back_inserter(origins),
+                                   &MatchArm::body);
+            return origins;
+        case ExprKind::block:
+            return {as<Block>(value).value};
+        case ExprKind::convert:
+            return {as<Convert>(value).operand};
+        case ExprKind::propagate:
+            return {as<Propagate>(value).operand};
+        case ExprKind::coalesce:
+            return {as<Coalesce>(value).operand, as<Coalesce>(value).otherwise};
+        case ExprKind::tuple:
+            return {as<Many>(value).elements.begin(), as<Many>(value).elements.end()};
+        default:
+            if (Call const* const call = library_method(value, {"unwrap", "unwrap_or"})) {
+                origins.push_back(call->arguments[0]);
+            }
+            return origins;
+        }
+    }
+
+    Consumption& found_;
+    std::vector<Transfer>& listed_;
+};
+
+std::vector<Transfer> const& Consumption::read(Expr& body)
+{
+    auto const [entry, is_new] = transfers_.try_emplace(&body);
+    std::vector<Transfer>& transfers = entry->second; // Reading a closure invalidates `entry`.
+    if (is_new) {
+        Reader reader(*this, transfers);
+        Expr* root = &body;
+        reader.visit(root);
+    }
+    return transfers;
+}
+
+bool Consumption::is_consumed(Local const& local)
+{
+    std::vector<Local const*> pending{&local};
+    std::unordered_set<Local const*> reached{&local};
+    while (!pending.empty()) {
+        Local const* const next = pending.back();
+        pending.pop_back();
+        // State and shared variables are never moved.
+        if (next->kind > LocalKind::parameter || next->shared_cell || next->reference ||
+            only_read_.contains(next)) {
+            continue;
+        }
+        if (auto const body = body_of_.find(next); body != body_of_.end()) {
+            read(*body->second);
+        }
+        if (consumed_.contains(next)) {
+            consumed_.insert(&local);
+            return true;
+        }
+        for (auto [at, end] = passed_to_.equal_range(next); at != end; ++at) {
+            if (reached.insert(at->second).second) {
+                pending.push_back(at->second);
+            }
+        }
+    }
+    only_read_.merge(reached);
+    return false;
+}
+
+bool Consumption::can_take_by_value(Function const& function, Local const& parameter)
+{
+    if (!function.body || !function.result || is_trait_method(function) || parameter.reference ||
+        parameter.has_alias || parameter.shared_cell || !holds_storage(parameter.type)) {
+        return false;
+    }
+    // Copying all fields of a struct pays off only if the function builds the next such struct.
+    Struct const* const record = parameter.type->structure;
+    if (record && !record->builtin && !may_contain(function.result, parameter.type)) {
+        return false;
+    }
+    // A method sees the changes that are made to its receiver under other names while it runs.
+    Accesses const& summary = function.accesses;
+    if (parameter.self && (function.mutates_self || parameter.assigned ||
+                           writes_anything(summary) || summary.calls_values ||
+                           summary.resets_actor || (function.suspends && !function.only_yields) ||
+                           (summary.calls_impls && writes_anything(program_.of_impls)))) {
+        return false;
+    }
+    body_of_.emplace(&parameter, function.body);
+    return true;
+}
+
+bool Consumption::takes_by_value(Function const& function, Local const& parameter)
+{
+    return can_take_by_value(function, parameter) && is_consumed(parameter);
+}
+
+} // namespace janus::ownership
