@@ -64,6 +64,44 @@ editorTest("inlay hints show the types that are not written", bank, async (edito
     );
 });
 
+const copying = `var log: [i64] := []
+func added(xs: [i64], x: i64) -> [i64] do xs ++ [x] end
+func main() do
+    var xs := added(log, 0)
+    var m := {0: [0]}
+    for i in 0..9 do
+        xs = added(xs, i)
+        log = log ++ [i]
+        m.update(0, [], |group| added(group, i))
+        log = added(‸log, i)
+        println(‸xs ++ [i])
+        xs = [i] ++ ‸xs
+        if let Some(group) = m.get(0) do m[0].push(group.len) end
+        if let Some(group) = m.get(0) do
+            ‸m[0].push(i)
+            println(group)
+        end
+    end
+end
+`;
+const withCopies = { "main.jan": copying.replaceAll("‸", "") };
+
+editorTest("inlay hints show what a loop copies", withCopies, async (editor) => {
+    const range = { start: { line: 0, character: 0 }, end: { line: 999, character: 0 } };
+    editor.open("main.jan");
+    for (const marked of [copying, copying.replace("do xs ++", "do\n    xs ++")]) {
+        editor.change("main.jan", marked.replaceAll("‸", ""));
+        const hints = await editor.request("inlayHint", "main.jan", undefined, { range });
+        assert.deepEqual(
+            hints.filter(({ label }) => label === "copy").map(({ position }) => position),
+            marked
+                .split("\n")
+                .map((text, line) => ({ line, character: text.indexOf("‸") }))
+                .filter(({ character }) => character >= 0),
+        );
+    }
+});
+
 editorTest("semantic tokens classify the names", bank, async (editor) => {
     const { tokenTypes, tokenModifiers } = editor.capabilities.semanticTokensProvider.legend;
     const { data } = await editor.request("semanticTokens/full", account);

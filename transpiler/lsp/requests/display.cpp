@@ -1,5 +1,6 @@
 #include "driver/import_path.hpp"
 #include "ide/display/hover.hpp"
+#include "ide/display/inlay_copies.hpp"
 #include "ide/display/inlay_types.hpp"
 #include "ide/display/name_colours.hpp"
 #include "ide/display/runnables.hpp"
@@ -62,10 +63,17 @@ Json inlay_hints(Session& session, Json const& params)
     ide::Cursor const at = session.file_in(params);
     Positions const positions = session.positions(at.source());
     Array hints;
-    for (auto const& hint : ide::inlay_types(at.program, positions.span(member(params, "range")))) {
+    source::Span const range = positions.span(member(params, "range"));
+    for (auto const& hint : ide::inlay_types(at.program, range)) {
         hints.push_back(Object{{"position", positions.position(hint.offset)},
                                {"label", ": " + hint.type},
                                {"kind", type_hint}});
+    }
+    for (auto const& [offset, reason] : ide::inlay_copies(at.program, range)) {
+        hints.push_back(Object{{"position", positions.position(offset)},
+                               {"label", "copy"},
+                               {"tooltip", fmt::format("Each iteration copies this. {}", reason)},
+                               {"paddingRight", true}});
     }
     return hints;
 }
