@@ -103,6 +103,9 @@ Texts entry_point_body(Writer& writer)
         body.push_back(statements(writer, 1, 3)[0]);
     }
     body.push_back(observe_scope(writer, 0));
+    if (writer.dice.chance(40)) {
+        body.insert(body.begin(), call_with_moves(writer));
+    }
     return body;
 }
 

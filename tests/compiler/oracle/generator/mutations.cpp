@@ -113,6 +113,11 @@ std::string assignment(Writer& writer, Path const& path, int depth)
                     {place, spell(writer, *other, depth), expression(writer, path.type(), depth),
                      expression(writer, other->type(), depth)});
     }
+    if (path.type()->shape == Shape::list && writer.dice.chance(50)) {
+        return fill(
+            writer.dice.one_of({"@ = @ ++ [@]", "@ = with_item(@, @)"}),
+            {place, spell(writer, path, 0), expression(writer, path.type()->parts[0], depth)});
+    }
     // An arbitrary expression would too often be the place itself.
     return fill("@ = @", {place, writer.dice.chance(50) ? construction(writer, path.type(), depth)
                                                         : initializer(writer, path.type(), depth)});

@@ -196,6 +196,10 @@ std::string let_else(Writer& writer, int depth);
 /// Writes a use of a derived order, of a variant as a function, or of `next` by a loop.
 std::string derived_operation(Writer& writer, int depth);
 
+// moves.cpp
+/// Declares a function whose variables are often at their last use, and writes a call of it.
+std::string call_with_moves(Writer& writer);
+
 // grains.cpp
 /// Declares a grain, and writes a statement that calls, kills and reloads it.
 std::string drive_new_grain(Writer& writer);

@@ -220,6 +220,11 @@ Value call_library_method(Machine& machine, std::string_view name, Value& self,
     if (self.kind == Kind::list) {
         return list_method(machine, name, self, arguments);
     }
+    if (self.kind == Kind::map && name == "update") {
+        Value const found = map_method("get", self, arguments);
+        Value const old = found.kind == Kind::some ? found.parts[0] : arguments[1];
+        return map_method("set", self, {arguments[0], call_closure(machine, arguments[2], {old})});
+    }
     if (self.kind == Kind::map) {
         return map_method(name, self, arguments);
     }
