@@ -300,11 +300,12 @@ private:
     void visit_match(Expr& value, std::span<MatchArm const> arms, PathSet unmatched)
     {
         PathSet const after = live_;
-        PathSet const subject = path_of(value) ? needed_by(&value) : PathSet();
+        PathSet const subject =
+            path_of(value) || is_borrowed_subject(value) ? needed_by(&value) : PathSet();
         for (MatchArm const& arm : arms | std::views::reverse) {
             live_ = after;
             visit_pinning(arm.body,
-                          arm.pattern && is_matched_in_place(value) ? subject : PathSet());
+                          arm.pattern && is_bound_by_reference(value) ? subject : PathSet());
             if (arm.pattern) {
                 record(arm.pattern, is_dead(paths_.of(value)));
                 live_.add(unmatched);

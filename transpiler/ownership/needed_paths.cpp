@@ -51,7 +51,7 @@ template PathSet needed_paths(Expr&, MovePaths const&, OpenLoops const&);
 template PathSet needed_paths(Stmt&, MovePaths const&, OpenLoops const&);
 template PathSet needed_paths(Pattern&, MovePaths const&, OpenLoops const&);
 
-bool is_matched_in_place(Expr const& value)
+bool is_bound_by_reference(Expr const& value)
 {
     Expr const& variable = variable_of(value);
     Local const* const local =

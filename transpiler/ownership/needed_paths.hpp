@@ -20,7 +20,7 @@ PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops)
 
 /// Returns whether the names of a pattern may be references into the matched value. Lowering copies
 /// a temporary value, and the parts of a variable that can change.
-bool is_matched_in_place(semantics::Expr const& value);
+bool is_bound_by_reference(semantics::Expr const& value);
 /// Returns whether a loop over this value certainly refers to no variable.
 bool is_fresh_sequence(semantics::Expr const& iterable);
 

@@ -227,6 +227,13 @@ std::optional<EntryAccess> entry_write(Assign const& assignment)
     return EntryAccess{entry->collection, entry->key, assignment.value};
 }
 
+bool is_borrowed_subject(Expr const& value)
+{
+    return value.is_matched_in_place ||
+           (value.kind == ExprKind::tuple &&
+            std::ranges::any_of(as<Many>(value).elements, &Expr::is_matched_in_place));
+}
+
 template <class Collector, class Node> static void collect_from(Node& node, Collector& collector)
 {
     Node* root = &node;

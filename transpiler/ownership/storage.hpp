@@ -40,6 +40,8 @@ std::optional<EntryAccess> entry_write(semantics::Expr const& node);
 /// Recognises `items[key] = value`.
 std::optional<EntryAccess> entry_write(semantics::Assign const& assignment);
 
+/// Returns whether the matched value is `&mut place`, or a tuple with such an element.
+bool is_borrowed_subject(semantics::Expr const& value);
 /// Returns the locals that the pattern binds.
 std::vector<semantics::Local const*> bindings_of(semantics::Pattern& pattern);
 /// Returns the locals that the pattern binds to separate parts with storage, which can be moved

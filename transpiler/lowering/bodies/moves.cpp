@@ -62,6 +62,9 @@ void Moves::note_subject(Expr const& value, cpp::Expr const& subject)
 
 void Moves::plan_bindings(Expr const& value, Pattern& pattern, bool copies)
 {
+    if (ownership::is_borrowed_subject(value)) {
+        return;
+    }
     if (!temporary_subjects_.contains(&value) &&
         !(is_owned(value) && body_.liveness.is_last(pattern))) {
         return;
