@@ -86,8 +86,7 @@ static bool is_changed_in_place(Function const& function, Local const& parameter
     return parameter.reference || (parameter.self && (function.mutates_self || parameter.assigned));
 }
 
-std::string parameter_type(ModuleContext const& module, Function const& function,
-                           Local const& parameter)
+std::string parameter_type(ModuleContext& module, Function const& function, Local const& parameter)
 {
     if (is_changed_in_place(function, parameter)) {
         return module.spell(parameter.type) + "&";
@@ -96,7 +95,9 @@ std::string parameter_type(ModuleContext const& module, Function const& function
     // A parameter that the function writes to is a copy, so that the caller does not see the write.
     bool const copies =
         !parameter.self && (by_value || parameter.assigned || parameter.shared_cell);
-    return copies ? module.spell(parameter.type) : module.spell_parameter(parameter.type);
+    return copies || module.consumption.takes_by_value(function, parameter)
+               ? module.spell(parameter.type)
+               : module.spell_parameter(parameter.type);
 }
 
 cpp::Function lower_function(ModuleContext& module, Function& function)
@@ -133,8 +134,7 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     for (Local const* parameter : function.parameters) {
         bool const changes = is_changed_in_place(function, *parameter);
         bool const is_consumed = module.consumption.takes_by_value(function, *parameter);
-        std::string const type = is_consumed ? module.spell(parameter->type)
-                                             : parameter_type(module, function, *parameter);
+        std::string const type = parameter_type(module, function, *parameter);
         std::string const name = names.take(parameter->name);
         body.bind(parameter, cpp::name(name),
                   is_consumed || (by_value && !parameter->self && !changes));

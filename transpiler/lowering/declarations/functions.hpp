@@ -26,7 +26,7 @@ std::vector<std::string> type_parameters(ModuleContext const& module,
 cpp::Function lower_function(ModuleContext& module, semantics::Function& function);
 
 /// Returns the C++ type of a parameter, as `lower_function` declares it.
-std::string parameter_type(ModuleContext const& module, semantics::Function const& function,
+std::string parameter_type(ModuleContext& module, semantics::Function const& function,
                            semantics::Local const& parameter);
 
 /// Declares a C function that no header declares, in the module's namespace. One that takes a

@@ -23,7 +23,7 @@ std::vector<std::string> parameter_names(ModuleContext const& module,
 }
 
 /// The signature of `function` under the name of the trait's method `declared`.
-cpp::Function signature_in_impl(ModuleContext const& module, Function const& declared,
+cpp::Function signature_in_impl(ModuleContext& module, Function const& declared,
                                 Function const& function)
 {
     LocalNames names;
