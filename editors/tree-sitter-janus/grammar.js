@@ -494,7 +494,7 @@ module.exports = grammar({
       choice($.field_value, $._expression), $._member_end,
     )),
     field_value: $ => seq(
-      field('name', choice(key($), $._literal)),
+      field('name', choice(key($), $._literal, $.tuple_expression)),
       ':',
       // An anonymous struct type among type arguments is parsed as a map.
       field('value', choice($._expression, alias($._field_type, $.type_argument))),

@@ -149,7 +149,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "A method that changes a collection was given a function that changes the same collection.\n"
      "One of the two changes would be lost. Make one change after the other.",
      "func main() do\n"
-     "    var numbers = [2, 1]\n"
+     "    var numbers := [2, 1]\n"
      "    numbers.sort_by(|a, b| do\n"
      "        numbers.push(a)\n"
      "        a < b\n"
@@ -162,7 +162,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "the view. Store a list, `[T]`, or borrow the element with `&mut`.",
      "struct Cursor { row: []i64 }\n"
      "func main() do\n"
-     "    var grid = [[1, 2]]\n"
+     "    var grid := [[1, 2]]\n"
      "    let cursor = Cursor { row: grid[0] }\n"
      "    let copy = grid\n"
      "    cursor.row[0] = 5\n"
@@ -172,7 +172,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "Collections call `eq`, `compare` and `hash` while they are searched or rearranged, so these\n"
      "methods may not change a variable that holds values of their own type.",
      "struct Key { id: i64 }\n"
-     "var keys: [Key] = []\n"
+     "var keys: [Key] := []\n"
      "impl Ord for Key {\n"
      "    func compare(self, other: Key) -> i64 do\n"
      "        keys.clear()\n"
@@ -194,9 +194,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "the rest.",
      "enum Color { Red, Green }\n"
      "func name(color: Color) -> String do\n"
-     "    match color {\n"
-     "        Color.Red => \"red\",\n"
-     "    }\n"
+     "    match color do\n"
+     "        | Color.Red => \"red\"\n"
+     "    end\n"
      "end\n"},
     {Code::S5002, "Earlier arms already match every value that this arm could match.", ""},
     {Code::S5003, "The pattern can never match a value of this type.", ""},
@@ -245,7 +245,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "sent as a reply.",
      "message CounterMsg { Get(Reply[i64]) }\n"
      "actor Counter implements CounterMsg do\n"
-     "    var count = 0\n"
+     "    var count := 0\n"
      "    receive do\n"
      "        | Get(reply) => count\n"
      "    end\n"
@@ -260,7 +260,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    return shelf\n"
      "end\n"
      "func main() do\n"
-     "    var total = 0\n"
+     "    var total := 0\n"
      "    nursery do\n"
      "        for shelf in 1..3 do spawn do total += items(shelf) end end\n"
      "    end\n"
@@ -270,7 +270,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "A call borrows an element and also moves or copies the element's collection. The call\n"
      "then works on a copy of the element, which is written back when the call returns.\n"
      "Reading the collection before that shows the old value. Pass the index or key instead.",
-     "var numbers = [1]\n"
+     "var numbers := [1]\n"
      "func grow(first: &mut i64) do\n"
      "    numbers.push(2)\n"
      "    first = 9\n"
@@ -296,7 +296,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "The expression only computes a value, and nothing uses that value. Often an assignment, a\n"
      "`return` or the result type of the function is missing.",
      "func main() do\n"
-     "    var names = [\"Grace\", \"Ada\"]\n"
+     "    var names := [\"Grace\", \"Ada\"]\n"
      "    names.sorted()\n"
      "    println(names)\n"
      "end\n"},
@@ -313,8 +313,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "from,\n"
      "and nothing reads the copy afterwards.",
      "func main() do\n"
-     "    var grid = [[0]]\n"
-     "    var row = grid[0]\n"
+     "    var grid := [[0]]\n"
+     "    var row := grid[0]\n"
      "    row.push(1)\n"
      "    println(grid)\n"
      "end\n"},
@@ -326,6 +326,26 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    var items: Session.Replicated[i64]\n"
      "    receive do | Add => items += 1 end\n"
      "end\n"},
+    {Code::W0060,
+     "Janus accepts this form for older code, but has a canonical one. `janusc fix` rewrites it\n"
+     "where the meaning stays the same. `canonical = true` in janus.toml enables this warning.",
+     ""},
+    {Code::W0061, "`a..b` includes `b`. Write `0..<xs.len` for the indexes of a list.",
+     "func show(xs: [i64]) do\n"
+     "    for i in 0..xs.len do println(xs[i]) end\n"
+     "end\n"},
+    {Code::W0062, "`a ?? 0 + 1` means `a ?? (0 + 1)`. Add parentheses to show what you intend.",
+     "func next(count: ?i64) -> i64 do count ?? 0 + 1 end\n"},
+    {Code::W0063,
+     "A plain name as a key is the string with that name. Write `(user)` for the value of the\n"
+     "variable, or `\"user\"` for the string.",
+     "func quota(user: String) -> HashMap[String, i64] do\n"
+     "    return { user: 1 }\n"
+     "end\n"},
+    {Code::W0064,
+     "A character literal is an `i64` unless its context expects another type, so it would be\n"
+     "printed as a number. Write a string, or state the type with `as char` or `as u8`.",
+     "func main() do println('#') end\n"},
     {Code::W0032,
      "A `let` of a grain is not stored, but computed again at each activation. Declare it with\n"
      "`var` to keep its first value, or mark it `@transient` if a new value is intended.",

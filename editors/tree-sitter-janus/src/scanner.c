@@ -206,6 +206,15 @@ static bool key_follows(TSLexer* lexer)
 {
     if (at_any(lexer, "\"")) {
         skip_quoted(lexer);
+    } else if (accept(lexer, '(')) { // a computed key
+        for (int depth = 1; depth > 0 && !lexer->eof(lexer);) {
+            if (at_any(lexer, "\"'")) {
+                skip_quoted(lexer);
+            } else {
+                depth += at_any(lexer, "(") - at_any(lexer, ")");
+                advance(lexer);
+            }
+        }
     } else if (at_digit(lexer)) {
         skip_any(lexer, "0123456789._");
     } else if (read_word(lexer).text[1] == ' ') {

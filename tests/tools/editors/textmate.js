@@ -27,6 +27,7 @@ const cases = [
   ['let n = range.end', 'end', 'variable.other.property'],
   ['for i in 0..count do', 'count', 'variable.other.janus'],
   ['Rule { match: 1 }', 'match', 'variable.other.property'],
+  ['{ (user): 1 }', 'user', 'variable.other.janus'],
   ['receive do', 'receive', 'keyword.control'],
   ['| Pay { to } => x', 'to', 'variable.other'],
   ['a.send(.Pay)', 'Pay', 'variable.other.enummember'],

@@ -186,6 +186,7 @@ void UseSearch::literal(ast::Expr const& node)
         return;
     case ast::ExprKind::table:
         for (ast::TableEntry const& entry : ast::as<ast::Table>(node).entries) {
+            expression(entry.key);
             expression(entry.value);
         }
         return;

@@ -155,7 +155,7 @@ ast::Expr* Builder::table(NodeView node)
         ast::TableEntry entry;
         for (NodeView const part : child) {
             if (part.kind() == K::expression) {
-                entry.value = expression(part);
+                (part.last() == child.last() ? entry.value : entry.key) = expression(part);
             } else if (part.kind() == K::name) {
                 auto* const key = finish(arena_.make<ast::NameExpr>(), ExprKind::name, span(part));
                 key->name = name(part);

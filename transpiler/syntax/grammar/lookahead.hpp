@@ -81,6 +81,16 @@ inline bool label_ahead(TokenInput const& in)
     return label_at(in, in.token());
 }
 
+/// Detects `(key):` in a map literal.
+inline bool computed_key_at(TokenInput const& in, std::uint32_t index)
+{
+    return in.kind_at(index) == T::paren_open && in.kind_at(past_bracket(in, index)) == T::colon;
+}
+inline bool computed_key_ahead(TokenInput const& in)
+{
+    return computed_key_at(in, in.token());
+}
+
 /// Returns whether the next `{` opens a table (`key: value` or `..base`) rather than a block.
 inline bool table_ahead(TokenInput const& in)
 {
@@ -92,7 +102,7 @@ inline bool table_ahead(TokenInput const& in)
         ++index;
     }
     auto const kind = in.kind_at(index);
-    if (kind == T::dot_dot) {
+    if (kind == T::dot_dot || computed_key_at(in, index)) {
         return true;
     }
     bool const key = syntax::is_word(kind) || syntax::is_string(kind) || kind == T::integer;

@@ -323,9 +323,11 @@ struct slice_literal
                        enclosed<brace_open, star<expression, opt<tok<T::comma>>, nl>, brace_end>>> {
 };
 
+struct computed_key : node<K::expression, check<computed_key_ahead>, group> {};
 struct table_entry
-    : node<K::table_entry, sor<seq<tok<T::dot_dot>, need_expression>,
-                               seq<sor<any_name, literal>, tok<T::colon>, nl, need_expression>>> {};
+    : node<K::table_entry,
+           sor<seq<tok<T::dot_dot>, need_expression>,
+               seq<sor<any_name, literal, computed_key>, tok<T::colon>, nl, need_expression>>> {};
 struct table : node<K::table, bracketed<brace_open, table_entry, brace_close>> {};
 
 // ---------- the rest ----------

@@ -28,8 +28,11 @@ std::string collection_literal(Writer& writer, TypePointer const& type, int dept
 {
     Texts entries;
     for (std::size_t left = 1 + writer.dice.roll(2); left > 0; --left) {
-        std::string const key =
-            type->shape == Shape::map ? map_key(type->parts[0], entries.size()) + ": " : "";
+        std::string key;
+        if (type->shape == Shape::map) {
+            key = map_key(type->parts[0], entries.size());
+            key = fill(writer.dice.chance(30) ? "(identity(@)): " : "@: ", {key});
+        }
         entries.push_back(key + expression(writer, type->parts.back(), depth));
     }
     return fill(type->shape == Shape::map ? "({@})" : "[@]", {join(entries)});

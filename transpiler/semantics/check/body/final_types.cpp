@@ -117,6 +117,7 @@ void FinalTypes::finish_index(FileIndex& index)
 void FinalTypes::finish()
 {
     environment_.choices.clear();
+    parts_.literals.warn_of_numeric_characters();
     for (TypeRef const element : body_.default_to_integer) {
         if (inference_.is_variable(element, VariableKind::any)) {
             inference_.unify(element, scalar(TypeKind::i64));
@@ -192,6 +193,7 @@ void FinalTypes::finish()
     body_.type_lists.clear();
     body_.pending_bounds.clear();
     body_.default_to_integer.clear();
+    body_.characters.clear();
     body_.compared.clear();
     inference_.reset();
 }

@@ -11,6 +11,7 @@
 #include "semantics/program/inference.hpp"
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -35,8 +36,9 @@ struct BodyState {
     NullTests null_tests;
     /// The implicit `reply` of the current arm. A local with that name shadows it.
     Local* acknowledgement = nullptr;
-    Local* message_local = nullptr; // what `__msg` means
-    bool in_migration = false;      // `old` means the stored state
+    Local* message_local = nullptr;          // what `__msg` means
+    bool in_migration = false;               // `old` means the stored state
+    std::set<ast::Expr const*> json_objects; // see `Literals::mark_json_objects`
 
     void push_frame(Frame& frame) { frames.push_back(&frame); }
     void pop_frame() { frames.pop_back(); }
@@ -65,7 +67,8 @@ struct BodyState {
     std::vector<Function*> closures;
     std::vector<NodeList<TypeRef>> type_lists;
     std::vector<PendingBounds> pending_bounds;
-    std::vector<Expr*> compared; // operands of == and !=
+    std::vector<Expr*> characters; // character literals
+    std::vector<Expr*> compared;   // operands of == and !=
     // Type variables that default to `i64`, as in `channel(n)`, `null` and `array.create(n)`.
     std::vector<TypeRef> default_to_integer;
 };

@@ -60,6 +60,10 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
         parameter.type == function.owner) {
         return string_argument(written);
     }
+    if (function.role == LibraryRole::encodes_json &&
+        inference_.is_variable(type, VariableKind::any)) {
+        parts_.literals.mark_json_objects(written);
+    }
     bool const time =
         parameter.name == "timeout" || parameter.name == "idle" || parameter.name == "milliseconds";
     Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)

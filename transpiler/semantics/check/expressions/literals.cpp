@@ -34,6 +34,36 @@ Expr* Literals::integer(ast::IntLiteral const& literal, TypeRef expected)
     return type && is_float(type) ? parts_.coercions.literal_as_float(made, type) : made;
 }
 
+void Literals::warn_of_numeric_characters(Span part)
+{
+    if (body_.characters.empty()) {
+        return;
+    }
+    // A comparison and the distance between two characters are the same for every type.
+    std::set<Expr const*> harmless;
+    for (Expr const* const made : body_.nodes) {
+        auto const* const binary = made->kind == ExprKind::binary ? &as<Binary>(*made) : nullptr;
+        if (binary && (binary->op <= BinaryOp::greater_equal || binary->op == BinaryOp::subtract)) {
+            harmless.insert({binary->left, binary->right});
+        }
+    }
+    std::set<TypeRef> reported;
+    for (Expr const* const literal : body_.characters) {
+        if ((part.empty() || part.contains(literal->span)) &&
+            inference_.is_variable(literal->type, VariableKind::integer) &&
+            !harmless.contains(literal) && reported.insert(resolve(literal->type)).second) {
+            report(Diagnostic{
+                Code::W0064, literal->span,
+                fmt::format("this literal is the number {}, because nothing here expects a `char`",
+                            as<Integer>(*literal).low)}
+                       .suggest("write a string in double quotes, or add `as char` or `as i64`")
+                       .fix({diagnostics::insert_before(literal->span, "("),
+                             diagnostics::insert_after(literal->span, " as char)")},
+                            "add `as char`"));
+        }
+    }
+}
+
 Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)
 {
     TypeRef type = nullptr;

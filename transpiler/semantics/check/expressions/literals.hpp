@@ -25,8 +25,17 @@ public:
     Expr* array_repeat(ast::ArrayRepeat const& literal, TypeRef expected);
     Expr* tuple(ast::Many const& literal, TypeRef expected);
     Expr* table(ast::Table const& literal, TypeRef expected);
+    /// Notes that the tables in this argument become JSON, so that their values may differ in type.
+    void mark_json_objects(ast::Expr const* argument);
+    /// Reports the character literals whose type nothing in the body has decided.
+    /// With `part`, reports only those inside that span.
+    void warn_of_numeric_characters(Span part = {});
 
 private:
+    Expr* table_key(ast::TableEntry const& entry, TypeRef type, bool may_be_variable);
+    Expr* json_member(ast::Expr const* written);
+    std::vector<Expr*> untyped_values(ast::Table const& literal);
+    Expr* anonymous_struct(ast::Table const& literal, std::vector<Expr*> const& values);
     Expr* table_part(ast::Expr const* written, Struct* kind, TypeRef& key, TypeRef& value);
     Expr* spread_table(MapLiteral* table, std::vector<Spread> const& spreads);
 };

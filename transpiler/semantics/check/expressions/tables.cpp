@@ -1,8 +1,11 @@
-// Checks `{ key: value }`, which is a map unless a struct is expected.
+// Checks `{ key: value }`, which is a struct if one is expected or if its values differ in type,
+// and otherwise a map.
 #include "semantics/check/expressions/literals.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/declare/undeclared_record.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <optional>
 
@@ -23,6 +26,13 @@ static std::optional<std::vector<ast::FieldInit>> as_fields(ast::Table const& li
     return fields;
 }
 
+/// Returns whether the value can only take its type from the values before it, as `.Red` does.
+static bool needs_expected_type(ast::Expr const& value)
+{
+    return value.kind == ast::ExprKind::enum_literal || value.kind == ast::ExprKind::closure ||
+           value.kind == ast::ExprKind::anonymous_literal;
+}
+
 Expr* Literals::table(ast::Table const& literal, TypeRef expected)
 {
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
@@ -35,6 +45,17 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
     }
     TypeRef key = map ? wanted->arguments[0] : nullptr;
     TypeRef value = map ? wanted->arguments[1] : nullptr;
+    bool const is_json = body_.json_objects.contains(&literal);
+    if (is_json && literal.entries.empty()) {
+        key = value = environment_.string();
+    }
+    std::vector<Expr*> const values =
+        map || is_json ? std::vector<Expr*>{} : untyped_values(literal);
+    if (std::ranges::any_of(values, [&](Expr const* one) {
+            return !parts_.coercions.is_coercible(one->type, values[0]->type);
+        })) {
+        return anonymous_struct(literal, values);
+    }
     std::vector<Expr*> entries;
     std::vector<Spread> spreads;
     for (ast::TableEntry const& entry : literal.entries) {
@@ -42,21 +63,14 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
             spreads.push_back({entries.size(), table_part(entry.value, kind, key, value)});
             continue;
         }
-        Expr* made_key = nullptr;
-        // A plain name as a key means the string with that name.
-        if (auto const* word = ast::get_if<ast::NameExpr>(entry.key);
-            word && (!key || resolve(key) == environment_.string())) {
-            auto* text = node<Text>(ExprKind::string, word->span, environment_.string());
-            text->value = word->name.text;
-            made_key = text;
-        } else {
-            made_key = check(entry.key, key);
-        }
+        Expr* const made_key = table_key(entry, key, !is_json);
         key = key ? key : made_key->type;
         entries.push_back(coerce(made_key, key));
-        Expr* global_initializer = check(entry.value, value);
-        value = value ? value : global_initializer->type;
-        entries.push_back(coerce(global_initializer, value));
+        Expr* const made_value = is_json          ? json_member(entry.value)
+                                 : values.empty() ? check(entry.value, value)
+                                                  : values[entries.size() / 2];
+        value = value ? value : made_value->type;
+        entries.push_back(coerce(made_value, value));
     }
     auto* made =
         node<MapLiteral>(ExprKind::map, literal.span,
@@ -64,6 +78,111 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
                                                              value ? value : any(literal.span)}));
     made->entries = list(entries);
     return spreads.empty() ? made : spread_table(made, spreads);
+}
+
+/// A plain name means the string with that name, unless the keys are known to have another type.
+Expr* Literals::table_key(ast::TableEntry const& entry, TypeRef type, bool may_be_variable)
+{
+    auto const* const word = ast::get_if<ast::NameExpr>(entry.key);
+    if (!word || (type && resolve(type) != environment_.string())) {
+        return check(entry.key, type);
+    }
+    std::string_view const name = word->name.text;
+    auto const* const value = ast::get_if<ast::NameExpr>(entry.value);
+    bool const labels_value = value && value->name.text == name; // as in `{ user: user }`
+    if (may_be_variable && !labels_value &&
+        (body_.scopes.find(name) || body_.context.scope->find(name).kind == SymbolKind::global)) {
+        report(Diagnostic{
+            Code::W0063, word->span,
+            fmt::format("this key is the string \"{0}\", and not the value of `{0}`", name)}
+                   .suggest(fmt::format("write `({0})` for the value, or `\"{0}\"` for the string",
+                                        name))
+                   .fix({{word->span, fmt::format("({})", name)}}, "use the value as the key"));
+    }
+    auto* text = node<Text>(ExprKind::string, word->span, environment_.string());
+    text->value = name;
+    return text;
+}
+
+void Literals::mark_json_objects(ast::Expr const* argument)
+{
+    argument = ast::without_parentheses(argument);
+    if (argument->kind == ast::ExprKind::array) {
+        auto const elements = ast::as<ast::Many>(*argument).elements;
+        // Any other element would decide the type of the tables beside it.
+        if (std::ranges::all_of(
+                elements, [](ast::Expr const* one) { return one->kind == ast::ExprKind::table; })) {
+            std::ranges::for_each(elements,
+                                  [this](ast::Expr const* one) { mark_json_objects(one); });
+        }
+    } else if (auto const* const literal = ast::get_if<ast::Table>(argument);
+               literal && std::ranges::all_of(literal->entries, [](ast::TableEntry const& entry) {
+                   return entry.key && !needs_expected_type(*entry.value);
+               })) {
+        body_.json_objects.insert(literal);
+    }
+}
+
+/// Checks a value of a JSON object as `json.value(written)`.
+Expr* Literals::json_member(ast::Expr const* written)
+{
+    mark_json_objects(written);
+    bool const is_empty_list =
+        written->kind == ast::ExprKind::array && ast::as<ast::Many>(*written).elements.empty();
+    Expr* const value =
+        check(written, is_empty_list ? environment_.list(environment_.string()) : nullptr);
+    if (is_error(value)) {
+        return value;
+    }
+    Function& to_json = *environment_.prelude.functions.at("json.value").front();
+    auto& made = as<Call>(*call_builtin(to_json, {value}, to_json.result, written->span));
+    made.type_arguments = list(std::vector{value->type});
+    body_.type_lists.push_back(made.type_arguments);
+    return &made;
+}
+
+/// Checks the values of a table that might be a struct. Returns none if it can only be a map.
+std::vector<Expr*> Literals::untyped_values(ast::Table const& literal)
+{
+    std::set<std::string_view> names;
+    for (ast::TableEntry const& entry : literal.entries) {
+        auto const* const word = ast::get_if<ast::NameExpr>(entry.key);
+        if (!word || !names.insert(word->name.text).second || needs_expected_type(*entry.value)) {
+            return {};
+        }
+    }
+    std::vector<Expr*> values;
+    for (ast::TableEntry const& entry : literal.entries) {
+        values.push_back(check(entry.value));
+    }
+    return values;
+}
+
+Expr* Literals::anonymous_struct(ast::Table const& literal, std::vector<Expr*> const& values)
+{
+    warn_of_numeric_characters(literal.span);
+    std::vector<Field> fields;
+    for (Expr* const value : values) {
+        TypeRef const type = parts_.final_types.finish_type(value->type);
+        if (type->kind == TypeKind::error) {
+            return error_node(literal.span);
+        }
+        if (type->open || type->kind == TypeKind::void_ || type->kind == TypeKind::never) {
+            return fail(Diagnostic{
+                Code::S2002, value->span,
+                fmt::format("a struct with a field of type {} cannot be inferred", show(type))}
+                            .suggest("declare the struct, and write its name before the brace"));
+        }
+        inference_.unify(value->type, type);
+        ast::Name const name = ast::as<ast::NameExpr>(*literal.entries[fields.size()].key).name;
+        fields.push_back({name.text, name.span, type});
+    }
+    Struct* const record =
+        record_type(environment_, *body_.context.scope, std::move(fields), literal.span);
+    auto* made =
+        node<Construct>(ExprKind::construct, literal.span, environment_.types.structure(record));
+    made->fields = list(values);
+    return made;
 }
 
 /// Checks a `..base` entry, which must be a map with the key and value types of the table.
