@@ -48,7 +48,14 @@ Outcome format_file(std::string const& path, bool check_only)
         std::cerr << diagnostics::render_text(problems, sources);
         return Outcome::syntax_errors;
     }
-    std::string const formatted = syntax::format(file, module);
+    std::optional<std::string> const result = syntax::format(file, module);
+    if (!result) {
+        std::cerr << "janusc: error: '" << path
+                  << "' is unchanged, because formatting would change how it is parsed; please "
+                     "report this\n";
+        return Outcome::unusable;
+    }
+    std::string const& formatted = *result;
     if (path == standard_input && !check_only) {
         std::cout << formatted;
         return Outcome::fine;

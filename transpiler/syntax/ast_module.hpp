@@ -90,8 +90,6 @@ struct Module {
     /// The names that unparsable code outside bodies may declare.
     std::unordered_set<std::string_view> lost_names;
     std::unordered_set<std::string_view> record_names; // see repair/undeclared_records.hpp
-    /// The indexes of the `end` tokens that are names, as in `end - start`, and close no block.
-    std::vector<std::uint32_t> names_spelled_end;
 };
 
 } // namespace janus::ast

@@ -30,6 +30,17 @@ public:
 
     explicit operator bool() const { return node_ != nullptr; }
     [[nodiscard]] NodeKind kind() const { return node_->kind; }
+    bool operator==(NodeView const&) const = default;
+    /// Returns whether the record has one of these kinds.
+    template <class... Kinds> [[nodiscard]] bool is(Kinds... kinds) const
+    {
+        return ((node_->kind == kinds) || ...);
+    }
+    /// Returns the position of the record in the list that holds it.
+    [[nodiscard]] std::size_t index_in(std::vector<Node> const& nodes) const
+    {
+        return static_cast<std::size_t>(node_ - nodes.data());
+    }
     [[nodiscard]] std::uint32_t first() const { return node_->first; }
     [[nodiscard]] std::uint32_t last() const { return node_->last; }
     [[nodiscard]] Iterator begin() const { return Iterator(node_ + 1); }

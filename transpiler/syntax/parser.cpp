@@ -4,6 +4,7 @@
 #include "syntax/grammar/control.hpp"
 #include "syntax/layout_check.hpp"
 #include "syntax/lexer/lexer.hpp"
+#include "syntax/misleading_operators.hpp"
 #include "syntax/outline.hpp"
 #include "syntax/repair/lost_names.hpp"
 #include "syntax/repair/repair.hpp"
@@ -52,7 +53,6 @@ public:
     std::vector<SyntaxError> const& errors() { return input_.errors(); }
     /// The contradictions between indentation and parse, up to the first syntax error.
     std::vector<diagnostics::Diagnostic> const& layout_errors() const { return layout_errors_; }
-    std::vector<std::uint32_t> const& names_spelled_end() const { return names_spelled_end_; }
 
     /// Returns how many tokens error recovery has skipped.
     std::size_t lost_tokens() const
@@ -102,7 +102,10 @@ private:
         if (found) {
             NodeView const item(input_.nodes().data());
             builder_.item(item, items);
-            note_names_spelled_end();
+            if (input_.errors().empty()) {
+                warn_of_misleading_operators(std::span(input_.nodes()).first(input_.cursor().node),
+                                             list_, file_, diagnostics_);
+            }
             if (input_.errors().empty() && layout_errors_.size() < max_errors) {
                 if (auto problem = layout_.check(item)) {
                     layout_errors_.push_back(std::move(*problem));
@@ -123,17 +126,6 @@ private:
             ++ahead;
         }
         return input_.kind(ahead) == TokenKind::end_of_file;
-    }
-
-    void note_names_spelled_end()
-    {
-        for (Node const& node : std::span(input_.nodes()).first(input_.cursor().node)) {
-            bool const is_name =
-                node.kind == NodeKind::name || node.kind == NodeKind::name_expression;
-            if (is_name && list_.kinds[node.first] == TokenKind::keyword_end) {
-                names_spelled_end_.push_back(node.first);
-            }
-        }
     }
 
     void skip_from(std::uint32_t token)
@@ -185,7 +177,6 @@ private:
     grammar::TokenInput input_;
     Builder builder_;
     LayoutCheck layout_;
-    std::vector<std::uint32_t> names_spelled_end_;
     std::vector<diagnostics::Diagnostic> layout_errors_;
     std::set<std::uint32_t> damaged_lines_;
     bool is_truncated_ = false; // an unclosed comment or string swallowed the rest of the file
@@ -200,7 +191,6 @@ struct Attempt {
     std::vector<SkippedTokens> skipped;
     std::vector<SyntaxError> errors; // the errors that the grammar found
     std::vector<diagnostics::Diagnostic> layout_errors;
-    std::vector<std::uint32_t> names_spelled_end;
     std::size_t cost = 0;
 };
 
@@ -220,7 +210,6 @@ Attempt read(source::SourceFile const& file, TokenList const& list,
     result.skipped = parser.skipped();
     result.errors = parser.errors();
     result.layout_errors = parser.layout_errors();
-    result.names_spelled_end = parser.names_spelled_end();
     result.cost = result.diagnostics.error_count(file.id()) * error_cost -
                   errors.size() * (error_cost / 2) + parser.lost_tokens();
     return result;
@@ -322,7 +311,6 @@ ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diag
     std::vector<diagnostics::Diagnostic> layout_errors;
     if (lexed.readable) {
         Attempt best = build_tree(module, file, lexed, own);
-        module.names_spelled_end = std::move(best.names_spelled_end);
         own = std::move(best.diagnostics);
         layout_errors = std::move(best.layout_errors);
     }
@@ -337,6 +325,31 @@ ast::Module parse(source::SourceFile const& file, diagnostics::Diagnostics& diag
     }
     diagnostics.append(own, file.id());
     return module;
+}
+
+std::optional<ConcreteTree> parse_concrete(source::SourceFile const& file)
+{
+    if (file.text().size() > max_file_size) {
+        return std::nullopt;
+    }
+    diagnostics::Diagnostics problems;
+    Lexed lexed = lex(file, problems);
+    grammar::TokenInput input(lexed.list, file.text());
+    std::uint32_t const root = input.open_node();
+    try {
+        while (input.errors().empty() && grammar::run<grammar::next_item>(input)) {
+        }
+    } catch (SyntaxError const&) {
+        return std::nullopt;
+    } catch (grammar::TooDeep const&) {
+        return std::nullopt;
+    }
+    if (problems.has_errors() || !input.errors().empty()) {
+        return std::nullopt;
+    }
+    input.close_node(root, NodeKind::item, 0);
+    std::vector<Node> nodes(input.nodes().begin(), input.nodes().begin() + input.cursor().node);
+    return ConcreteTree(file, std::move(lexed), std::move(nodes));
 }
 
 } // namespace janus::syntax

@@ -3,6 +3,9 @@
 #include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
 #include "syntax/ast.hpp"
+#include "syntax/concrete_tree.hpp"
+
+#include <optional>
 
 namespace janus::syntax {
 
@@ -15,5 +18,8 @@ constexpr std::size_t max_file_size = std::size_t{40} * 1024 * 1024;
 /// must outlive it. Any thread may call this function with its own sink.
 [[nodiscard]] ast::Module parse(source::SourceFile const& file,
                                 diagnostics::Diagnostics& diagnostics);
+
+/// Parses a file into a tree that keeps every token. Returns nothing if the grammar rejects it.
+[[nodiscard]] std::optional<ConcreteTree> parse_concrete(source::SourceFile const& file);
 
 } // namespace janus::syntax

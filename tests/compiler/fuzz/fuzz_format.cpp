@@ -15,7 +15,10 @@ struct Parsed {
           module(janus::syntax::parse(file, problems))
     {}
     [[nodiscard]] bool fine() const { return module.complete && !problems.has_errors(); }
-    [[nodiscard]] std::string formatted() const { return janus::syntax::format(file, module); }
+    [[nodiscard]] std::string formatted() const
+    {
+        return janus::syntax::format(file, module).value();
+    }
 
     janus::source::SourceSet sources;
     janus::diagnostics::Diagnostics problems;

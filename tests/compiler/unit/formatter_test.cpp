@@ -1,4 +1,4 @@
-// The formatter changes white space and nothing else.
+// The layout changes only white space, and the whole formatter keeps the syntax tree.
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
 #include "syntax/formatter/formatter.hpp"
@@ -15,7 +15,7 @@ namespace {
 std::string format(std::string const& text)
 {
     ParsedText const parsed(text);
-    return janus::syntax::format(parsed.file, parsed.module);
+    return janus::syntax::lay_out(parsed.file, parsed.module);
 }
 
 std::vector<std::string> comments(ParsedText const& parsed)
@@ -73,16 +73,29 @@ void check_formatting(std::string const& text)
     CAPTURE(text);
     ParsedText const before(text);
     if (!before.module.complete) {
-        CHECK(janus::syntax::format(before.file, before.module) == text);
+        CHECK(janus::syntax::lay_out(before.file, before.module) == text);
         return;
     }
-    auto const formatted = janus::syntax::format(before.file, before.module);
+    auto const formatted = janus::syntax::lay_out(before.file, before.module);
     CAPTURE(formatted);
     ParsedText const after(formatted);
     CHECK(after.module.complete);
     CHECK(janus::syntax::dump(after.module) == janus::syntax::dump(before.module));
     CHECK(comments(after) == comments(before));
-    CHECK(janus::syntax::format(after.file, after.module) == formatted);
+    CHECK(janus::syntax::lay_out(after.file, after.module) == formatted);
+}
+
+void check_canonical_form(std::string const& text)
+{
+    CAPTURE(text);
+    ParsedText const before(text);
+    auto const formatted = janus::syntax::format(before.file, before.module);
+    CHECK(formatted.has_value() == before.module.complete);
+    if (formatted) {
+        ParsedText const after(*formatted);
+        CHECK(janus::syntax::dump(after.module) == janus::syntax::dump(before.module));
+        CHECK(janus::syntax::format(after.file, after.module).value_or("") == *formatted);
+    }
 }
 
 } // namespace
@@ -93,6 +106,7 @@ TEST_CASE("formatting keeps the tree and the comments and is idempotent", "[form
     REQUIRE(all.size() > 25);
     for (auto const& text : all) {
         check_formatting(text);
+        check_canonical_form(text);
         // Multi-line strings and comments would change with their indentation.
         bool const verbatim = !ParsedText(text).module.complete ||
                               text.find("\"\"\"") != std::string::npos ||
@@ -146,6 +160,31 @@ TEST_CASE("a variable called end closes no block", "[formatter]")
                              "    println(2)\n"
                              "end\n";
     CHECK(format(text) == text);
+}
+
+TEST_CASE("a keyword that names a field has no effect on the layout", "[formatter]")
+{
+    for (std::string_view const word : {"do", "end", "else", "if", "then", "match", "func", "and",
+                                        "or", "not", "catch", "with", "struct", "receive"}) {
+        std::string text;
+        for (char const character : std::string_view("struct Rule {\n"
+                                                     "    @: i64,\n"
+                                                     "}\n"
+                                                     "func main() do\n"
+                                                     "    if true do\n"
+                                                     "        let Rule { @: n } = make(@: 1)\n"
+                                                     "        let m = rule?.@\n"
+                                                     "        println(rule.@ - 1, Rule {\n"
+                                                     "            @: 2,\n"
+                                                     "        })\n"
+                                                     "    else\n"
+                                                     "        println(2)\n"
+                                                     "    end\n"
+                                                     "end\n")) {
+            text += character == '@' ? word : std::string_view(&character, 1);
+        }
+        CHECK(format(without_indentation(text)) == text);
+    }
 }
 
 TEST_CASE("what does not parse is left alone", "[formatter]")

@@ -50,7 +50,7 @@ TEST_CASE("a missing end is found with spaces, tabs or both", "[layout]")
 TEST_CASE("the formatter leaves a file with a misplaced end alone", "[layout]")
 {
     ParsedText const parsed(loop_without_end);
-    CHECK(janus::syntax::format(parsed.file, parsed.module) == loop_without_end);
+    CHECK_FALSE(janus::syntax::format(parsed.file, parsed.module).has_value());
 }
 
 TEST_CASE("a block of one line that lacks its end is found", "[layout]")

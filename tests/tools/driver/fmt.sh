@@ -42,8 +42,30 @@ func main() do
     }
 end
 JANUS
-run fmt --check heads.jan
+sed -E 's/^(    match .*)\{$/\1do/; s/^    \}/    end/; s/^( {8})(.*),$/\1| \2/; s/\{\}/do end/' \
+    heads.jan >wanted.jan
+run fmt heads.jan
 expect_code 0
+diff wanted.jan heads.jan || fail "the braces in a head were taken for a block"
+
+cat >keywords.jan <<'JANUS'
+message RuleMsg {
+    Add { match: String, do: String },
+}
+
+actor Rules implements RuleMsg do
+    receive do
+        | Add { match: pattern, do: action } => do
+            println(pattern, action)
+        end
+    end
+end
+JANUS
+run fmt --check keywords.jan
+expect_code 0
+
+"$janusc" fmt - <"$here/old_forms/syntax.jan" >canonical.jan
+diff "$here/old_forms/syntax.formatted" canonical.jan || fail "old syntax is not canonical"
 
 printf 'func main() do\nprintln(1)\nend\n' >loose.jan
 "$janusc" fmt - <loose.jan >from_input.jan || fail "standard input was refused"

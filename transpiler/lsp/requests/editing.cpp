@@ -117,7 +117,8 @@ Json rename(Session& session, Json const& params)
 Json formatting(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
-    std::string const text = syntax::format(at.source(), at.program.syntax(at.file));
+    std::string const text = syntax::format(at.source(), at.program.syntax(at.file))
+                                 .value_or(std::string(at.source().text()));
     Array edits;
     if (text != at.source().text()) {
         // The range ends after the last line, because an editor's text may have a final line break

@@ -1,8 +1,9 @@
 #include "syntax/formatter/formatter.hpp"
 
+#include "syntax/canonical/rewrite.hpp"
 #include "syntax/formatter/indentation.hpp"
 #include "syntax/formatter/spacing.hpp"
-#include "syntax/lexer/lexer.hpp"
+#include "syntax/parser.hpp"
 
 #include <algorithm>
 
@@ -14,10 +15,9 @@ namespace {
 
 class Formatter {
 public:
-    Formatter(source::SourceFile const& file, Lexed const& lexed,
-              std::vector<std::uint32_t> shared_ends)
-        : file_(file), list_(lexed.list), comments_(lexed.comments), spacing_(lexed.list),
-          indentation_(lexed.list, std::move(shared_ends))
+    explicit Formatter(ConcreteTree const& tree)
+        : file_(tree.file()), list_(tree.list()), comments_(tree.comments()), spacing_(tree),
+          indentation_(tree)
     {}
 
     std::string run()
@@ -139,39 +139,36 @@ private:
     std::uint32_t written_ = 0;
 };
 
-// Collects the offsets at which an actor ends with the `end` of its `receive`.
-void find_shared_ends(ast::List<ast::Item> items, std::vector<std::uint32_t>& ends)
+std::string laid_out(std::string const& text)
 {
-    for (auto const& item : items) {
-        auto const* const statement = ast::get_if<ast::DeclStmt>(item.statement);
-        if (statement == nullptr) {
-            continue;
-        }
-        if (auto const* const actor = ast::get_if<ast::Actor>(statement->declaration)) {
-            if (actor->shared_end && !actor->members.empty()) {
-                ends.push_back(actor->members.back().span.end);
-            }
-        } else if (auto const* const inner = ast::get_if<ast::Namespace>(statement->declaration)) {
-            find_shared_ends(inner->items, ends);
-        }
-    }
+    source::SourceFile const file{0, "", "", text};
+    std::optional<ConcreteTree> const tree = parse_concrete(file);
+    return tree ? Formatter(*tree).run() : text;
 }
 
 } // namespace
 
-std::string format(source::SourceFile const& file, ast::Module const& module)
+std::string lay_out(source::SourceFile const& file, ast::Module const& module)
+{
+    std::string const text{file.text()};
+    return module.complete ? laid_out(text) : text;
+}
+
+std::optional<std::string> format(source::SourceFile const& file, ast::Module const& module)
 {
     if (!module.complete) {
-        return std::string(file.text());
+        return std::nullopt;
     }
-    diagnostics::Diagnostics unused;
-    auto lexed = lex(file, unused);
-    for (std::uint32_t const token : module.names_spelled_end) {
-        lexed.list.kinds[token] = T::identifier;
+    constexpr Rewriting same_tree = Rewriting::same_tree;
+    std::string const text{file.text()};
+    // The layout comes first too, because odd indentation could make a rewrite fail with P0030.
+    std::string const tidy = laid_out(text);
+    std::string const canonical = rewrite_syntax(tidy, same_tree);
+    std::string const result = canonical == tidy ? tidy : laid_out(canonical);
+    if (result != text && parse_summary(result, same_tree) != parse_summary(text, same_tree)) {
+        return std::nullopt;
     }
-    std::vector<std::uint32_t> shared_ends;
-    find_shared_ends(module.items, shared_ends);
-    return Formatter(file, lexed, std::move(shared_ends)).run();
+    return result;
 }
 
 } // namespace janus::syntax

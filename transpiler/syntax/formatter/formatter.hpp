@@ -3,13 +3,19 @@
 #include "source/source_file.hpp"
 #include "syntax/ast.hpp"
 
+#include <optional>
 #include <string>
 
 namespace janus::syntax {
 
-/// Formats a file for `janusc fmt`. The author's line breaks are kept, while indentation, spaces
-/// and blank lines are normalised. No token or comment is added, dropped or moved, so the meaning
-/// cannot change, and formatting is idempotent. A file with syntax errors is returned unchanged.
-[[nodiscard]] std::string format(source::SourceFile const& file, ast::Module const& module);
+/// Normalises indentation, spaces and blank lines, and keeps the author's line breaks. No token or
+/// comment is added, dropped or moved. A file with syntax errors is returned unchanged.
+[[nodiscard]] std::string lay_out(source::SourceFile const& file, ast::Module const& module);
+
+/// Formats a file for `janusc fmt`: writes the canonical syntax, and lays it out. Formatting is
+/// idempotent. Returns nothing if the file has syntax errors, or if the result would have another
+/// syntax tree or other comments.
+[[nodiscard]] std::optional<std::string> format(source::SourceFile const& file,
+                                                ast::Module const& module);
 
 } // namespace janus::syntax

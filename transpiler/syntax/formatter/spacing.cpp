@@ -23,7 +23,8 @@ bool closes(TokenKind kind)
 
 } // namespace
 
-Spacing::Spacing(TokenList const& list) : list_(list), roles_(list.size(), Role::other)
+Spacing::Spacing(ConcreteTree const& tree)
+    : tree_(tree), list_(tree.list()), roles_(list_.size(), Role::other)
 {
     classify();
 }
@@ -37,12 +38,6 @@ bool Spacing::first_on_line(std::uint32_t token) const
 bool Spacing::ends_operand(std::uint32_t token) const
 {
     switch (kind(token)) {
-    case T::word_case:
-    case T::word_then:
-    case T::word_yield:
-    case T::word_comptime:
-    case T::word_after:
-        return token > 0 && kind(token - 1) == T::dot;
     case T::keyword_end:
     case T::keyword_nursery:
     case T::keyword_true:
@@ -55,24 +50,22 @@ bool Spacing::ends_operand(std::uint32_t token) const
     case T::star:
         return token > 0 && kind(token - 1) == T::dot;
     default:
-        return is_name(kind(token)) || closes(kind(token)) ||
+        return kind(token) == T::identifier || closes(kind(token)) ||
                in_range(kind(token), T::integer, T::string_regex) ||
-               (is_keyword(kind(token)) && token > 0 && kind(token - 1) == T::dot);
+               (is_name(kind(token)) &&
+                tree_.owner(token).is(NodeKind::hook, NodeKind::child, NodeKind::select_timeout,
+                                      NodeKind::directive, NodeKind::directive_value));
     }
 }
 
 void Spacing::classify()
 {
-    std::vector<T> brackets;
     for (std::uint32_t token = 0; token < list_.size(); ++token) {
         auto const here = kind(token);
-        if (opens(here)) {
-            brackets.push_back(generics(token) ? T::less : here);
-        } else if (closes(here) && !brackets.empty()) {
-            brackets.pop_back();
-        } else if (here == T::bar) {
+        if (here == T::bar) {
             classify_bar(token);
-        } else if (here == T::colon && !brackets.empty() && brackets.back() == T::square_open) {
+        } else if (here == T::colon &&
+                   tree_.owner(token).is(NodeKind::slice, NodeKind::type_pointer)) {
             roles_[token] = Role::slice_colon;
         } else if (here == T::dot && token > 0 && bounds_directive(token)) {
             roles_[token] = Role::directive;
@@ -95,114 +88,19 @@ bool Spacing::bounds_directive(std::uint32_t token) const
     return before || after;
 }
 
-// Detects the `[` of `func f[T: Show]`, inside which colons introduce bounds instead of slices.
-bool Spacing::generics(std::uint32_t token) const
-{
-    if (kind(token) != T::square_open || token < 1) {
-        return false;
-    }
-    if (kind(token - 1) == T::keyword_impl) {
-        return true;
-    }
-    if (token < 2 || !is_word(kind(token - 1))) {
-        return false;
-    }
-    switch (kind(token - 2)) {
-    case T::keyword_func:
-    case T::keyword_fn:
-    case T::keyword_struct:
-    case T::keyword_enum:
-    case T::keyword_union:
-    case T::keyword_trait:
-    case T::word_message:
-    case T::word_actor:
-    case T::word_grain:
-    case T::word_type:
-    case T::word_flags:
-    case T::dot:
-        return kind(token - 2) != T::dot || declares_method(token);
-    default:
-        return false;
-    }
-}
-
-// Detects the `[` of `func Type.method[T: Show]`.
-bool Spacing::declares_method(std::uint32_t token) const
-{
-    while (token > 1 && is_word(kind(token - 1)) && kind(token - 2) == T::dot) {
-        token -= 2;
-    }
-    return token > 1 && (kind(token - 2) == T::keyword_func || kind(token - 2) == T::keyword_fn);
-}
-
 // Distinguishes closure parameters `|x, y|` from the operator `a | b` and from the `|` of an arm.
 void Spacing::classify_bar(std::uint32_t token)
 {
-    if (roles_[token] != Role::other) {
-        return;
-    }
-    bool const after_operand = token > 0 && !first_on_line(token) && ends_operand(token - 1) &&
-                               !encloses_block_parameter(token);
-    if (after_operand || ((first_on_line(token) || follows_match(token)) && arm_line(token))) {
+    using K = NodeKind;
+    NodeView const owner = tree_.owner(token);
+    if (owner.is(K::closure_parameters, K::catch_handler, K::or_handler, K::nursery,
+                 K::with_else)) {
+        bool const is_first = owner.is(K::closure_parameters) ? token == owner.first()
+                                                              : !tree_.owner(token - 1).is(K::name);
+        roles_[token] = is_first ? Role::bar_open : Role::bar_close;
+    } else {
         roles_[token] = Role::infix;
-        return;
     }
-    for (std::uint32_t at = token + 1; at < list_.size() && kind(at) != T::newline; ++at) {
-        if (opens(kind(at)) && list_.tokens[at].partner != no_token &&
-            list_.tokens[at].partner > at) {
-            at = list_.tokens[at].partner;
-        } else if (kind(at) == T::bar) {
-            roles_[token] = Role::bar_open;
-            roles_[at] = Role::bar_close;
-            return;
-        }
-    }
-    roles_[token] = Role::infix;
-}
-
-// Detects the `|` in `match x { | 1 => …`, where the first arm is on the line of its `match`.
-bool Spacing::follows_match(std::uint32_t token) const
-{
-    if (token == 0 || kind(token - 1) != T::brace_open) {
-        return false;
-    }
-    for (std::uint32_t at = token - 1; at-- > 0;) {
-        if (kind(at) == T::keyword_match) {
-            return true;
-        }
-        if (kind(at) == T::newline || kind(at) == T::brace_open || kind(at) == T::keyword_do) {
-            return false;
-        }
-    }
-    return false;
-}
-
-// Detects `|n|` in `nursery(limit: 2) |n| do`. A binary `|` is never followed by a block.
-bool Spacing::encloses_block_parameter(std::uint32_t token) const
-{
-    return token + 3 < list_.size() && is_name(kind(token + 1)) && kind(token + 2) == T::bar &&
-           opens_block(kind(token + 3));
-}
-
-bool Spacing::arm_line(std::uint32_t token) const
-{
-    for (++token; token < list_.size(); ++token) {
-        switch (kind(token)) {
-        case T::fat_arrow:
-        case T::arrow:
-            return true;
-        case T::newline:
-        case T::keyword_do:
-        case T::end_of_file:
-            return false;
-        default:
-            if (opens(kind(token)) && list_.tokens[token].partner != no_token) {
-                token = list_.tokens[token].partner;
-            }
-            break;
-        }
-    }
-    return false;
 }
 
 // Returns whether the token is part of an annotation's name, such as `@persist` or `@net.raw`.
@@ -332,10 +230,7 @@ bool Spacing::keeps_original_spacing(std::uint32_t token) const
         return false;
     }
     bool const function_type = before == T::keyword_func || before == T::keyword_fn;
-    bool const function_name =
-        is_keyword(before) && token > 1 &&
-        (kind(token - 2) == T::keyword_func || kind(token - 2) == T::keyword_fn);
-    return ends_operand(token - 1) || function_type || function_name || before == T::greater;
+    return ends_operand(token - 1) || function_type || before == T::greater;
 }
 
 bool Spacing::around_brackets(std::uint32_t token, bool& space) const

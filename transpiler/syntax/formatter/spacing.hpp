@@ -1,17 +1,17 @@
 #pragma once
 
-#include "syntax/lexer/token.hpp"
+#include "syntax/concrete_tree.hpp"
 
 #include <cstdint>
 #include <vector>
 
 namespace janus::syntax {
 
-/// Decides where spaces go within a line, using only the tokens. Where a space changes the meaning,
+/// Decides where spaces go within a line. Where a space changes the meaning,
 /// as in `P {` versus `P{` or `>>` versus `> >`, the original spacing is kept.
 class Spacing {
 public:
-    explicit Spacing(TokenList const& list);
+    explicit Spacing(ConcreteTree const& tree);
 
     /// Returns whether a space separates the token from the previous token on its line.
     [[nodiscard]] bool space_before(std::uint32_t token) const;
@@ -31,22 +31,18 @@ private:
 
     void classify();
     [[nodiscard]] bool bounds_directive(std::uint32_t token) const;
-    [[nodiscard]] bool generics(std::uint32_t token) const;
-    [[nodiscard]] bool declares_method(std::uint32_t token) const;
     void classify_bar(std::uint32_t token);
     void classify_operator(std::uint32_t token);
     void classify_type_arguments(std::uint32_t token);
     [[nodiscard]] bool ends_operand(std::uint32_t token) const;
     [[nodiscard]] bool first_on_line(std::uint32_t token) const;
-    [[nodiscard]] bool follows_match(std::uint32_t token) const;
-    [[nodiscard]] bool encloses_block_parameter(std::uint32_t token) const;
-    [[nodiscard]] bool arm_line(std::uint32_t token) const;
     [[nodiscard]] bool in_annotation(std::uint32_t name) const;
     [[nodiscard]] bool might_fuse(std::uint32_t token) const;
     [[nodiscard]] bool around_brackets(std::uint32_t token, bool& space) const;
     [[nodiscard]] bool keeps_original_spacing(std::uint32_t token) const;
     [[nodiscard]] TokenKind kind(std::uint32_t token) const { return list_.kinds[token]; }
 
+    ConcreteTree const& tree_;
     TokenList const& list_;
     std::vector<Role> roles_;
 };

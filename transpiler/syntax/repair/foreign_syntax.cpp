@@ -177,7 +177,7 @@ private:
         }
         if (auto const word_try = foreign_try(); word_try != 0) {
             return not_janus(word_try, word_try + 1,
-                             "write `call() catch |error| do … end`, or `try call()` to pass the "
+                             "write `call() catch |error| do … end`, or `call()?` to pass the "
                              "error on");
         }
         if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with) {
@@ -269,7 +269,7 @@ private:
         if (kind(at_) == T::keyword_var && begins) {
             return Diagnostic(Code::P0018, span(at_, at_),
                               "a parameter cannot be declared with `var`")
-                .suggest("remove `var`, and copy the value in the body: `var x = x`");
+                .suggest("remove `var`, and copy the value in the body: `var x := x`");
         }
         bool const field = kind(at_) == T::keyword_var || kind(at_) == T::keyword_let;
         if (field && error_.expected == std::string_view("`:` and the type of the field")) {
