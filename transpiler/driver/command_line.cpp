@@ -310,13 +310,13 @@ void add_fmt(CLI::App& app, CommandLine& line)
                       "Change nothing; print the files that would change and exit with 1");
 }
 
-void add_explain(CLI::App& app, CommandLine& line)
+void add_fix(CLI::App& app, CommandLine& line, OptionWords& words)
 {
-    CLI::App* const command = app.add_subcommand("explain", "Explain a diagnostic code");
-    command->callback([&line] { line.command = Command::explain; });
-    command->add_option("CODE", line.code, "A diagnostic code, such as S5001")
-        ->required()
-        ->type_name("");
+    CLI::App* const command = app.add_subcommand("fix", "Rewrite old forms as canonical ones");
+    command->callback([&line] { line.command = Command::fix; });
+    add_file_options(*command, line);
+    command->add_flag("--check", line.check_only, "Only print the files that would change");
+    add_language_options(*command, line, words);
 }
 
 void add_dump(CLI::App& app, CommandLine& line, OptionWords& words)
@@ -454,7 +454,7 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
     add_compile(app, line, words);
     add_emit(app, line, words);
     add_fmt(app, line);
-    add_explain(app, line);
+    add_fix(app, line, words);
     add_dump(app, line, words);
     add_cache(app, line);
     add_tools(app, line, words.diagnostics);

@@ -20,6 +20,7 @@ enum class Command {
     test,
     build,
     fmt,
+    fix,
     doc,
     dap,
     explain,
@@ -37,7 +38,7 @@ struct CommandLine {
     Options options;
     bool json = false;             // --diagnostics=json
     bool side_by_side = false;     // emit
-    bool check_only = false;       // fmt --check
+    bool check_only = false;       // fmt and fix: --check
     bool reveals = false;          // state --reveal
     bool uses_cmake = false;       // new --cmake
     std::string out_folder;        // compile --out-dir

@@ -32,6 +32,9 @@ static void apply(Project const& project, std::filesystem::path const& folder, C
     if (line.command == Command::build && project.components && !line.options.chosen) {
         line.options.chosen = ComponentChoice{*project.components, "`components` in janus.toml"};
     }
+    if (project.is_canonical) {
+        line.options.policy.enabled.insert(janus::diagnostics::Code::W0060);
+    }
     if (!load.files.empty()) {
         return;
     }
@@ -86,6 +89,8 @@ static int run(CommandLine& line)
         return emit_command(line);
     case Command::fmt:
         return fmt_command(line);
+    case Command::fix:
+        return fix_command(line);
     case Command::doc:
         return doc_command(line);
     case Command::dap:

@@ -92,9 +92,14 @@ Project project_in(toml::node const& table, std::filesystem::path const& folder)
             project.imports = imports_in(node, folder);
         } else if (key == "components") {
             project.components = components_in(node);
+        } else if (key == "canonical") {
+            if (!node.is_boolean()) {
+                refuse(node, "'canonical' must be true or false");
+            }
+            project.is_canonical = node.value_or(false);
         } else {
-            refuse(node, "[project] takes only 'name', 'entry', 'imports' and 'components'; "
-                         "options of the program belong above it");
+            refuse(node, "[project] takes only 'name', 'entry', 'imports', 'components' and "
+                         "'canonical'; options of the program belong above it");
         }
     }
     if (project.entry.empty()) {

@@ -18,6 +18,7 @@ struct Project {
     std::string entry;                    ///< The file with `main`.
     std::vector<std::string> imports;     ///< Searched after the folders given with `-I`.
     std::optional<Components> components; ///< What `janusc build` links.
+    bool is_canonical = false;            ///< Old forms cause a warning.
 };
 
 /// A mistake in janus.toml. The message names the line, and never quotes a value, because the file

@@ -282,6 +282,15 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
                    "Exit codes: 0 success, 1 data would be lost, 2 the command failed.");
 }
 
+void add_explain(CLI::App& app, CommandLine& line)
+{
+    CLI::App* const command = app.add_subcommand("explain", "Explain a diagnostic code");
+    command->callback([&line] { line.command = Command::explain; });
+    command->add_option("CODE", line.code, "A diagnostic code, such as S5001")
+        ->required()
+        ->type_name("");
+}
+
 } // namespace
 
 void add_tools(CLI::App& app, CommandLine& line, std::string& format)
@@ -292,6 +301,7 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_components_option(*app.get_subcommand("compile"), line,
                           {{}, "the COMPONENTS of janus_add_sources(), or to --components"},
                           "Report any use of the runtime beyond these components");
+    add_explain(app, line);
     add_lsp(app, line);
     add_new(app, line);
     add_doc(app, line);

@@ -32,7 +32,8 @@ std::optional<ProgramFiles> project_in(fs::path const& folder)
     auto const absolute = [&](std::string const& path) {
         return (folder / path).lexically_normal().string();
     };
-    ProgramFiles program{folder.string(), {absolute(project->entry)}, project->imports};
+    ProgramFiles program{
+        folder.string(), {absolute(project->entry)}, project->imports, project->is_canonical};
     std::ranges::transform(program.imports, program.imports.begin(), absolute);
     return program;
 }
@@ -126,6 +127,9 @@ driver::Options ProgramFiles::options() const
     made.analyze.tests = true;
     made.analyze.tests_of_imports = true;
     made.analyze.is_unknown_time_zone = &driver::is_unknown_time_zone;
+    if (is_canonical) {
+        made.policy.enabled.insert(diagnostics::Code::W0060);
+    }
     return made;
 }
 

@@ -10,16 +10,27 @@
 #include "semantics/analyse/stored_objects.hpp"
 #include "semantics/analyse/unchanged_state.hpp"
 #include "semantics/analyse/varying_state.hpp"
+#include "semantics/canonical/old_uses.hpp"
 #include "semantics/incremental/analysis.hpp"
 
 namespace janus::semantics {
 
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options,
-                                 diagnostics::Diagnostics& diagnostics)
+                                 diagnostics::Diagnostics& diagnostics,
+                                 source::SourceSet const* sources)
 {
-    Analysis analysis{modules, options};
+    AnalyzeOptions chosen = options;
+    chosen.index = options.index || sources;
+    Analysis analysis{modules, chosen};
     analysis.read_diagnostics([&](Diagnostic const& problem) { diagnostics.add(problem); });
+    for (std::uint32_t id = 0; sources && id < modules.size(); ++id) {
+        FileIndex const index = analysis.index(id, (*sources)[id], [](Span span) { return span; });
+        for (Diagnostic& warning :
+             old_form_warnings((*sources)[id], index, analysis.environment())) {
+            diagnostics.add(std::move(warning));
+        }
+    }
     std::unique_ptr<Program> program = std::move(analysis).take_program();
     // These passes walk the whole program to prepare its lowering, so an editor does not run them.
     if (!diagnostics.has_errors()) {

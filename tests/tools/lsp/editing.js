@@ -134,7 +134,7 @@ end
         inMain('println(«try →»fs.read("a") catch "")'),
         inMain("var n = 1\n    n «==→=» 2\n    println(n)"),
         func("f()", "f«→()»", "println(1)"),
-        func("f(n: i64) -> i64", "«→var n = n\n    »n += 1", "n"),
+        func("f(n: i64) -> i64", "«→var n := n\n    »n += 1", "n"),
         "struct P { x: i64 }\nimpl P { func f(«→self») -> i64 do self.x end }\n",
         "struct P { x: i64 }\nimpl P { func f(«→self, »n: i64) -> i64 do self.x + n end }\n",
         `${shape}impl T for P {«→${method}»}\n`,
@@ -220,28 +220,28 @@ editorTest("missing arms are added to a match", {}, async (editor) => {
     const days = (arms) => `enum Day { Mo, Tu, We, Th, Fr, Sa, Su }
 func f(day: Day) -> i64 do
     match day do
-        Mo => 1
+        | Mo => 1
 ${arms}    end
 end
 `;
-    const added = ["Tu", "We", "Th", "Fr", "Sa", "Su"].map((day) => `        ${day} => todo()\n`);
+    const added = ["Tu", "We", "Th", "Fr", "Sa", "Su"].map((day) => `        | ${day} => todo()\n`);
     assert.equal(await fixed(editor, days("")), days(added.join("")));
-    const empty = days("").replace("        Mo => 1\n", "").replace(" -> i64", "");
-    assert.match(await fixed(editor, empty), /day do\n {8}Mo => todo[^]*Su => todo\(\)\n {4}end/);
+    const empty = days("").replace("        | Mo => 1\n", "").replace(" -> i64", "");
+    assert.match(await fixed(editor, empty), /day do\n {8}\| Mo => todo[^]*Su => todo\(\)\n {4}end/);
     assert.match(
         await fixed(editor, inMain("match args().first() { Some(a) => println(a) }")),
-        /None => todo/,
+        /null => todo/,
     );
     assert.match(
         await fixed(editor, days("").replaceAll("\n", "\r\n")),
-        /1\r\n +Tu => todo\(\)\r\n/,
+        /1\r\n +\| Tu => todo\(\)\r\n/,
     );
 });
 
 editorTest("missing arms leave block comments whole", {}, async (editor) => {
     const match = (rest) => inMain(`match args().first() { Some(a) => println(a) ${rest}`);
-    assert.match(await fixed(editor, match("/* one */ }")), /\/\* one \*\/\n +None => todo/);
-    assert.match(await fixed(editor, match("/* one\n two */\n    }")), /two \*\/\n +None => todo/);
+    assert.match(await fixed(editor, match("/* one */ }")), /\/\* one \*\/\n +null => todo/);
+    assert.match(await fixed(editor, match("/* one\n two */\n    }")), /two \*\/\n +null => todo/);
 });
 
 // Renames, checks that the program is still correct, and returns the lines that have changed.
@@ -420,4 +420,17 @@ editorTest("formatting equals janusc fmt, and leaves broken code alone", bank, a
     assert.deepEqual(await editor.request("formatting", main), []);
     editor.change(main, "func   main( do\n");
     assert.deepEqual(await editor.request("formatting", main), []);
+});
+
+const canonical = { "janus.toml": '[project]\nentry = "fix.jan"\ncanonical = true\n', "fix.jan": "" };
+editorTest("old names and surprising code have quick fixes", canonical, async (editor) => {
+    for (const [wrong, right] of [
+        ["[1].length", "[1].len"],
+        ['0.."a".len', '0..<"a".len'],
+        ["[1].first ?? 0 + 1", "([1].first ?? 0) + 1"],
+        ["'a'", "('a' as char)"],
+        ['["a"].map(|key| { key: 1 })', '["a"].map(|key| { (key): 1 })'],
+    ]) {
+        assert.equal(await fixed(editor, inMain(`println(${wrong})`)), inMain(`println(${right})`));
+    }
 });

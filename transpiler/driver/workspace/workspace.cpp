@@ -1,6 +1,7 @@
 #include "driver/workspace/workspace.hpp"
 
 #include "driver/workspace/file_versions.hpp"
+#include "semantics/canonical/old_uses.hpp"
 #include "semantics/incremental/analysis.hpp"
 
 namespace janus::driver {
@@ -43,6 +44,7 @@ struct ProgramFile {
     FileVersions* versions = nullptr;
     std::unique_ptr<ParsedFile const> current = {}; // parsed under its own index, on demand
     std::optional<semantics::FileIndex> index = {};
+    std::optional<std::vector<diagnostics::Diagnostic>> old_forms = {};
 };
 
 } // namespace
@@ -56,6 +58,7 @@ public:
     }
 
     UpdateCounts update();
+    [[nodiscard]] semantics::FileIndex const& index(std::uint32_t file);
     [[nodiscard]] std::optional<source::Span> locate(source::Span span) const;
 
     Options options;
@@ -145,6 +148,7 @@ bool Workspace::State::check_edits(UpdateCounts& counts)
     counts.checked_bodies = rechecked->body_count;
     for (std::size_t const module : rechecked->modules) {
         files[module].index.reset();
+        files[module].old_forms.reset();
     }
     for (semantics::EditedModule const edit : edits) {
         files[edit.module].versions->keep_only(analysis->versions_in_use(edit.module));
@@ -212,6 +216,26 @@ void Workspace::State::collect_diagnostics()
     if (analysis) {
         analysis->read_diagnostics(add);
     }
+    if (analysis && options.policy.enables(diagnostics::Code::W0060)) {
+        for (std::uint32_t id = 0; id < files.size(); ++id) {
+            auto& warnings = files[id].old_forms;
+            if (!warnings) {
+                warnings =
+                    old_form_warnings(loaded->sources[id], index(id), analysis->environment());
+            }
+            std::ranges::for_each(*warnings, add);
+        }
+    }
+}
+
+semantics::FileIndex const& Workspace::State::index(std::uint32_t file)
+{
+    std::optional<semantics::FileIndex>& known = files.at(file).index;
+    if (!known && analysis) {
+        known = analysis->index(file, loaded->sources[file],
+                                [this](source::Span span) { return locate(span); });
+    }
+    return known ? *known : known.emplace();
 }
 
 std::optional<source::Span> Workspace::State::locate(source::Span span) const
@@ -285,12 +309,7 @@ ast::Module const& Workspace::syntax(std::uint32_t file)
 
 semantics::FileIndex const& Workspace::index(std::uint32_t file)
 {
-    std::optional<semantics::FileIndex>& index = state_->files.at(file).index;
-    if (!index && state_->analysis) {
-        index = state_->analysis->index(file, sources()[file],
-                                        [this](source::Span span) { return locate(span); });
-    }
-    return index ? *index : index.emplace();
+    return state_->index(file);
 }
 
 semantics::Environment* Workspace::environment()

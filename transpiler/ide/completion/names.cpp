@@ -14,7 +14,7 @@ constexpr std::string_view keywords =
     "actor after and as async await break catch child const continue defer do else end enum "
     "errdefer error extern fail false flags for func grain if impl implements import in let loop "
     "match message namespace not null nursery or pub receive return select spawn struct supervisor "
-    "test then trait true try type union unless use using var when where while with";
+    "test trait true type unless use using var when where while with";
 constexpr std::string_view keywords_in_actors =
     "self on_start on_stop on_crash on_down on_activate on_deactivate on_reminder on_returned "
     "migrate";

@@ -36,7 +36,7 @@ std::optional<Fix> copy_parameter(source::SourceFile const& file, Tokens const& 
         return std::nullopt;
     }
     Span const first = tokens.span(opener + 2);
-    std::string const copy = fmt::format("var {0} = {0}{1}{2}", tokens.text(name),
+    std::string const copy = fmt::format("var {0} := {0}{1}{2}", tokens.text(name),
                                          line_break_of(file), indentation_at(file, first.begin));
     return Fix{fmt::format("Copy `{}` into a `var`", tokens.text(name)),
                {insert_before(first, copy)}};

@@ -149,8 +149,10 @@ Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
     while (tokens.kind(last) == TokenKind::newline) {
         --last;
     }
-    return insert_arms(file, tokens, last,
-                       indentation_at(file, match.begin) + std::string(indentation_step), patterns);
+    std::string const prefix =
+        fmt::format("{}{}{}", indentation_at(file, match.begin), indentation_step,
+                    file.text(match).ends_with('}') ? "" : "| ");
+    return insert_arms(file, tokens, last, prefix, patterns);
 }
 
 } // namespace janus::ide

@@ -49,7 +49,7 @@ Diagnostic lost_error(DroppedValue const& dropped)
     if (value.kind == ExprKind::catch_ || value.kind == ExprKind::propagate) {
         return warning(
             "the result of this expression may also be an error, which is ignored",
-            "handle both errors: `match … { Ok(Ok(v)) => …, Ok(Err(e)) => …, Err(e) => … }`");
+            "handle both errors: `match` it with `Ok(Ok(v))`, `Ok(Err(e))` and `Err(e)`");
     }
     return warning("the error of this call is ignored",
                    "handle it with `catch`, or pass it on with `?`");

@@ -103,7 +103,7 @@ std::string pattern_text(TypeRef type, Constructor const& constructor,
     case Kind::case_:
         return case_text(constructor, parts);
     case Kind::none:
-        return "None";
+        return "null";
     case Kind::some:
         return fmt::format("Some({})", joined(parts));
     case Kind::ok:

@@ -207,6 +207,8 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
     if (!suggest_nearest(problem, last.text, case_names(scrutinee)) && syntax.positional &&
         !begins_like_type(last.text)) {
         problem.suggest("if the previous arm has several statements, put them in `do … end`");
+    } else if (scrutinee->kind == TypeKind::option && problem.replacement == "None") {
+        problem.suggest("did you mean `null`?", "null");
     }
     if (scrutinee->variants) {
         problem.at(scrutinee->variants->span, "declared here");
