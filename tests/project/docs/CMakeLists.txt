@@ -21,6 +21,8 @@ foreach(page guides/state.md guides/queries.md guides/operating.md guides/settin
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}docs/links"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
+add_test(NAME "${JANUS_TEST_PREFIX}docs/canonical"
+  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/canonical.py" "$<TARGET_FILE:janusc>")
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES
   LABELS docs

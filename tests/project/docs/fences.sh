@@ -7,6 +7,7 @@
 #   ```output        the expected output of `janusc run` (both streams) for the previous block,
 #                    or the diagnostics for a wrong one, whose file is called example.jan
 #   ```output stdout the expected standard output alone
+# Any warning fails the check, including the one for old forms.
 # If the page has nothing to run, JANUSC may be a program that supports only `check`.
 set -uo pipefail
 
@@ -74,7 +75,7 @@ for folder in "$work"/*/; do
     checked=$((checked + 1))
     kind=$(cat "$folder/kind")
     cd "$folder" || exit 2
-    "$janusc" check example.jan >said 2>&1
+    "$janusc" check -WW0060 example.jan >said 2>&1
     code=$?
     sed -i '/^[^ ]* needs a node with --offers /d' said # this is information, and not a warning
     if [ "$kind" = wrong ]; then
