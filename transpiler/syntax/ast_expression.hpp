@@ -82,6 +82,7 @@ struct StringLiteral : Expr {
 struct CharLiteral : Expr {
     static constexpr ExprKind this_kind = ExprKind::char_literal;
     std::uint32_t code_point = 0;
+    bool is_closed = false; // otherwise the lexer has reported it
 };
 struct BoolLiteral : Expr {
     static constexpr ExprKind this_kind = ExprKind::bool_literal;

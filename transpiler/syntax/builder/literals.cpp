@@ -176,6 +176,7 @@ ast::Expr* Builder::character(std::uint32_t token)
     content.remove_prefix(1);
     if (!content.empty() && content.back() == '\'') {
         content.remove_suffix(1);
+        result->is_closed = true;
     }
     bool const raw_byte = content.substr(0, 2) == "\\x";
     auto const value = unescape(content, result->span.begin + 1, false);

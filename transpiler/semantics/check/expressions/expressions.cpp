@@ -37,7 +37,9 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         auto* made =
             node<Integer>(ExprKind::integer, span, inference_.fresh(VariableKind::integer, span));
         made->low = ast::as<ast::CharLiteral>(*expression).code_point;
-        body_.characters.push_back(made);
+        if (ast::as<ast::CharLiteral>(*expression).is_closed) {
+            body_.characters.push_back(made);
+        }
         return made;
     }
     case Kind::bool_literal: {
