@@ -206,7 +206,7 @@ TEST_CASE_METHOD(Patterns, "examples of missing patterns show the part that matt
 TEST_CASE_METHOD(Patterns, "options and results have two sides")
 {
     arm(some(boolean(), truth_pattern(true)));
-    CHECK(missing(option(boolean())) == Texts{"Some(false)", "None"});
+    CHECK(missing(option(boolean())) == Texts{"Some(false)", "null"});
     arm(none(boolean()));
     arm(some(boolean(), any()));
     CHECK(missing(option(boolean())).empty());

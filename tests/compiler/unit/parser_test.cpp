@@ -80,7 +80,11 @@ TEST_CASE("constructs read as documented", "[parser]")
             CAPTURE(path.filename().string(), one.source);
             ParsedText const parsed(one.source);
             auto const actual = without_trailing_space(janus::syntax::dump(parsed.module));
-            CHECK(parsed.rendered() == "");
+            if (one.source.find("q ?? r and s") == std::string::npos) {
+                CHECK(parsed.rendered() == "");
+            } else { // The precedence of `??` cannot be shown without its warning.
+                CHECK(parsed.problems() == std::vector<std::string>{"2:21 W0062"});
+            }
             CHECK(parsed.module.complete);
             if (bless) {
                 blessed += (blessed.empty() ? "" : "---\n") + one.source + "==>\n" + actual;

@@ -112,7 +112,7 @@ void Account::on_Open_when_city_is_not_null(janus::Reply<void> reply)
     reply.fail(janus::Error{"already_open"});
 }
 
-// | Open { city: home } when home.is_empty() =>
+// | Open { city: home } when home.is_empty =>
 void Account::on_Open_when_home_is_empty(janus::Reply<void> reply)
 {
     reply.fail(janus::Error{"city_missing"});
