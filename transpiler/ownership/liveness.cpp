@@ -304,8 +304,8 @@ private:
             path_of(value) || is_borrowed_subject(value) ? needed_by(&value) : PathSet();
         for (MatchArm const& arm : arms | std::views::reverse) {
             live_ = after;
-            visit_pinning(arm.body,
-                          arm.pattern && is_bound_by_reference(value) ? subject : PathSet());
+            bool const refers = arm.pattern && is_bound_by_reference(value, *arm.pattern);
+            visit_pinning(arm.body, refers ? subject : PathSet());
             if (arm.pattern) {
                 record(arm.pattern, is_dead(paths_.of(value)));
                 live_.add(unmatched);

@@ -51,8 +51,11 @@ template PathSet needed_paths(Expr&, MovePaths const&, OpenLoops const&);
 template PathSet needed_paths(Stmt&, MovePaths const&, OpenLoops const&);
 template PathSet needed_paths(Pattern&, MovePaths const&, OpenLoops const&);
 
-bool is_bound_by_reference(Expr const& value)
+bool is_bound_by_reference(Expr const& value, Pattern& pattern)
 {
+    if (is_borrowed_subject(value) && !bindings_of(pattern).empty()) {
+        return true; // Only the names that are not borrowed remain in the pattern.
+    }
     Expr const& variable = variable_of(value);
     Local const* const local =
         variable.kind == ExprKind::local ? as<LocalRef>(variable).local : nullptr;

@@ -19,8 +19,8 @@ template <class Node>
 PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops);
 
 /// Returns whether the names of a pattern may be references into the matched value. Lowering copies
-/// a temporary value, and the parts of a variable that can change.
-bool is_bound_by_reference(semantics::Expr const& value);
+/// a temporary value, and the parts of a variable that can change, unless `&mut` borrows it.
+bool is_bound_by_reference(semantics::Expr const& value, semantics::Pattern& pattern);
 /// Returns whether a loop over this value certainly refers to no variable.
 bool is_fresh_sequence(semantics::Expr const& iterable);
 
