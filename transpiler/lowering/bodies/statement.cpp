@@ -246,6 +246,7 @@ void Statements::assign(Stmt& statement)
         return add(cpp::expression(std::move(*update)));
     }
     bool const inserts = made.target->kind == ExprKind::index && !made.compound &&
+                         !made.target->is_borrowed_name &&
                          is_map(as<Index>(*made.target).base->type);
     if (inserts) {
         auto& entry = as<Index>(*made.target);
