@@ -64,6 +64,10 @@ JANUS
 run fmt --check keywords.jan
 expect_code 0
 
+echo 'println($"{ { "a": 1 } }")' >interpolated.jan
+run fmt --check interpolated.jan
+expect_code 0
+
 "$janusc" fmt - <"$here/old_forms/syntax.jan" >canonical.jan
 diff "$here/old_forms/syntax.formatted" canonical.jan || fail "old syntax is not canonical"
 

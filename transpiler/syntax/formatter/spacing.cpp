@@ -251,7 +251,8 @@ bool Spacing::around_brackets(std::uint32_t token, bool& space) const
     }
     if (here == T::interpolation_middle || here == T::interpolation_end ||
         before == T::interpolation_begin || before == T::interpolation_middle) {
-        space = false;
+        // Two braces in a row would be an escape.
+        space = here == T::brace_open || (before == T::brace_close && list_.spaced(token));
         return true;
     }
     return false;
