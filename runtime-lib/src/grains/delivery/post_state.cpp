@@ -72,7 +72,7 @@ void PostState::write(StateWriter& writer) const
     if (is_empty()) {
         return;
     }
-    Option<Bytes> const body = has_unknown_fields_ ? Option<Bytes>() : try_encode_small(stored_);
+    Option<Bytes> const body = try_encode_small(stored_);
     if (body.is_some()) {
         writer.write_field(StoredPosts::tag, *body);
     } else {

@@ -20,8 +20,6 @@ public:
     explicit PostState(StoredPosts stored);
 
     StoredPosts const& stored() const { return stored_; }
-    /// Reports that a later Janus may have added fields, which each write must keep.
-    void note_unknown_fields() { has_unknown_fields_ = true; }
 
     bool is_bookkeeping() const override { return true; }
     // A request alone must not change the encoding, because its atomic turn would take that for a
@@ -79,7 +77,6 @@ private:
     std::size_t reply_bytes_ = 0;
     bool is_changed_ = false;
     bool is_in_row_ = false;
-    bool has_unknown_fields_ = false;
 };
 
 } // namespace janus::detail

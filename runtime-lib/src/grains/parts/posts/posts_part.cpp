@@ -327,9 +327,6 @@ public:
         reader.read_field(StoredPosts::tag, stored);
         if (stored.is_some()) { // the object stays, because a delivery may already refer to it
             state.ensure_field<PostState>() = PostState(*std::move(stored));
-            if (reader.saw_unknown()) {
-                state.ensure_field<PostState>().note_unknown_fields();
-            }
         }
     }
     bool is_needed_for(GrainState const& state, StoreRow const&) const override
