@@ -1,5 +1,6 @@
 #include "parts/posts/post_sender.hpp"
 
+#include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "parts/posts/early_effects.hpp"
 #include "parts/posts/grain_ids.hpp"
@@ -12,6 +13,12 @@ namespace {
 // A handled post may stay in the outbox, because delivering it again is harmless. It is removed by
 // the next write, or after this time by a write of its own.
 constexpr Duration outbox_cleaning_interval = seconds(1);
+// A post to each of many grains would otherwise queue all their activations ahead of any call.
+// Receivers that are slow for reasons of their own stop counting after the interval.
+constexpr std::size_t max_recent_sequences = 512;
+constexpr Duration sequence_pacing_interval = milliseconds(100);
+// So many sequences start in each interval even if the store is overloaded.
+constexpr std::size_t min_sequences_per_interval = 8;
 
 } // namespace
 
@@ -30,16 +37,43 @@ void PostSender::poll()
     distribute_new_posts();
     waker_.take_ready(ready_);
     for (GrainId const& receiver : ready_) {
-        auto const sequence = sequences_.find(receiver);
-        if (sequence != sequences_.end() && sequence->second.poll()) {
-            sequences_.erase(sequence);
-        }
+        continue_sequence(receiver);
     }
     ready_.clear();
+    start_sequences();
     if (state_.is_changed() || state_.is_full(grain_.type())) {
         remove_handled();
     }
     clean_up_if_due();
+}
+
+void PostSender::continue_sequence(GrainId const& receiver)
+{
+    auto const sequence = sequences_.find(receiver);
+    if (sequence != sequences_.end() && sequence->second.poll()) {
+        sequences_.erase(sequence);
+        recently_started_ -= std::min<std::size_t>(recently_started_, 1);
+    }
+}
+
+void PostSender::start_sequences()
+{
+    if (pacing_ && pacing_->has_ended()) {
+        pacing_.reset();
+        bool const is_store_busy = grain_.host().store_gate().waiting_count() != 0;
+        recently_started_ -= std::min(recently_started_, is_store_busy ? min_sequences_per_interval
+                                                                       : max_recent_sequences);
+    }
+    for (; !unstarted_.empty() && recently_started_ < max_recent_sequences;
+         unstarted_.pop_front()) {
+        ++recently_started_;
+        continue_sequence(unstarted_.front());
+    }
+    if (unstarted_.empty()) {
+        pacing_.reset();
+    } else if (!pacing_) {
+        pacing_.emplace(grain_.cell(), sequence_pacing_interval);
+    }
 }
 
 void PostSender::distribute_new_posts()
@@ -64,7 +98,7 @@ void PostSender::distribute_new_posts()
             receiver, PostSequence::Sender{grain_, state_, progress_, waker_}, receiver);
         sequence->second.append(number);
         if (is_new) {
-            ready_.push_back(receiver);
+            unstarted_.push_back(receiver);
         }
     }
 }

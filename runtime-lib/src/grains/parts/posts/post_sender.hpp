@@ -2,6 +2,7 @@
 // PostSender empties a grain's outbox. It runs one PostSequence for each receiver, and removes the
 // posts that have been handled. Only the grain's turns use it.
 
+#include <list>
 #include <map>
 #include <optional>
 #include <vector>
@@ -42,6 +43,8 @@ private:
     };
 
     void distribute_new_posts();
+    void continue_sequence(GrainId const& receiver);
+    void start_sequences();
     void clean_up_if_due();
 
     GrainContext const& grain_;
@@ -50,8 +53,11 @@ private:
     SequenceWaker waker_{grain_};
     std::map<GrainId, PostSequence, ByKey> sequences_; // by the present name of the receiver
     std::vector<GrainId> ready_;                       // the sequences that the next poll continues
-    PostNumber distributed_up_to_ = 0;                 // a value of the clock
-    bool expects_post_ = false; // another post is likely to come soon, and to cause a write
+    std::list<GrainId> unstarted_; // the sequences that have yet to deliver anything
+    std::size_t recently_started_ = 0;
+    std::optional<Countdown> pacing_;  // while there are unstarted sequences
+    PostNumber distributed_up_to_ = 0; // a value of the clock
+    bool expects_post_ = false;        // another post is likely to come soon, and to cause a write
     Duration last_post_at_;
     std::optional<Countdown> cleaning_;
 };
