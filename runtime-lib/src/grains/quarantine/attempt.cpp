@@ -2,7 +2,6 @@
 
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
-#include "quarantine/idle_marker.hpp"
 #include "quarantine/quarantine.hpp"
 
 namespace janus::detail {
@@ -51,19 +50,19 @@ bool Attempt::covers(std::int64_t number) const
            number <= (is_waiting() ? request_->entry.first : request_->entry.last);
 }
 
-void Attempt::begin()
+void Attempt::begin(std::int64_t number)
 {
     JANUS_ASSERT(!is_waiting());
     if (request_) {
         request_->has_begun = true;
-        remove_idle_marker(request_->entry.marker);
+        request_->show_running(number);
     }
 }
 
 void Attempt::abandon()
 {
     if (request_ && std::exchange(request_->has_begun, false)) {
-        set_idle_marker(request_->entry.marker);
+        request_->show_idle();
     }
     request_.reset();
 }
@@ -71,7 +70,7 @@ void Attempt::abandon()
 void Attempt::End::operator()(AttemptRequest* request) const
 {
     if (request->has_begun) {
-        set_idle_marker(request->entry.marker);
+        request->show_idle();
     }
     Runtime& runtime = *request->cell->runtime;
     runtime.get<Quarantine>().close(*request);

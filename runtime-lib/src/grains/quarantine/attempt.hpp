@@ -47,8 +47,9 @@ public:
     bool is_waiting() const { return verdict() < AttemptVerdict::run; }
     /// Returns whether the verdict applies to this post. It may cover fewer than were asked for.
     bool covers(std::int64_t number) const;
-    /// Reports that the work begins. Destroying the attempt then clears the work of suspicion.
-    void begin();
+    /// Reports that the work begins, which for a post has a number. Destroying the attempt then
+    /// clears the work of suspicion.
+    void begin(std::int64_t number = 0);
     /// Empties the attempt, and leaves the work as suspect as it was.
     void abandon();
 

@@ -32,7 +32,7 @@ struct LedgerEntry {
     std::uint8_t state = recorded;
     std::uint64_t process = 0; ///< The random number of the process that makes the attempt, or 0.
     std::int64_t at = 0;       ///< When it got its state, in milliseconds since 1970.
-    std::uint64_t marker = 0;  ///< The idle marker of a suspect, or 0.
+    std::uint64_t slot = 0;    ///< In the Scoreboard of the process, or 0.
     String text = {};          ///< Describes quarantined work, without secrets.
 
     /// Returns the name by which operators refer to the entry.
@@ -50,7 +50,7 @@ struct LedgerEntry {
         archive& stored_field("state", state, "#5");
         archive& stored_field("process", process, "#6");
         archive& stored_field("at", at, "#7");
-        archive& stored_field("marker", marker, "#8");
+        archive& stored_field("slot", slot, "#8");
         archive& stored_field("text", text, "#9");
     }
 };

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "message/runtime.hpp"
-#include "quarantine/idle_marker.hpp"
 
 namespace janus::detail {
 
@@ -58,12 +57,24 @@ std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry&
         work.last = std::clamp(entry.first - 1, work.first, work.last);
         if (entry.first <= work.first && (!found || entry.state >= found->state)) {
             found = entry;
-            if (entry.state == LedgerEntry::isolated && has_idle_marker(entry.marker)) {
-                found->state = LedgerEntry::recorded;
-            }
         }
     }
     return found;
+}
+
+// Returns whether two processes may have ended while they ran the work, one of them in isolation.
+bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work)
+{
+    int ended = 0;
+    bool was_isolated = false;
+    for (LedgerEntry const& entry : ledger) {
+        if (entry.subject == work.subject && entry.first <= work.first &&
+            work.first <= entry.last && may_have_been_running(entry, work.first)) {
+            ++ended;
+            was_isolated |= entry.state == LedgerEntry::isolated;
+        }
+    }
+    return was_isolated && ended >= 2;
 }
 
 void announce_verdict(AttemptRequest& request, AttemptVerdict verdict)
@@ -74,6 +85,20 @@ void announce_verdict(AttemptRequest& request, AttemptVerdict verdict)
 }
 
 } // namespace
+
+void AttemptRequest::show_running(std::int64_t number) const
+{
+    if (scoreboard != nullptr) {
+        scoreboard->set_running(entry.slot, entry.subject, number);
+    }
+}
+
+void AttemptRequest::show_idle() const
+{
+    if (scoreboard != nullptr) {
+        scoreboard->set_idle(entry.slot);
+    }
+}
 
 AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
 {
@@ -116,7 +141,7 @@ AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
         if (request.verdict == AttemptVerdict::run && age < max_isolation_time) {
             ++load.running;
             load.recent += age < recent_attempt_time ? 1 : 0;
-            load.is_blocked |= request.entry.marker != 0;
+            load.is_blocked |= request.is_suspect;
         }
     }
     return load;
@@ -136,7 +161,7 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
         if (now.wall < std::min(lost_at, milliseconds(work.at)) + suspect_backoff) {
             return AttemptVerdict::queued;
         }
-        if (found->state == LedgerEntry::isolated) {
+        if (found->state == LedgerEntry::isolated && has_ended_processes(ledger, work)) {
             clear_suspicion(ledger, work);
             ledger.emplace_back(work).state = LedgerEntry::quarantined;
             return AttemptVerdict::quarantined;
@@ -145,12 +170,13 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
         if (load.running != 0) {
             return AttemptVerdict::queued;
         }
-        if (work.marker == 0) {
-            work.marker = random_.next() | 1;
-            set_idle_marker(work.marker);
-        }
+        request.is_suspect = true;
     } else if (now.wall < std::min(now.last_loss, milliseconds(work.at) + max_takeover_backoff)) {
         return AttemptVerdict::queued;
+    }
+    if (request.scoreboard == nullptr) {
+        request.scoreboard = &scoreboard_;
+        work.slot = scoreboard_.acquire_slot();
     }
     ++load.running;
     ++load.recent;
@@ -167,7 +193,7 @@ void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
         if (request.planned != AttemptVerdict::run) {
             continue;
         }
-        if (request.entry.marker != 0 && request.granted_at >= latest_grant) {
+        if (request.is_suspect && request.granted_at >= latest_grant) {
             latest_suspect = ledger.size();
             latest_grant = request.granted_at;
         }
@@ -184,7 +210,9 @@ void AttemptQueue::confirm()
 {
     waiting_count_ = 0;
     for (AttemptRequest const& request : std::exchange(ended_, {})) {
-        remove_idle_marker(request.entry.marker);
+        if (request.scoreboard != nullptr) {
+            scoreboard_.release_slot(request.entry.slot);
+        }
     }
     for (AttemptRequest& request : requests_) {
         announce_verdict(request, request.planned);

@@ -9,6 +9,7 @@
 #include <janus/seams.hpp>
 
 #include "quarantine/attempt.hpp"
+#include "quarantine/scoreboard.hpp"
 
 namespace janus::detail {
 
@@ -16,11 +17,17 @@ namespace janus::detail {
 struct AttemptRequest {
     AttemptRequest(Cell& grain, LedgerEntry work) : cell(&grain), entry(std::move(work)) {}
 
+    /// These update the scoreboard. The verdict must be final.
+    void show_running(std::int64_t number) const;
+    void show_idle() const;
+
     Cell* cell; ///< Is null once the Attempt has ended.
     LedgerEntry entry;
     std::atomic<AttemptVerdict> verdict{AttemptVerdict::recording};
     AttemptVerdict planned = AttemptVerdict::recording;
-    Duration granted_at;    ///< A time of `AttemptQueue::Times::elapsed`.
+    Duration granted_at;                    ///< A time of `AttemptQueue::Times::elapsed`.
+    Scoreboard const* scoreboard = nullptr; ///< Is set together with the slot of the entry.
+    bool is_suspect = false;
     bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
 };
 
@@ -32,7 +39,7 @@ public:
         Duration last_loss; ///< The wall time at which a process may last have ended.
     };
 
-    explicit AttemptQueue(Random& random) : random_(random), process_(random.next() | 1) {}
+    explicit AttemptQueue(Random& random) : process_(random.next() | 1), scoreboard_(process_) {}
 
     AttemptRequest& add(Cell& grain, LedgerEntry work)
     {
@@ -65,8 +72,8 @@ private:
                          Times const& now);
     void add_own_entries(AttemptLedger& ledger) const;
 
-    Random& random_;
     std::uint64_t const process_;
+    Scoreboard scoreboard_;
     std::size_t waiting_count_ = 0;
     std::list<AttemptRequest> requests_; // in the order of their arrival
     std::list<AttemptRequest> ended_;    // the stored ledger may still list these

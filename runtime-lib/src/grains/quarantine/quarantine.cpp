@@ -1,5 +1,7 @@
 #include "quarantine/quarantine.hpp"
 
+#include <set>
+
 #include <fmt/format.h>
 
 #include <janus/spawn.hpp>
@@ -7,7 +9,6 @@
 #include "activation/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
-#include "quarantine/idle_marker.hpp"
 #include "seams/backoff.hpp"
 #include "store/store_call.hpp"
 
@@ -31,14 +32,19 @@ bool has_same_entries(AttemptLedger const& one, AttemptLedger const& other)
     return std::ranges::is_permutation(one, other);
 }
 
-void remove_unlisted_markers(AttemptLedger const& before, AttemptLedger const& after)
+void remove_unlisted_scoreboards(AttemptQueue const& queue, AttemptLedger const& before,
+                                 AttemptLedger const& after)
 {
+    std::set<std::uint64_t> unlisted;
     for (LedgerEntry const& entry : before) {
-        if (entry.marker != 0 && entry.state < LedgerEntry::dropped &&
-            std::ranges::count(after, entry.marker, &LedgerEntry::marker) == 0) {
-            remove_idle_marker(entry.marker);
+        if (!queue.is_own(entry)) {
+            unlisted.insert(entry.process);
         }
     }
+    for (LedgerEntry const& entry : after) {
+        unlisted.erase(entry.process);
+    }
+    std::ranges::for_each(unlisted, remove_scoreboard);
 }
 
 } // namespace
@@ -207,7 +213,7 @@ Task<StoreStatus> Quarantine::run_round()
     } else if (result.status != StoreStatus::done) {
         co_return result.status;
     }
-    remove_unlisted_markers(stored, planned);
+    remove_unlisted_scoreboards(queue_, stored, planned);
     publish(planned);
     co_return StoreStatus::done;
 }

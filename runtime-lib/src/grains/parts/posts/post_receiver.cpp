@@ -208,7 +208,7 @@ PostReceipt PostReceiver::give_up()
 
 OwnedEnvelope PostReceiver::begin_turn()
 {
-    deliveries_.front().attempt.begin();
+    deliveries_.front().attempt.begin(chosen_->number);
     return std::move(message_);
 }
 

@@ -121,7 +121,7 @@ void ReturnedPosts::finish_turn()
 
 Behaviour ReturnedPosts::begin_turn(Grain& object)
 {
-    attempt_.begin();
+    attempt_.begin(chosen_);
     StoredPost const& post = state_.stored().outbox.at(chosen_);
     auto const describe = [&] {
         return fmt::format("gets a returned post from {} with {}",

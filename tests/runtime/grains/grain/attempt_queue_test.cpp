@@ -1,0 +1,46 @@
+#include <catch2.hpp>
+
+#include <algorithm>
+
+#include <janus/detail/message/cell.hpp>
+
+#include "quarantine/attempt_queue.hpp"
+#include "seams/real_world.hpp"
+
+using namespace janus;
+
+namespace {
+
+// Runs one process for each element, which recovers posts 1 to 9 and ends while the post with that
+// number runs, or none for 0. Returns whether the next process quarantines post 1.
+bool is_quarantined_after(std::vector<std::int64_t> running)
+{
+    detail::RealRandom random;
+    detail::Cell grain{};
+    detail::AttemptLedger ledger;
+    std::vector<std::uint64_t> processes;
+    running.push_back(0);
+    for (std::int64_t const number : running) {
+        detail::AttemptQueue queue(random);
+        auto const& request = queue.add(grain, {.subject = 7, .first = 1, .last = 9});
+        ledger = queue.plan(ledger, {seconds(60), seconds(60), Duration()});
+        processes.push_back(ledger.back().process);
+        if (number != 0) {
+            request.show_running(number);
+        }
+    }
+    std::ranges::for_each(processes, detail::remove_scoreboard);
+    return ledger.back().state == detail::LedgerEntry::quarantined;
+}
+
+} // namespace
+
+TEST_CASE("only work that ran at the end of two processes is quarantined", "[grain]")
+{
+    CHECK(is_quarantined_after({1, 1}));
+    CHECK(is_quarantined_after({5, 1, 0, 1}));
+    CHECK_FALSE(is_quarantined_after({1}));
+    CHECK_FALSE(is_quarantined_after({1, 0, 0}));
+    CHECK_FALSE(is_quarantined_after({0, 1}));
+    CHECK_FALSE(is_quarantined_after({5, 1}));
+}
