@@ -1,5 +1,6 @@
 #include "lowering/declarations/actor_dispatch.hpp"
 
+#include "lowering/bodies/pattern.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/program/leaves.hpp"
@@ -322,7 +323,8 @@ private:
             cpp::Expr value = found->second;
             // The rest of a list pattern is a temporary, so it needs no `std::move`.
             bool const made =
-                value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member;
+                is_rest_of_list(value) ||
+                (value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member);
             bool const keep = is_small(parameter->type) || whole || made;
             arguments.push_back(keep ? value : cpp::move(value));
         }
