@@ -67,10 +67,6 @@ Activation::Step IdleTracker::step_for_deactivation()
     if (is_deactivation_requested_) {
         return Activation::Step::sleep;
     }
-    if (grain_.runtime().should_inject(Faults::Site::grain_deactivates)) {
-        reason_ = DeactivationReason::memory;
-        return Activation::Step::sleep;
-    }
     if (has_reached(timeout_at())) {
         reason_ = DeactivationReason::idle;
         return Activation::Step::sleep;

@@ -166,6 +166,7 @@ TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committ
             ++sampled_turn->messages_taken;
         }
         turn_owner_ = offering;
+        has_had_turn_ = true;
         return Step::begin_turn;
     }
     if (!idle_.is_deactivation_requested() && grain_.parts.any(&GrainPart::hold_messages)) {
@@ -227,6 +228,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
             return step_to_request();
         }
         committer_.begin_message(!is_ask(*cell.queue));
+        has_had_turn_ = true;
         if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
             ++sampled_turn->messages_taken;
         }
@@ -237,6 +239,13 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     }
     if (grain_.parts.any(&GrainPart::has_requests) && is_between_handlers()) {
         return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
+    }
+    // Grains with pending work could activate each other without end, and without any turn.
+    if (!idle_.is_deactivation_requested() &&
+        grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
+        (has_had_turn_ || !grain_.parts.any(&GrainPart::keeps_active))) {
+        idle_.set_reason(DeactivationReason::memory);
+        return Step::sleep;
     }
     if (Step const step = idle_.step_for_deactivation(); step != Step::proceed) {
         return step;

@@ -46,6 +46,7 @@ private:
     IdleTracker& idle_;
     GrainPart* turn_owner_ = nullptr; // the part for which the step `begin_turn` was last returned
     std::uint32_t messages_ = 0;
+    bool has_had_turn_ = false;
 };
 
 } // namespace janus::detail
