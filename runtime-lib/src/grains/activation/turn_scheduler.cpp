@@ -60,7 +60,11 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
     committer_.collect();
     bool const is_committing = committer_.queue() != nullptr;
     if (GrainRoute* const route = grain_.route()) {
-        if (may_leave() && route->try_begin_migration()) {
+        // The hooks of a migration could otherwise leave work that keeps the state alive.
+        bool const discards_first = grain_.parts.any(&GrainPart::discards_state) &&
+                                    grain_.is_in_use() &&
+                                    idle_.reason() != DeactivationReason::migrating;
+        if (may_leave() && !discards_first && route->try_begin_migration()) {
             idle_.set_reason(DeactivationReason::migrating);
             return is_committing ? Step::wait : Step::sleep;
         }
