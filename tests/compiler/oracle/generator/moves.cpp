@@ -27,7 +27,7 @@ std::map<std::string, MoveForms> const move_grammar{
     {"list",
      {{"%", "%", "%", "given", "[\"y\", \"z\"]", "m[0]", "(m.get(^) ?? [\"n\"])", "(o ?? %)"},
       {"(<list> ++ [<text>])", "(<list> ++ <list>)", "with_item(<list>, <text>)",
-       "both_extended(<list>, <list>)", "with_few(<list>, <text>)?", "without_first(<list>)",
+       "both_extended(<list>, <list>)", "(with_few(<list>, <text>)?)", "without_first(<list>)",
        "(with_few(<list>, <text>) catch <list>)", "(if <test> do <list> else <list> end)",
        "(do\n<step>\n<list>\nend)", "c.plus(<text>).f1", "with_item_later(<list>, <text>)",
        "[\"f\", \"g\"].fold(<list>, |#, item| # ++ [item])"}}},

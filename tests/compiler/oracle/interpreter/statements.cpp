@@ -143,6 +143,7 @@ void run_borrowing_for(Machine& machine, ast::For const& node, Scope scope)
         Scope inner = scope;
         Place element = *subject.place;
         element.steps.push_back(node.patterns.size() == 1 ? make_integer(at++) : item.parts[0]);
+        element.borrowed_steps = element.steps.size();
         if (node.patterns.size() == 2) {
             matches(machine, *node.patterns[0], item.parts[0], inner);
         }
