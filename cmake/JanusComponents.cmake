@@ -7,6 +7,7 @@
 #   JANUS_<name>_USES        the components that <name> uses, directly or not
 #   JANUS_<name>_PACKAGES    the packages that a program needs in order to link <name>
 #   JANUS_<name>_LIBRARIES   the libraries that follow <name> on the linker's command line
+#   JANUS_<name>_ON_DEMAND   whether only the programs that use <name> are linked with it
 
 # Reads the folder of a component, unless that has been done.
 function(janus_load_component name)
@@ -65,14 +66,17 @@ function(janus_first_problem result)
   set(${result} "${problem}" PARENT_SCOPE)
 endfunction()
 
-# janus_add_component(<name> [USES <component>...] [PACKAGES <package>...]
+# janus_add_component(<name> [ON_DEMAND] [USES <component>...] [PACKAGES <package>...]
 #                     [HEADER_PACKAGES <package>...] [LIBRARIES <library>...])
 #
 # Makes the library janus_<name>, or janus::<name>, from the sources below the current folder.
 # PACKAGES provide the LIBRARIES. HEADER_PACKAGES are needed only to compile the component. The
 # target does not exist if the component is not chosen, or if a package is missing.
+#
+# An ON_DEMAND component adds nothing to a program that does not call it. It has no component.cpp,
+# and janus/actor.hpp does not include its headers.
 function(janus_add_component name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "USES;PACKAGES;HEADER_PACKAGES;LIBRARIES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg ON_DEMAND "" "USES;PACKAGES;HEADER_PACKAGES;LIBRARIES")
   set(uses "")
   foreach(used IN LISTS arg_USES)
     janus_load_component(${used})
@@ -84,6 +88,7 @@ function(janus_add_component name)
   set_property(GLOBAL PROPERTY JANUS_${name}_USES "${uses}")
   set_property(GLOBAL PROPERTY JANUS_${name}_PACKAGES "${arg_PACKAGES}")
   set_property(GLOBAL PROPERTY JANUS_${name}_LIBRARIES "${arg_LIBRARIES}")
+  set_property(GLOBAL PROPERTY JANUS_${name}_ON_DEMAND ${arg_ON_DEMAND})
 
   if(NOT component_is_chosen)
     janus_mark_absent(${name} "Add '${name}' to JANUS_COMPONENTS.")

@@ -24,7 +24,7 @@ set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 # programs.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "g++ (>= 4:12), libssl-dev, libsqlite3-dev, zlib1g-dev, \
-libabsl-dev, \
+libabsl-dev, libre2-dev, libargon2-dev, \
 libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev | libboost-dev (>= 1.81)")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "clang-19, mold, libpq5, libzstd-dev, tzdata")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "cmake, gdb, bash-completion")

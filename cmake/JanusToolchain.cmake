@@ -9,8 +9,10 @@
 #   system     an additional folder of headers
 #   flag       a flag for compiling and linking
 #   component  a component of the runtime, to which the entries up to the next component belong
+#   linked     `on_demand` if only the programs that use the component are linked with it
 #   link       an argument for the linker, in order; the first file of a component is its archive
 #   embed      like `link`, but an optimised build prefers the archive next to this library
+#   optimised  like `link`, but only for an optimised build
 #   static     like `link`, but only for `janusc build --static`
 
 # clang keeps instantiated templates in a precompiled header, g++ does not.
@@ -30,9 +32,34 @@ function(janus_static_dependencies result)
   set(${result} "${libraries}" PARENT_SCOPE)
 endfunction()
 
+# Sets `result` to the entries for a library of janus_find_plain_library(). The library is embedded,
+# so that a built program needs no further package.
+function(janus_plain_library_entries result package)
+  set(text "\nembed ${${package}_LIBRARY}")
+  cmake_path(GET ${package}_LIBRARY PARENT_PATH folder)
+  list(GET janus_files_${package} 1 name)
+  set(abseil "")
+  if(EXISTS "${folder}/pkgconfig/${name}.pc" AND EXISTS "${folder}/lib${name}.a")
+    file(STRINGS "${folder}/pkgconfig/${name}.pc" abseil REGEX "^Requires.*absl_")
+  endif()
+  # Since 2023, RE2 needs dozens of Abseil's archives. The linker finds their order in a group.
+  if(abseil AND NOT APPLE)
+    file(GLOB archives "${folder}/libabsl_*.a")
+    foreach(item -Wl,--start-group ${archives} -Wl,--end-group)
+      string(APPEND text "\noptimised ${item}")
+    endforeach()
+  endif()
+  set(${result} "${text}" PARENT_SCOPE)
+endfunction()
+
 # Sets `result` to the entries that link a component, whose archive is in `folder`.
 function(janus_component_entries result name folder)
-  set(text "\ncomponent ${name}\nlink ${folder}/$<TARGET_FILE_NAME:janus_${name}>")
+  set(text "\ncomponent ${name}")
+  get_property(is_on_demand GLOBAL PROPERTY JANUS_${name}_ON_DEMAND)
+  if(is_on_demand)
+    string(APPEND text "\nlinked on_demand")
+  endif()
+  string(APPEND text "\nlink ${folder}/$<TARGET_FILE_NAME:janus_${name}>")
   get_target_property(symbol janus_${name} JANUS_SYMBOL)
   if(symbol)
     string(APPEND text "\nlink -Wl,-u,${symbol}")
@@ -41,6 +68,9 @@ function(janus_component_entries result name folder)
   foreach(library IN LISTS libraries)
     if(library MATCHES "^absl::") # Each version of Abseil has another name for its shared library.
       string(APPEND text "\nembed $<TARGET_LINKER_FILE:${library}>")
+    elseif(library MATCHES "^janus_external::(.+)")
+      janus_plain_library_entries(entries ${CMAKE_MATCH_1})
+      string(APPEND text "${entries}")
     elseif(library MATCHES "::")
       string(APPEND text "\nlink $<TARGET_LINKER_FILE:${library}>")
     else()

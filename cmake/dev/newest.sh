@@ -7,7 +7,7 @@
 
 # The lower bounds keep the solver from choosing an old release to settle a conflict.
 newest_libraries=('gxx>=16' 'clangxx>=23' 'libboost-devel>=1.91' 'fmt>=12' 'cli11>=2.7' 'catch2>=3'
-    'openssl>=4' tomlplusplus libsqlite zlib libabseil)
+    'openssl>=4' tomlplusplus libsqlite zlib libabseil re2)
 # These packages depend on OpenSSL 3, so they need an environment of their own.
 newest_programs=('cmake>=4' ninja libpq)
 
@@ -22,7 +22,7 @@ create_environment() {
         --override-channels --channel conda-forge "$@" && echo "$*" >"$folder.packages"
 }
 
-# Copies the headers of libpq, and the system's PEGTL and cmark, into the prefix TOOLS/headers.
+# Copies the headers of libpq, and the system's PEGTL, cmark and Argon2, into TOOLS/headers.
 # Their own include folders cannot be used, because these also hold the headers of an older OpenSSL.
 collect_headers() { # TOOLS
     local prefix="$1/headers" package
@@ -31,8 +31,9 @@ collect_headers() { # TOOLS
     [[ -n "$package" ]] ||
         fail "test newest: PEGTL is not installed (Debian and Ubuntu: tao-pegtl-dev)" 2
     mkdir -p "$prefix/include" "$prefix/lib" "$prefix${package#/usr}" &&
-        cp -p /usr/include/cmark*.h "$prefix/include" &&
+        cp -p /usr/include/{cmark*,argon2}.h "$prefix/include" &&
         cp -p "$(g++ -print-file-name=libcmark.a)" "$prefix/lib" &&
+        cp -p "$(g++ -print-file-name=libargon2.a)" "$prefix/lib" &&
         cp -p "$package"/*.cmake "$prefix${package#/usr}" &&
         cp -pR /usr/include/tao "$1"/programs/include/{libpq-fe,postgres_ext,pg_config}.h \
             "$prefix/include"

@@ -11,13 +11,15 @@ namespace {
 
 /// The prelude's headers that `core` does not implement, each with its component.
 constexpr std::pair<std::string_view, std::string_view> component_headers[] = {
-    {"janus/calendar.hpp", "stdlib"}, {"janus/detail/files/c_style.hpp", "stdlib"},
-    {"janus/encoding.hpp", "stdlib"}, {"janus/files.hpp", "stdlib"},
-    {"janus/json.hpp", "stdlib"},     {"janus/json_decode.hpp", "stdlib"},
-    {"janus/http.hpp", "net"},        {"janus/net.hpp", "net"},
-    {"janus/grain.hpp", "grains"},    {"janus/grain_ref.hpp", "grains"},
-    {"janus/cluster.hpp", "cluster"}, {"janus/group.hpp", "cluster"},
-    {"janus/sim.hpp", "sim"},
+    {"janus/calendar.hpp", "stdlib"},  {"janus/detail/files/c_style.hpp", "stdlib"},
+    {"janus/encoding.hpp", "stdlib"},  {"janus/files.hpp", "stdlib"},
+    {"janus/json.hpp", "stdlib"},      {"janus/json_decode.hpp", "stdlib"},
+    {"janus/http.hpp", "net"},         {"janus/net.hpp", "net"},
+    {"janus/http_events.hpp", "net"},  {"janus/http_handlers.hpp", "net"},
+    {"janus/jwt.hpp", "jwt"},          {"janus/passwords.hpp", "passwords"},
+    {"janus/regex.hpp", "regex"},      {"janus/grain.hpp", "grains"},
+    {"janus/grain_ref.hpp", "grains"}, {"janus/cluster.hpp", "cluster"},
+    {"janus/group.hpp", "cluster"},    {"janus/sim.hpp", "sim"},
 };
 
 class ComponentSearch final : public semantics::Visitor {
@@ -93,7 +95,8 @@ public:
         if (!files_.contains(span.file)) {
             return;
         }
-        found.is_plain = found.is_plain && (component == "program" || component == "stdlib");
+        found.is_plain = found.is_plain && (component == "program" || component == "stdlib" ||
+                                            component == "passwords" || component == "regex");
         std::pair const rank{is_type, span.begin};
         auto const [best, is_new] =
             best_.try_emplace({span.file, component}, Best{found.first_uses.size(), rank});
@@ -209,7 +212,8 @@ ComponentUses find_component_uses(semantics::Program& program, Options const& op
             source::Span const name = module->main->span;
             search.add("program", {module->file, name.begin, name.end}, "`main`");
         }
-        search.found.is_plain = search.found.is_plain && module->cpp_includes.empty();
+        search.found.has_cpp = search.found.has_cpp || !module->cpp_includes.empty();
+        search.found.is_plain = search.found.is_plain && !search.found.has_cpp;
     }
     return std::move(search.found);
 }

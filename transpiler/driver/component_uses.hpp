@@ -17,6 +17,8 @@ struct ComponentUses {
     /// Whether the program has only local actors. It is false for a service, whose operator may
     /// want a cluster or the admin port, and for a program with C++ code, which may call anything.
     bool is_plain = true;
+    /// Whether a module has `use cpp`.
+    bool has_cpp = false;
 };
 
 /// Searches a program that has no errors, and does not change it.

@@ -136,6 +136,11 @@ std::string choose_components(Toolchain& toolchain, CommandLine const& line,
     if (line.command == Command::build && (chosen || uses.is_plain)) {
         keep_components(toolchain, needed);
     }
+    if (!uses.has_cpp) {
+        std::erase_if(toolchain.link_items, [&](LinkItem const& item) {
+            return item.is_on_demand && !needed.contains(item.component);
+        });
+    }
     return link_problem(toolchain);
 }
 

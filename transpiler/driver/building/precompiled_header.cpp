@@ -52,17 +52,18 @@ Words shared_link_flags(Toolchain const& toolchain)
 {
     Words flags{toolchain.precompiled() / "runtime.so"};
     for (LinkItem const& item : toolchain.link_items) {
-        if (item.kind != LinkItem::Kind::runtime_archive) {
+        if (item.kind != LinkItem::Kind::runtime_archive || item.is_on_demand) {
             flags.push_back(item.text);
         }
     }
     return joined(flags, platform::flags_to_load_from(toolchain.format, toolchain.precompiled()));
 }
 
-/// Links the whole runtime into one shared library, which makes linking a program very fast. Only
+/// Links the runtime into one shared library, which makes linking a program very fast. Only
 /// an installation has this library, because a program must not depend on an evictable cache entry.
-std::string prelink(Toolchain const& toolchain, fs::path const& folder)
+std::string prelink(Toolchain toolchain, fs::path const& folder)
 {
+    std::erase_if(toolchain.link_items, [](LinkItem const& item) { return item.is_on_demand; });
     Words archives;
     for (LinkItem const& item : toolchain.link_items) {
         if (item.kind == LinkItem::Kind::runtime_archive) {

@@ -56,7 +56,8 @@ std::string hint_for(fs::path const& library)
     std::map<std::string, std::string> const packages{
         {"ssl", "libssl-dev"},    {"absl_time_zone", "libabsl-dev"},
         {"crypto", "libssl-dev"}, {"sqlite3", "libsqlite3-dev"},
-        {"z", "zlib1g-dev"},      {"zstd", "libzstd-dev"}};
+        {"z", "zlib1g-dev"},      {"zstd", "libzstd-dev"},
+        {"re2", "libre2-dev"},    {"argon2", "libargon2-dev"}};
     auto const package = packages.find(library_name(library));
     return package == packages.end()
                ? "build the runtime first (target janus_runtime)"
@@ -150,6 +151,9 @@ private:
             }
         } else if (key == "component") {
             component_ = value;
+            is_on_demand_ = false;
+        } else if (key == "linked" && value == "on_demand") {
+            is_on_demand_ = true;
         } else if (key == "link") {
             add_link_item(value);
         } else if (key == "embed") {
@@ -158,8 +162,9 @@ private:
             std::error_code error;
             bool const embeds = is_optimised(toolchain.mode) && fs::exists(archive, error);
             add_link_item(embeds ? archive.string() : value);
-        } else if (key == "static") {
-            if (toolchain.mode == BuildMode::release_static) {
+        } else if (key == "static" || key == "optimised") {
+            if (key == "static" ? toolchain.mode == BuildMode::release_static
+                                : is_optimised(toolchain.mode)) {
                 add_link_item(value);
             }
         } else {
@@ -171,7 +176,8 @@ private:
     void add_link_item(std::string const& value)
     {
         if (value.starts_with("-")) {
-            toolchain.link_items.push_back({value, LinkItem::Kind::flag, component_});
+            toolchain.link_items.push_back(
+                {value, LinkItem::Kind::flag, component_, is_on_demand_});
             return;
         }
         fs::path library = absolute(value);
@@ -180,7 +186,7 @@ private:
         }
         bool const is_first = !component_.empty() && toolchain.components.insert(component_).second;
         auto const kind = is_first ? LinkItem::Kind::runtime_archive : LinkItem::Kind::library;
-        toolchain.link_items.push_back({library.string(), kind, component_});
+        toolchain.link_items.push_back({library.string(), kind, component_, is_on_demand_});
     }
 
     [[nodiscard]] fs::path absolute(std::string const& value) const
@@ -189,6 +195,7 @@ private:
     }
 
     std::string component_; // the component whose entries are being read
+    bool is_on_demand_ = false;
 };
 
 void apply_environment(Toolchain& toolchain)

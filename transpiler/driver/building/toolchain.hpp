@@ -29,6 +29,7 @@ struct LinkItem {
     std::string text;
     Kind kind = Kind::flag;
     std::string component = {}; // the component that needs the item; empty if every program does
+    bool is_on_demand = false;  // whether only the programs that use the component get the item
 };
 
 struct Toolchain {
