@@ -11,8 +11,9 @@ for folder in runtime-lib/src/*/*/ runtime-lib/src/*/; do
     component_of[${layer:-$component}]=$component
 done
 for list in runtime-lib/src/*/CMakeLists.txt; do
-    if [[ $(<"$list") =~ janus_add_component\(([a-z]+)([[:space:]]+USES([a-z[:space:]]*))? ]]; then
-        uses[${BASH_REMATCH[1]}]=${BASH_REMATCH[3]}
+    if [[ $(<"$list") =~ \
+        janus_add_component\(([a-z]+)(\ ON_DEMAND)?([[:space:]]+USES([a-z[:space:]]*))? ]]; then
+        uses[${BASH_REMATCH[1]}]=${BASH_REMATCH[4]}
     fi
 done
 

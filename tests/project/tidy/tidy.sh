@@ -197,6 +197,9 @@ files: values platform seams scheduler message actor task
 net: values seams observe scheduler message actor task transport wire node
 http: values json encoding seams actor task transport net
 http: spans message
+regex: values
+passwords: values seams message task wire encoding
+jwt: values scheduler message task wire node net http encoding
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec task wire session roles program
@@ -228,7 +231,10 @@ group: group
 supervision: os_process supervisor
 files: files
 net: asio net
-http: http
+http: http http_events http_handlers
+regex: regex
+passwords: passwords
+jwt: jwt
 node: client cluster options system
 remote: remote
 sim: sim
@@ -404,32 +410,7 @@ check_shared_tools() {
         '(posix_spawnp?|popen|::exec[lv][pe]*) *[(]' 'use start_process to start a process'
 }
 
-# Code that is specific to Linux, macOS or one CPU must stay in the two folders named `platform`.
-check_platform() {
-    portable_files() {
-        own_files runtime-lib transpiler -- .cpp .hpp |
-            grep -v -e '/platform/' -e '^transpiler/lowering/spelling/c_[a-z]*_names\.cpp$'
-    }
-    local headers='(linux|asm|mach|mach-o)/.*|malloc|elf|link|endian|cpuid|.*intrin|arm_[a-z]*'
-    headers+='|sys/(epoll|event|eventfd|signalfd|timerfd|inotify|prctl|syscall|vfs|statfs|sysinfo)'
-    headers+='|sys/(sendfile|auxv|sysctl)'
-    local calls='syscall|prctl|pipe2|dup3|accept4|ppoll|(event|signal)fd|close_range|execvpe|sbrk'
-    calls+='|(epoll|timerfd|inotify|pidfd|memfd)_[a-z_0-9]*|sched_[gs]et(affinity|cpu)|getrandom'
-    calls+='|madvise|mremap|mallopt|malloc_trim|fallocate|renameat2|statfs|statx|sendfile'
-    calls+='|pthread_[a-z_]*_np|kqueue|__builtin_ia32_[a-z_0-9]*|_mm_[a-z_0-9]*|__rdtscp?'
-    local names='CLOCK_(BOOTTIME|[A-Z]*_COARSE)|F_OFD_[A-Z]*|SOCK_(CLOEXEC|NONBLOCK)|TIOCOUTQ'
-    names+='|TCP_(KEEP[A-Z]*|USER_TIMEOUT|CORK|QUICKACK)|O_(PATH|TMPFILE|DIRECT)|POLLRDHUP'
-    names+='|SI_KERNEL|st_[acm]tim(espec)?|__(linux|APPLE|GLIBC|ELF|x86_64|aarch64)__'
-    local edge='[^A-Za-z0-9_]'
-    portable_files | find_in_code "^ *# *include *<($headers)[.]h>" \
-        'a header that is not portable, outside of platform/'
-    portable_files | find_in_code "(^|$edge)(($calls) *[(]|($names)($edge|\$))" \
-        'a call or name that is not portable, outside of platform/'
-    portable_files | find_in_code '"/(proc|sys)/|"lib[a-z]*[.]so|"-Wl,|"-fuse-ld' \
-        'a path or linker flag that is not portable, outside of platform/'
-    portable_files | find_in_code "(^|$edge)(asm|__asm__)( volatile)? *[(] *\"[^\"]" \
-        'assembly outside of platform/'
-}
+source "$scripts/platform.sh"
 
 # g++ ignores `alignas` on the local variables of a coroutine, and any function may become one.
 check_alignment() {
