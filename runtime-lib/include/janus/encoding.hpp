@@ -38,6 +38,9 @@ JANUS_NEEDS_STDLIB bool crypto_equal(TextOrBytes one, TextOrBytes other);
 /// Returns cryptographically secure random bytes, except in a simulation, where they follow from
 /// the seed. Panics with P001 if `count` is negative.
 JANUS_NEEDS_STDLIB Bytes crypto_random(Index count);
+/// Returns this many bytes of `crypto_random` in base64 for URLs. Panics with fewer than 16,
+/// because such a token could be guessed.
+JANUS_NEEDS_STDLIB String crypto_token(Index bytes = 32);
 /// Returns a random UUID (RFC 9562), made with `crypto_random`.
 JANUS_NEEDS_STDLIB String uuid_v4();
 /// Returns a UUID (RFC 9562) that begins with the current time in milliseconds.

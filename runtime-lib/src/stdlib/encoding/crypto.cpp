@@ -72,6 +72,15 @@ Bytes crypto_random(Index count)
     return made;
 }
 
+String crypto_token(Index bytes)
+{
+    if (bytes.value < 16) {
+        panic("", "a token needs at least 16 random bytes, so that it cannot be guessed",
+              bytes.where);
+    }
+    return base64_encode(crypto_random(bytes), true);
+}
+
 String uuid_v4()
 {
     return uuid_of(crypto_random(16), 4);
