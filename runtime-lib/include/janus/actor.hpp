@@ -2,6 +2,9 @@
 // Includes all of Janus for hand-written C++: values, actors, grains, supervisors, files, JSON and
 // HTTP. Its only dependencies are standard headers and <boost/core/nvp.hpp>. A generated header
 // includes core.hpp instead, plus the headers that its module needs.
+//
+// The headers of the components that are linked on demand, such as regex.hpp, are left out, because
+// the precompiled code of this header would link them into every program.
 
 #include <janus/core.hpp>
 
@@ -20,6 +23,8 @@
 #include <janus/files.hpp>
 #include <janus/grain.hpp>
 #include <janus/http.hpp>
+#include <janus/http_events.hpp>
+#include <janus/http_handlers.hpp>
 #include <janus/json.hpp>
 #include <janus/json_decode.hpp>
 #include <janus/keyed_ask.hpp>

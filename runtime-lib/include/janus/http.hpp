@@ -76,6 +76,8 @@ struct HttpRequest {
     /// Returns the percent-decoded value of the first cookie with this name, or null. Browsers
     /// send the cookie with the most specific path first.
     Option<String> cookie(String const& name) const;
+    /// Returns the token of the header `Authorization: Bearer` (RFC 6750), or null.
+    Option<String> bearer() const;
 
     friend bool operator==(HttpRequest const&, HttpRequest const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)

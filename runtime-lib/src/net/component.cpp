@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "http/stand_ins.hpp"
 #include "net/certificate_monitor.hpp"
 #include "net/net_metrics.hpp"
 #include "net/node_network.hpp"
@@ -33,6 +34,8 @@ public:
             network->close_sockets();
         } else if (network != nullptr && stage == NodeStage::io) {
             network->stop();
+        } else if (network != nullptr && stage == NodeStage::objects) {
+            forget_stand_ins(node_.runtime());
         }
     }
 

@@ -1,6 +1,9 @@
 #include "http/client_exchange.hpp"
 
+#include <fmt/format.h>
+
 #include "actor/pledge.hpp"
+#include "http/stand_ins.hpp"
 
 namespace janus::detail {
 
@@ -19,6 +22,11 @@ ClientExchange::ClientExchange(String method, String const& url, HashMap<String,
            !is_secure       ? ""
            : tls.is_empty() ? "system"
                             : tls.to_std()};
+    if (Option<std::int64_t> const port = stand_in_port(network_.runtime, place)) {
+        to_ = {"127.0.0.1", *port, ""};
+    } else if (!network_.is_real() && !is_loopback_name(place.host)) {
+        outside_origin_ = origin_of(place);
+    }
     String host = place.host.contains(":") ? String("[") + place.host + "]" : place.host;
     host += place.port == (is_secure ? 443 : 80) ? "" : ':' + std::to_string(place.port);
     HashMap<String, String> all{{"host", host}, {"user-agent", "janus"}};
@@ -39,9 +47,19 @@ Task<> ClientExchange::connect(bool may_reuse)
 {
     connection_ = may_reuse ? network_.reuse(to_) : nullptr;
     was_reused_ = connection_ != nullptr;
-    if (!was_reused_) {
+    if (was_reused_) {
+        co_return;
+    }
+    try {
         auto dialling = network_.dial(to_, deadline);
         connection_ = co_await dialling;
+    } catch (NetFailure const&) {
+        if (!outside_origin_.empty()) {
+            network_.runtime.warn(fmt::format("http: a simulation cannot reach {}; give it a "
+                                              "stand-in with `http.stand_in`",
+                                              outside_origin_));
+        }
+        throw;
     }
 }
 

@@ -6,6 +6,7 @@
 
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "http/origin.hpp"
 #include "http/request_spans.hpp"
 #include "net/network.hpp"
 
@@ -41,7 +42,8 @@ private:
     Network& network_ = Network::of_this_node();
     String const method_;
     Destination to_;
-    std::string head_; // empty once it has been sent
+    std::string outside_origin_; // set in a simulation if another host has no stand-in
+    std::string head_;           // empty once it has been sent
     std::shared_ptr<Connection> connection_;
     std::optional<MessageReader<false>> reader_;
     bool was_reused_ = false;

@@ -56,6 +56,15 @@ List<String> HttpRequest::segments() const
         .map(&url_decode);
 }
 
+Option<String> HttpRequest::bearer() const
+{
+    auto const parts = header("authorization").unwrap_or("").trim_ascii().split_once(" ");
+    if (!parts || !std::get<0>(*parts).eq_ignore_ascii_case("bearer")) {
+        return none;
+    }
+    return std::get<1>(*parts).trim_ascii();
+}
+
 HttpResponse HttpResponse::with_header(String const& name, String const& value) const
 {
     HttpResponse made = *this;

@@ -6,7 +6,7 @@
 #include <janus/encoding.hpp>
 
 #include "actor/cold_state.hpp"
-#include "actor/failure.hpp"
+#include "http/handler_failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
 #include "http/request_metrics.hpp"
@@ -30,12 +30,6 @@ constexpr std::int64_t max_concurrent_bodies = 8;
         last = {second, date_to_http(Timestamp::from_milliseconds(second * 1'000))};
     }
     out.append("Date: ").append(last.second.view()).append("\r\n");
-}
-
-// The refusal has been logged where it happened. Admission forgets a refusal after one second.
-HttpResponse overloaded_response()
-{
-    return error_response(503, "the server is overloaded").with_header("retry-after", "1");
 }
 
 class ServerConnection {
@@ -118,7 +112,8 @@ private:
             if (result.is_ok()) {
                 check(response = *std::move(result));
             } else {
-                response = response_for(EscapedError(result.error(), result.where()));
+                response =
+                    respond_to_error(method_, path_, EscapedError(result.error(), result.where()));
             }
             // If the handler has overfilled a receiver, the response waits, so that backpressure
             // reaches the client. It is sent even after the timeout, because the sends were
@@ -138,7 +133,7 @@ private:
         } catch (NetFailure const&) {
             response = error_response(408, "the request took too long");
         } catch (...) {
-            report_handler();
+            report_handler_exception(method_, path_);
             response = http_response(500, "", "text/plain; charset=utf-8");
         }
         span.set_status(response.status);
@@ -153,31 +148,6 @@ private:
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
         }
-    }
-
-    // Under overload every request can fail in the same way, so these log lines are rate-limited.
-    HttpResponse response_for(EscapedError const& failure) const
-    {
-        std::string_view const name = failure.error().name().view();
-        if (name != "Overloaded") { // which admission control has already logged
-            runtime_.warn(fmt::format("http: the handler of {} {} failed: {}", method_.view(),
-                                      path_.view(),
-                                      describe_failure(std::make_exception_ptr(failure)).text));
-        }
-        return name == "Overloaded" || name == "MailboxFull"
-                   ? overloaded_response()
-                   : http_response(500, "", "text/plain; charset=utf-8");
-    }
-
-    // Logs the exception that is being handled, which fails only the current request. Throws
-    // Cancelled instead if this task is being cancelled.
-    void report_handler() const
-    {
-        if (must_cancel(current_cell())) {
-            throw Cancelled();
-        }
-        report_failure(fmt::format("http: the handler of {} {}", method_.view(), path_.view()),
-                       std::current_exception());
     }
 
     static void check(HttpResponse const& response)
@@ -342,7 +312,7 @@ private:
         } catch (...) {
             // A failed write means that the client has left, which is not logged.
             if (!writer->has_failed.exchange(true)) {
-                report_handler();
+                report_handler_exception(method_, path_);
             }
         }
         if (connection_ != nullptr && !writer->end()) {

@@ -1,0 +1,16 @@
+#pragma once
+// Logs the failure of a handler, and chooses the response to it.
+
+#include <janus/http.hpp>
+
+namespace janus::detail {
+
+/// Logs the error that a handler has returned. The status is 503 for overload, and otherwise 500.
+HttpResponse respond_to_error(String const& method, String const& path,
+                              EscapedError const& failure);
+
+/// Logs the exception that is being handled, which fails only the current request. Throws Cancelled
+/// instead if this task is being cancelled.
+void report_handler_exception(String const& method, String const& path);
+
+} // namespace janus::detail
