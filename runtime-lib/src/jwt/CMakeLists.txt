@@ -1,0 +1,1 @@
+janus_add_component(jwt ON_DEMAND USES net)
