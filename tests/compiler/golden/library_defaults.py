@@ -38,8 +38,8 @@ def value_of(text):
         return 0
     if re.fullmatch(r"[\d' *]+", text):
         return math.prod(int(factor) for factor in text.replace("'", "").split("*"))
-    if seconds := re.fullmatch(r"seconds\((\d+)\)", text):
-        return 1000 * int(seconds[1])
+    if seconds := re.fullmatch(r"seconds\((\d+)\)|(\d+)\.seconds", text):
+        return 1000 * int(seconds[1] or seconds[2])
     if text.startswith("default_"):
         return value_of(re.search(rf"constexpr \S+ {text} = (.*);", HEADERS)[1])
     case = re.fullmatch(r"(?:\.|\{?\w+::)(\w+)[{}]*", text)

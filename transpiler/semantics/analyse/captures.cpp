@@ -275,7 +275,8 @@ void CaptureFinder::refuse_kept_references()
 bool is_borrowed(Call const& call, std::size_t at)
 {
     Function const& callee = *call.function;
-    if (callee.kind != FunctionKind::builtin || at >= callee.parameters.size()) {
+    if (callee.kind != FunctionKind::builtin || at >= callee.parameters.size() ||
+        callee.role == LibraryRole::wraps_handler) {
         return false;
     }
     std::string_view const role = callee.parameters[at]->name;

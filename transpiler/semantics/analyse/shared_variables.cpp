@@ -267,6 +267,12 @@ bool SharedVariables::may_run_anywhere(Expr const& function) const
         return as<FunctionRef>(function).function->kind == FunctionKind::free &&
                !users_.contains(as<FunctionRef>(function).function);
     }
+    if (function.kind == ExprKind::call &&
+        as<Call>(function).function->role == LibraryRole::wraps_handler) {
+        return std::ranges::all_of(as<Call>(function).arguments, [this](Expr const* argument) {
+            return argument->type->kind != TypeKind::function || may_run_anywhere(*argument);
+        });
+    }
     if (function.kind != ExprKind::closure) {
         return false;
     }

@@ -38,6 +38,7 @@ constexpr std::array libraries{
     Library{"std/io", "io"},
     Library{"std/iter", "iter"},
     Library{"std/json", "json"},
+    Library{"std/jwt", "jwt"},
     Library{"std/log", "log"},
     Library{"std/math", "math"},
     Library{"std/mem", "mem"},
@@ -47,6 +48,7 @@ constexpr std::array libraries{
     Library{"std/os", "os"},
     Library{"std/process", "process"},
     Library{"std/random", "random"},
+    Library{"std/regex", "regex"},
     Library{"std/sim", "sim"},
     Library{"std/string", "string"},
     Library{"std/time", "time"},
@@ -99,13 +101,15 @@ ModuleScope& library_scope(Environment& environment, std::string_view library)
     }
     std::string_view const prefix = library == "net"       ? "Net"
                                     : library == "http"    ? "Http"
+                                    : library == "jwt"     ? "Jwt"
+                                    : library == "regex"   ? "Regex"
                                     : library == "metrics" ? "Metric"
                                                            : "";
     for (auto const& [name, symbol] : environment.prelude.names) {
         if (symbol.is_type()) {
             scope.names.emplace(name, symbol);
         }
-        if (symbol.is_type() && !prefix.empty() && name.starts_with(prefix)) {
+        if (symbol.is_type() && !prefix.empty() && name.starts_with(prefix) && name != prefix) {
             (scope.names[name.substr(prefix.size())] = symbol).needs_module = true;
         }
     }

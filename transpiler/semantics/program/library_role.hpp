@@ -9,6 +9,7 @@ namespace janus::semantics {
 enum class LibraryRole : std::uint8_t {
     none,
     serves_http,       ///< Its handler runs in parallel if it shares nothing.
+    wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
     runs_on_node,      ///< Its function argument runs on another node.
     makes_zero_values, ///< Its first type argument needs a zero value.
     decodes_json,      ///< Its first type argument must be readable from JSON.

@@ -116,6 +116,7 @@ bool is_library_type(TypeRef type, std::initializer_list<std::string_view> names
 bool is_handle(TypeRef type)
 {
     return type->kind == TypeKind::supervisor_ref ||
+           is_library_type(type, {"HttpEventSource", "JwtIssuer", "JwtKey", "Regex"}) ||
            is_library_type(type, {"ActorRef",    "Allocator",     "Arena",       "CancelToken",
                                   "Channel",     "ClusterGroup",  "Context",     "File",
                                   "GrainRef",    "HttpBody",      "HttpCall",    "HttpServer",

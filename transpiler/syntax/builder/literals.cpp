@@ -205,7 +205,7 @@ ast::Expr* Builder::string(std::uint32_t token)
         diagnostics_.add(
             diagnostics::Diagnostic(Code::C0001, result->span,
                                     "regular expression literals are not supported")
-                .suggest("search the text with `contains`, `starts_with`, `split` or `index_of`"));
+                .suggest("pass the pattern as a string to `regex.compile`"));
         break;
     default:
         break;
