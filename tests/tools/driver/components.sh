@@ -21,6 +21,10 @@ needs program 1 '@settings struct Limits { seats: i64 = 1 }'
 needs stdlib 2 'pub func f() -> String do\nuuid.v4()\nend'
 needs stdlib 1 'pub struct Page { parts: [JsonValue] }'
 needs net 1 'pub func f() -> !void do println(http.get("http://a")?.status) end'
+needs net 1 'pub func f() -> !void do println(http.subscribe("http://a")?) end'
+needs regex 1 'pub func f() -> String do regex.escape("a") end'
+needs passwords 1 'pub func f() -> bool do crypto.needs_rehash("a") end'
+needs jwt 1 'pub func f() -> String do jwt.generate_key() end'
 needs grains 2 "${protocol}grain Room(name: String) $body"
 needs grains 2 "${protocol}pub func f(room: GrainRef[Msg]) do println(room) end"
 needs grains 2 "${protocol}pub func f(a: ActorRef[Msg]) -> !void do a.ask(.Ping, key: \"k\")? end"
@@ -28,7 +32,7 @@ needs cluster 1 'pub func f() -> String do cluster.here() end'
 needs cluster 4 "${protocol}actor A ${body}supervisor S do\nchild A, node: .any\nend"
 needs sim 1 'pub func f() do sim.heal() end'
 run compile use.jan --out-dir out --components net,grain
-expect_code 2 "'grain' is not a component" 'grains, net'
+expect_code 2 "'grain' is not a component" 'grains, jwt, net'
 
 # This compiler only writes its arguments into the file that it should make.
 cat >recorder <<'TEXT'
@@ -43,15 +47,20 @@ links() { # COMPONENTS TEXT [OPTION...]
     linked=$(grep -oP 'libjanus_\K\w+' recorded | sort | xargs)
     [ "$linked" = "$1" ] || fail "'$2' ${*:3} is linked with: $linked"
 }
-all=$(ls "$here/../../../runtime-lib/src" | xargs)
+sources=$here/../../../runtime-lib/src
+all=$(cd "$sources" && grep -L ON_DEMAND ./*/CMakeLists.txt | cut -d/ -f2 | sort | xargs)
+also_on_demand=$(ls "$sources" | xargs)
+links 'core program regex' 'println(regex.escape("a"))'
+links 'core passwords program stdlib' 'println(crypto.needs_rehash("a"))'
+links "${all/net/jwt net}" 'println(jwt.generate_key())'
 links 'core program' 'println(1)'
 links 'core program stdlib' 'println(uuid.v4())'
 links "$all" "${protocol}grain Room(name: String) ${body}println(1)"
 links "$all" 'println(cluster.here())'
 links "$all" 'cluster.run()'
 links "$all" 'metrics.counter("visits_total", "Visits.").add(1)'
-links "$all" 'use cpp "cmath"\nprintln(1)'
-links "$all" 'println(1)' --components runtime
+links "$also_on_demand" 'use cpp "cmath"\nprintln(1)'
+links "$also_on_demand" 'println(1)' --components runtime
 printf '[project]\nentry = "main.jan"\ncomponents = ["sqlite"]\n' >janus.toml
 links 'core grains program sqlite stdlib' 'println(1)'
 links 'core net program stdlib' 'println(1)' --components net

@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# linking.sh JANUSC UNRELATED: RE2, Argon2 and the code for tokens are only in the programs that use
+# them. UNRELATED is a program that CMake has linked with janus::runtime.
+set -euo pipefail
+janusc=$1
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+expect() { [[ $2 == "$1" ]] || { echo "expected '$1', but got '$2'" && exit 1; }; }
+features_in() { grep -aoE 'libre2|libargon2|janus_component_jwt' "$@" | sort -u | xargs || true; }
+
+expect '' "$(features_in "$2")"
+echo 'print(fs.read("/proc/self/maps")?)' >plain.jan
+"$janusc" run plain.jan >maps
+expect '' "$(features_in maps)"
+echo 'print(regex.escape(fs.read("/proc/self/maps")?))' >pattern.jan
+"$janusc" run pattern.jan >maps
+expect libre2 "$(features_in maps)"
+
+cat >all.jan <<'TEXT'
+let tokens = jwt.issuer("shop", [jwt.key(jwt.generate_key())?])
+let hash = tokens.verify(tokens.sign(crypto.hash_password("a")?))?.subject
+println(regex.compile("argon.id")?.is_match(hash), " ", crypto.verify_password("a", hash)?)
+TEXT
+for option in '' --static; do
+    JANUS_CXXFLAGS=-O0 "$janusc" build all.jan $option -o all
+    expect 'true true' "$(./all)"
+    expect '' "$(readelf -d all | features_in)" # Both libraries are embedded.
+done
