@@ -53,6 +53,7 @@ public:
     decltype(&PQconninfoFree) const conninfoFree = find("PQconninfoFree");
     decltype(&PQfinish) const finish = find("PQfinish");
     decltype(&PQstatus) const status = find("PQstatus");
+    decltype(&PQtransactionStatus) const transactionStatus = find("PQtransactionStatus");
     decltype(&PQerrorMessage) const errorMessage = find("PQerrorMessage");
     decltype(&PQbackendPID) const backendPID = find("PQbackendPID");
     decltype(&PQparameterStatus) const parameterStatus = find("PQparameterStatus");
@@ -71,6 +72,10 @@ public:
     decltype(&PQresultStatus) const resultStatus = find("PQresultStatus");
     decltype(&PQresultErrorField) const resultErrorField = find("PQresultErrorField");
     decltype(&PQntuples) const ntuples = find("PQntuples");
+    decltype(&PQnfields) const nfields = find("PQnfields");
+    decltype(&PQfname) const fname = find("PQfname");
+    decltype(&PQftype) const ftype = find("PQftype");
+    decltype(&PQcmdTuples) const cmdTuples = find("PQcmdTuples");
     decltype(&PQgetisnull) const getisnull = find("PQgetisnull");
     decltype(&PQgetvalue) const getvalue = find("PQgetvalue");
     decltype(&PQgetlength) const getlength = find("PQgetlength");

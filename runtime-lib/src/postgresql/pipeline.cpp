@@ -1,5 +1,6 @@
 #include "postgresql/pipeline.hpp"
 
+#include <cstdlib>
 #include <utility>
 
 #include "postgresql/libpq.hpp"
@@ -64,6 +65,26 @@ Pipeline::Rows::Rows(pg_result* result) : result_(result, pq().clear) {}
 int Pipeline::Rows::count() const
 {
     return pq().ntuples(result_.get());
+}
+
+std::int64_t Pipeline::Rows::changed_count() const
+{
+    return std::atoll(pq().cmdTuples(result_.get()));
+}
+
+int Pipeline::Rows::column_count() const
+{
+    return pq().nfields(result_.get());
+}
+
+std::string_view Pipeline::Rows::column_name(int column) const
+{
+    return pq().fname(result_.get(), column);
+}
+
+std::uint32_t Pipeline::Rows::column_type(int column) const
+{
+    return pq().ftype(result_.get(), column);
 }
 
 bool Pipeline::Rows::is_null(int column, int row) const
@@ -160,6 +181,18 @@ void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> val
                                  all.lengths.data(), all.formats.data(), binary) == 1);
 }
 
+void Pipeline::queue_prepared_as_text(char const* name,
+                                      std::vector<std::optional<std::string>> const& values)
+{
+    std::vector<char const*> texts;
+    texts.reserve(values.size());
+    for (std::optional<std::string> const& value : values) {
+        texts.push_back(value ? value->c_str() : nullptr);
+    }
+    check(pq().sendQueryPrepared(connection_.get(), name, static_cast<int>(texts.size()),
+                                 texts.data(), nullptr, nullptr, 0) == 1);
+}
+
 void Pipeline::send()
 {
     check(pq().pipelineSync(connection_.get()) == 1);
@@ -219,6 +252,16 @@ std::optional<std::vector<Pipeline::Rows>> Pipeline::continue_receiving()
     return take_results();
 }
 
+void Pipeline::read_while_idle()
+{
+    check(pq().consumeInput(connection_.get()) == 1);
+}
+
+bool Pipeline::is_in_transaction() const
+{
+    return pq().transactionStatus(connection_.get()) != PQTRANS_IDLE;
+}
+
 // Sends and receives at the same time, because a server stops reading while its results are not
 // read.
 std::optional<std::vector<Pipeline::Rows>> Pipeline::take_results()
@@ -258,6 +301,11 @@ void Pipeline::add_result(pg_result* result)
     if (status == PGRES_PIPELINE_SYNC) {
         --transactions_in_flight_;
         return;
+    }
+    if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH) {
+        // libpq would return this result forever.
+        throw PostgresError("COPY from or to the client is not supported",
+                            PostgresError::Kind::disconnected);
     }
     if (status == PGRES_FATAL_ERROR && !first_error_) {
         char const* const text = pq().resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);

@@ -58,6 +58,12 @@ public:
     public:
         explicit Rows(pg_result* result);
         int count() const;
+        /// Returns the number of rows that the statement has changed or selected.
+        std::int64_t changed_count() const;
+        int column_count() const;
+        std::string_view column_name(int column) const;
+        /// Returns the number of the column's type in pg_type.
+        std::uint32_t column_type(int column) const;
         bool is_null(int column, int row = 0) const;
         std::string_view bytes(int column, int row = 0) const;
         std::uint64_t number(int column, int row = 0) const;
@@ -91,6 +97,9 @@ public:
     void prepare(char const* name, char const* sql);
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
+    /// Works like `queue_prepared`, but the values and the results are text. Nothing means NULL.
+    void queue_prepared_as_text(char const* name,
+                                std::vector<std::optional<std::string>> const& values);
     /// Sends the queued statements as one transaction, and does not wait for their results.
     void send();
     /// Sends the queued statements, and returns one result for each statement since the last run.
@@ -99,19 +108,24 @@ public:
     /// server warns, because that is the only sign of a cancelled wait for the standby.
     std::vector<Rows> commit();
 
-    /// Returns the event to wait for before the next call of one of the two methods below. They
+    /// Returns the event to wait for before the next call of one of the methods below. They
     /// never block, so that one thread can serve several connections.
     pollfd awaited_event() const;
     /// Returns true once the login has succeeded.
     bool continue_connecting();
     /// Returns the results of what was sent, once all of them have arrived.
     std::optional<std::vector<Rows>> continue_receiving();
+    /// Does the same without reading from the socket first.
+    std::optional<std::vector<Rows>> take_results();
+    /// Reads what the server has sent unasked, and throws if the server has closed the connection.
+    void read_while_idle();
+    /// Returns whether the last results have left a transaction open.
+    bool is_in_transaction() const;
 
 private:
     static void on_notice(void* pipeline, pg_result const* notice);
     void check(bool succeeded) const;
     void wait() const;
-    std::optional<std::vector<Rows>> take_results();
     void add_result(pg_result* result);
 
     Limits limits_;

@@ -27,10 +27,14 @@ constexpr char const* role_query =
 constexpr char const* timeline_query =
     "SELECT ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint";
 
+enum class WantedRole : std::uint8_t { primary, any };
+
 // Asks one endpoint for its role, again and again until it is the primary.
 class HostProbe {
 public:
-    explicit HostProbe(Endpoint endpoint) : found_{nullptr, std::move(endpoint)} {}
+    HostProbe(Endpoint endpoint, WantedRole role)
+        : found_{nullptr, std::move(endpoint)}, role_(role)
+    {}
 
     pollfd awaited_event() const
     {
@@ -82,7 +86,7 @@ private:
             return;
         }
         found_.backend = results->front().number(1);
-        if (results->front().number(0) != 0) {
+        if (results->front().number(0) != 0 || role_ == WantedRole::any) {
             step_ = Step::primary;
             return;
         }
@@ -113,6 +117,7 @@ private:
     }
 
     Primary found_;
+    WantedRole role_;
     Step step_ = Step::pausing;
     Duration next_dial_;
     Verdict verdict_ = Verdict::none;
@@ -143,13 +148,22 @@ PostgresError failure_of_search(std::vector<HostProbe> const& probes)
     return {fmt::format("{}", fmt::join(reasons, "; ")), PostgresError::Kind::disconnected};
 }
 
-Primary search_for_primary(std::string const& url, std::vector<Endpoint> const& endpoints,
-                           Pipeline::Limits const& limits, Duration timeout)
+Duration search_timeout_of(std::string const& url)
+{
+    int const given_seconds = connect_timeout_of(url);
+    return given_seconds != 0 ? seconds(given_seconds) : default_search_timeout;
+}
+
+Primary search_for_host(std::string const& url, std::vector<Endpoint> const& endpoints,
+                        Pipeline::Limits const& limits, WantedRole role)
 {
     constexpr Duration tick = milliseconds(50); // the precision of the times above
-    std::vector<HostProbe> probes(endpoints.begin(), endpoints.end());
+    std::vector<HostProbe> probes;
+    for (Endpoint const& endpoint : endpoints) {
+        probes.emplace_back(endpoint, role);
+    }
     advance_probes(probes, url, limits, Duration());
-    Duration deadline = time_since_boot() + timeout;
+    Duration deadline = time_since_boot() + search_timeout_of(url);
     while (time_since_boot() < deadline && !std::ranges::all_of(probes, &HostProbe::has_failed)) {
         advance_probes(probes, url, limits, tick);
         auto const best = std::ranges::find_if(probes, &HostProbe::is_primary);
@@ -178,10 +192,8 @@ std::uint64_t backend_of(Pipeline& client)
 
 Primary PrimaryFinder::find(Pipeline::Limits const& limits)
 {
-    int const given_seconds = connect_timeout_of(url_);
-    Duration const timeout = given_seconds != 0 ? seconds(given_seconds) : default_search_timeout;
-    Primary primary = search_for_primary(url_, endpoints_by_preference(), limits, timeout);
-    reject_transaction_pooler(primary, timeout);
+    Primary primary = search_for_host(url_, endpoints_by_preference(), limits, WantedRole::primary);
+    reject_transaction_pooler(primary, search_timeout_of(url_));
     auto const shown = run_if_offered(*primary.connection, timeline_query);
     LockGuard const guard(lock_);
     primary.is_timeline_known = shown.has_value();
@@ -190,6 +202,13 @@ Primary PrimaryFinder::find(Pipeline::Limits const& limits)
     avoids_last_found_ = false;
     timeline_ = primary.timeline;
     return primary;
+}
+
+Primary PrimaryFinder::find_any_role(Pipeline::Limits const& limits)
+{
+    Primary found = search_for_host(url_, endpoints_of(url_), limits, WantedRole::any);
+    reject_transaction_pooler(found, search_timeout_of(url_));
+    return found;
 }
 
 bool PrimaryFinder::is_superseded(Primary const& primary)

@@ -34,6 +34,9 @@ public:
     /// that it found last. Throws PostgresError if every host refuses the connection, if none
     /// becomes the primary within a few seconds, or if a pooler runs in transaction mode.
     Primary find(Pipeline::Limits const& limits);
+    /// Works like `find`, but takes the first host that responds, even if it is a standby. The
+    /// result has no timeline.
+    Primary find_any_role(Pipeline::Limits const& limits);
     /// Makes `find` prefer every other host to `endpoint`, unless it has found another one since.
     void avoid(Endpoint const& endpoint);
     /// Returns whether `find` has since found another primary than this one.

@@ -38,10 +38,10 @@ void skip_sqlite_statistics()
     sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
 }
 
-SqliteConnection::SqliteConnection(std::string const& path)
+SqliteConnection::SqliteConnection(std::string const& path, char const* vfs)
 {
     int const flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
-    int const code = sqlite3_open_v2(path.c_str(), &handle_, flags, nullptr);
+    int const code = sqlite3_open_v2(path.c_str(), &handle_, flags, vfs);
     if (code != SQLITE_OK) {
         SqliteError const error = error_of(handle_, code);
         sqlite3_close(handle_);

@@ -35,8 +35,8 @@ void skip_sqlite_statistics();
 
 class SqliteConnection {
 public:
-    // Creates the file if it is absent.
-    explicit SqliteConnection(std::string const& path);
+    // Creates the file if it is absent. A null `vfs` selects the default one.
+    explicit SqliteConnection(std::string const& path, char const* vfs = nullptr);
     ~SqliteConnection();
     SqliteConnection(SqliteConnection const&) = delete;
     SqliteConnection& operator=(SqliteConnection const&) = delete;

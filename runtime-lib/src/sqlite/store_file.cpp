@@ -20,7 +20,6 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::int64_t application_id = 0x4A4E5553;               // "JNUS"
 constexpr std::int64_t format_version = sqlite_format_with_views; // the newest one
 
 [[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& hint)
@@ -109,7 +108,7 @@ void StoreFile::check_format(std::string const& path)
     bool const is_sql_copy = format_of_sql_copy(connection_) != 0;
     std::int64_t const owner = connection_.number("PRAGMA application_id");
     std::int64_t const version = connection_.number("PRAGMA user_version");
-    if (tables != 0 && owner != application_id && !is_sql_copy) {
+    if (tables != 0 && owner != sqlite_application_id && !is_sql_copy) {
         refuse(path, "it is the database of another program",
                "It was not changed. Choose another file with --store PATH.");
     }
@@ -145,7 +144,7 @@ void StoreFile::prepare(std::string const& path)
     try {
         if (std::int64_t const format = format_of_sql_copy(connection_); format != 0) {
             connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",
-                                        application_id, format)
+                                        sqlite_application_id, format)
                                 .c_str());
         } else if (connection_.number("PRAGMA user_version") == 0) {
             create_tables();
@@ -186,7 +185,7 @@ void StoreFile::use_write_ahead_log()
 
 void StoreFile::create_tables()
 {
-    connection_.run(("PRAGMA application_id=" + std::to_string(application_id)).c_str());
+    connection_.run(("PRAGMA application_id=" + std::to_string(sqlite_application_id)).c_str());
     connection_.run("CREATE TABLE processes ("
                     " number INTEGER PRIMARY KEY AUTOINCREMENT,"
                     " process_id INTEGER NOT NULL)");

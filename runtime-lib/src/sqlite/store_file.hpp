@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+/// Marks a file as a store. Its bytes are "JNUS".
+inline constexpr std::int64_t sqlite_application_id = 0x4A4E5553;
 /// The format of a file in which some program exposes fields. Other files have format 2.
 inline constexpr std::int64_t sqlite_format_with_views = 3;
 

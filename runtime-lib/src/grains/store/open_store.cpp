@@ -45,10 +45,17 @@ std::string default_path(std::string const& program)
 
 } // namespace
 
+detail::StoreAddress detail::resolve_store_address(std::string const& address,
+                                                   std::string const& program)
+{
+    auto const [engine, location] = parse_store_address(address);
+    return {engine, location.empty() ? default_path(program) : location};
+}
+
 std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
 {
-    auto const [engine, location] = detail::parse_store_address(where);
-    return engine.open(location.empty() ? default_path(program) : location);
+    auto const [engine, location] = detail::resolve_store_address(where, program);
+    return engine.open(location);
 }
 
 } // namespace janus

@@ -23,6 +23,10 @@ struct StoreAddress {
 StoreAddress parse_store_address(std::string_view address,
                                  std::span<StoreEngine const> engines = store_engines());
 
+/// Works like `parse_store_address`, but also finds the default file of `program`, and creates its
+/// folder.
+StoreAddress resolve_store_address(std::string const& address, std::string const& program);
+
 /// Returns whether nodes on other machines can use the store. A URL without an engine counts as
 /// remote, because the seam `Stores` may open it.
 bool is_remote_store(std::string_view address);
