@@ -182,6 +182,8 @@ peer: values codec seams observe scheduler message actor task wire
 store: values platform seams codec memory message actor task
 sqlite: values platform seams memory store
 postgresql: values platform seams store
+sql: values codec encoding json seams scheduler message actor task wire node store grain
+sql: sqlite postgresql
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
 grain: spans node schema
@@ -227,6 +229,7 @@ actor: registry spawn
 task: cancel_token channel context nursery select
 store: grain_view store
 grain: grain grain_ref keyed_ask query
+sql: sql
 group: group
 supervision: os_process supervisor
 files: files

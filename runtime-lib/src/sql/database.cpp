@@ -1,0 +1,184 @@
+// Implements the public functions of janus/sql.hpp.
+
+#include <janus/sql.hpp>
+
+#include "sql/errors.hpp"
+#include "sql/node_databases.hpp"
+#include "sql/statement_rules.hpp"
+#include "sql/transaction.hpp"
+#include "store/store_call.hpp"
+
+namespace janus {
+
+using detail::NodeDatabases;
+using detail::SqlSession;
+using detail::SqlTransaction;
+
+namespace {
+
+// A database must not see state of a grain that may still be lost, and a view must show the
+// grain's earlier turns. The wait also throws Cancelled, before a statement can have an effect.
+auto until_earlier_turns_are_stored()
+{
+    detail::ColdState const* const cold_state = detail::current_cell().cold_state;
+    auto const are_stored = [cold_state] {
+        return cold_state == nullptr || cold_state->grain == nullptr ||
+               !cold_state->grain->has_unstored_turns();
+    };
+    return detail::until(are_stored, detail::no_deadline, detail::WaitsFor::work);
+}
+
+// The store creates its views in the background, so the first queries may come too early.
+Task<SqlRows> run_before_views_exist(SqlSession& session, SqlStatement statement, Duration timeout)
+{
+    try {
+        Task<SqlRows> running = session.run(statement);
+        SqlRows rows = co_await running;
+        co_return rows;
+    } catch (SqlError const& error) {
+        if (!holds<SqlError::Rejected>(error)) {
+            throw;
+        }
+    }
+    Task<> waiting = NodeDatabases::of_caller().await_views(timeout);
+    co_await waiting;
+    Task<SqlRows> repeating = session.run(std::move(statement));
+    SqlRows rows = co_await repeating;
+    co_return rows;
+}
+
+} // namespace
+
+detail::SqlTarget const& SqlDatabase::target() const
+{
+    static detail::SqlTarget const without_address{std::string(), {}};
+    return target_ != nullptr ? *target_ : without_address;
+}
+
+bool SqlDatabase::operator==(SqlDatabase const& other) const
+{
+    return target().key() == other.target().key() && transaction_ == other.transaction_;
+}
+
+Task<SqlRows> SqlDatabase::run(SqlDatabase database, SqlText text, List<SqlValue> parameters)
+{
+    detail::SqlTarget const& target = database.target();
+    try {
+        detail::check_sql_statement(text.code.view(), target.options.read_only);
+    } catch (SqlError const& error) {
+        if (database.transaction_ != nullptr) {
+            database.transaction_->fail(error);
+        }
+        throw;
+    }
+    auto storing = until_earlier_turns_are_stored();
+    co_await storing;
+    SqlStatement statement{std::move(text.code), std::move(parameters)};
+    if (database.transaction_ != nullptr) {
+        Task<SqlRows> running = database.transaction_->run(std::move(statement));
+        SqlRows rows = co_await running;
+        co_return rows;
+    }
+    NodeDatabases& node = NodeDatabases::of_caller();
+    std::shared_ptr<detail::SqlSource> const source = node.source_of(target);
+    auto acquiring = source->acquire(target.options);
+    std::unique_ptr<SqlSession> const session = co_await acquiring;
+    Task<SqlRows> running =
+        !target.address && node.may_lack_views()
+            ? run_before_views_exist(*session, std::move(statement), target.options.timeout)
+            : session->run(std::move(statement));
+    SqlRows rows = co_await running;
+    co_return rows;
+}
+
+SqlTask<std::int64_t> SqlDatabase::execute(SqlText text, List<SqlValue> parameters) const
+{
+    std::source_location const where = text.where;
+    return count_changes(run(*this, std::move(text), std::move(parameters)), where);
+}
+
+SqlTask<std::int64_t> SqlDatabase::count_changes(Task<SqlRows> running, std::source_location where)
+{
+    try {
+        SqlRows const rows = co_await running;
+        co_return rows.table->changed_rows;
+    } catch (SqlError const& error) {
+        co_return located(error, where);
+    }
+}
+
+Task<SqlDatabase> SqlDatabase::begin_transaction() const
+{
+    if (target().options.read_only) {
+        throw detail::sql_error<SqlError::Rejected>(
+            "a read-only database has no transactions; combine the queries into one statement");
+    }
+    auto storing = until_earlier_turns_are_stored();
+    co_await storing;
+    SqlDatabase inner(target_);
+    if (transaction_ != nullptr) {
+        inner.transaction_ = std::make_shared<SqlTransaction>(transaction_);
+    } else {
+        NodeDatabases& node = NodeDatabases::of_caller();
+        std::shared_ptr<detail::SqlSource> const source = node.source_of(target());
+        auto acquiring = source->acquire(target().options);
+        std::unique_ptr<SqlSession> session = co_await acquiring;
+        inner.transaction_ = std::make_shared<SqlTransaction>(
+            std::move(session), node.stand_ins().number_transaction());
+    }
+    Task<> beginning = inner.transaction_->begin();
+    co_await beginning;
+    co_return inner;
+}
+
+Task<> SqlDatabase::end_transaction(bool should_commit) const
+{
+    return transaction_->end(should_commit);
+}
+
+SqlDatabase::RollbackGuard::~RollbackGuard()
+{
+    inner.transaction_->abandon();
+}
+
+Task<> SqlDatabase::yield_if_due()
+{
+    auto yielding = detail::until([] { return true; }, detail::no_deadline, detail::WaitsFor::work);
+    co_await yielding;
+}
+
+Failure<SqlError> SqlDatabase::located(SqlError error, std::source_location where)
+{
+    std::string_view const path = where.file_name();
+    std::string const place = fmt::format("{}:{}", path.substr(path.rfind('/') + 1), where.line());
+    return {detail::in_sql_context(place, std::move(error)), where};
+}
+
+SqlDatabase sql_database(String const& address, SqlOptions options)
+{
+    return SqlDatabase(
+        std::make_shared<detail::SqlTarget>(detail::SqlTarget{address.to_std(), options}));
+}
+
+SqlDatabase sql_views(SqlOptions options)
+{
+    options.connections = 2; // leaves the server's other connections and cores to the store
+    options.read_only = true;
+    return SqlDatabase(
+        std::make_shared<detail::SqlTarget>(detail::SqlTarget{std::nullopt, options}));
+}
+
+void sql_stand_in(SqlDatabase const& database, SqlStandIn stand_in)
+{
+    NodeDatabases::of_caller().stand_ins().set(database.target().address,
+                                               detail::source_of_stand_in(std::move(stand_in)));
+}
+
+void sql_stand_in_memory(SqlDatabase const& database)
+{
+    NodeDatabases& node = NodeDatabases::of_caller();
+    node.stand_ins().set(database.target().address,
+                         node.make_memory_pool(database.target().options.timeout));
+}
+
+} // namespace janus

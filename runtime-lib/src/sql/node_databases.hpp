@@ -1,0 +1,65 @@
+#pragma once
+// NodeDatabases is this component's part of a node: its pools, and the stand-ins of its test.
+
+#include <map>
+#include <tuple>
+
+#include "node/node.hpp"
+#include "sql/pool.hpp"
+#include "sql/stand_ins.hpp"
+
+namespace janus::detail {
+
+/// The arguments of `sql_database` or `sql_views`, which identify a pool.
+struct SqlTarget {
+    SqlAddress address;
+    SqlOptions options;
+
+    auto key() const
+    {
+        return std::tie(address, options.connections, options.timeout, options.read_only);
+    }
+    bool operator<(SqlTarget const& other) const { return key() < other.key(); }
+};
+
+/// Any actor of the node may use it.
+class NodeDatabases final : public NodeModule {
+public:
+    explicit NodeDatabases(Node& node) : node_(node) {}
+
+    /// Returns the object of the calling actor's node.
+    static NodeDatabases& of_caller();
+
+    void start(NodeStage stage) override;
+    void stop(NodeStage stage) override;
+
+    /// Returns the stand-in of the target, or else its pool. Throws SqlError.
+    std::shared_ptr<SqlSource> source_of(SqlTarget const& target);
+    /// Returns a pool with a new, empty database.
+    std::shared_ptr<SqlPool> make_memory_pool(Duration timeout) const;
+    SqlStandIns& stand_ins() { return *stand_ins_; }
+
+    /// Returns whether the store may still be creating its views.
+    bool may_lack_views() { return !has_views_ && stand_ins_->find(std::nullopt) == nullptr; }
+    /// Waits for at most `timeout` until the store, which must be open, has created its views.
+    Task<> await_views(Duration timeout);
+
+private:
+    struct Entry {
+        std::shared_ptr<SqlPool> pool;
+        std::uint64_t last_use = 0; // a value of `use_count_`
+    };
+
+    std::shared_ptr<SqlPool> make_pool(SqlTarget const& target);
+    void evict_idle_pools();
+
+    Node& node_;
+    std::shared_ptr<SqlStandIns> stand_ins_;
+    std::atomic<bool> has_views_{false};
+    Lock lock_;
+    std::map<SqlTarget, Entry> pools_;
+    std::shared_ptr<SqlPool> memory_pool_;
+    std::uint64_t use_count_ = 0;
+};
+
+} // namespace janus::detail

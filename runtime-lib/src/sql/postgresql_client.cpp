@@ -1,0 +1,334 @@
+// A connection to PostgreSQL. The worker that runs the actor sends the statement, and the worker
+// that polls the node's sockets reads the reply, so a statement normally involves no other thread.
+
+#include <unordered_map>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "postgresql/connection_url.hpp"
+#include "postgresql/primary_finder.hpp"
+#include "postgresql/search_path.hpp"
+#include "seams/poller.hpp"
+#include "sql/connection.hpp"
+#include "sql/errors.hpp"
+#include "sql/postgresql_values.hpp"
+#include "sql/session.hpp"
+#include "sql/statement_rules.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// How long an abandoned statement or its rollback may take before the connection is closed instead.
+constexpr Duration abandoned_statement_grace = milliseconds(100);
+
+constexpr std::array client_settings{
+    // The formats of values must not depend on the defaults of the server or the role.
+    "SET client_encoding = 'UTF8'", "SET DateStyle = 'ISO'", "SET TimeZone = 'UTC'",
+    "SET bytea_output = hex", "SET extra_float_digits = 3",
+    // These free the locks of a dead machine within half a minute instead of two hours.
+    "SET tcp_keepalives_idle = 10", "SET tcp_keepalives_interval = 5",
+    "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"};
+
+/// What the connections of one pool share.
+struct PostgresqlServer {
+    PrimaryFinder finder;
+    SqlOptions options;
+    bool is_store;
+    std::shared_ptr<Poller> poller;
+};
+
+class PostgresqlClient final : public SqlConnection,
+                               public std::enable_shared_from_this<PostgresqlClient> {
+public:
+    explicit PostgresqlClient(std::shared_ptr<PostgresqlServer> server) : server_(std::move(server))
+    {}
+    ~PostgresqlClient() override { close(); }
+
+    bool is_open() override
+    {
+        LockGuard const guard(lock_);
+        if (polled_socket_ < 0) {
+            receive(); // the server's last message
+            receive(); // the end of the stream
+        }
+        if (link_ && !server_->options.read_only && server_->finder.is_superseded(*link_)) {
+            close();
+        }
+        return link_.has_value();
+    }
+
+    void open() override
+    {
+        std::string shown;
+        try {
+            shown = url_without_passwords(server_->finder.url());
+            Pipeline::Limits const limits{server_->options.timeout + seconds(1)};
+            Primary found = server_->options.read_only && !server_->is_store
+                                ? server_->finder.find_any_role(limits)
+                                : server_->finder.find(limits);
+            configure(*found.connection);
+            LockGuard const guard(lock_);
+            link_ = std::move(found);
+            join_poller();
+        } catch (StoreError const& error) {
+            throw SqlError{SqlError::Rejected{
+                String(error.what()).replace("the store's", "the database's").replace("\n", ". ")}};
+        } catch (PostgresError const& error) {
+            throw sql_error<SqlError::Unavailable>(
+                "cannot connect to '{}': {}{}", shown, error.cause(),
+                error.sqlstate() == "26000" ? ". " + error.hint() : "");
+        }
+    }
+
+    bool start(SqlStatement statement, Done done) override
+    {
+        LockGuard const guard(lock_);
+        JANUS_ASSERT(!call_);
+        call_ = Call{std::move(statement), std::move(done)};
+        try {
+            if (!link_) {
+                throw lost_sql_reply(false, "the connection to the database was lost");
+            }
+            send();
+            // While libpq sends a long statement, it may already read the reply.
+            complete_if_ready(pipeline().take_results());
+        } catch (SqlError const& error) {
+            complete({error});
+        } catch (PostgresError const& error) {
+            fail(error);
+        }
+        return call_ && (polled_socket_ < 0 || (pipeline().awaited_event().events & POLLOUT) != 0);
+    }
+
+    void finish() override
+    {
+        while (!is_abandoned && continue_call()) {
+        }
+    }
+
+    void reset() override
+    {
+        finish_or_close();
+        lock_.lock();
+        bool const must_roll_back = link_ && pipeline().is_in_transaction();
+        lock_.unlock();
+        if (must_roll_back) {
+            std::ignore = start({"ROLLBACK"}, [](SqlOutcome const&) {});
+            finish_or_close();
+        }
+        if (LockGuard const guard(lock_); link_ && pipeline().is_in_transaction()) {
+            close();
+        }
+    }
+
+private:
+    struct Call {
+        SqlStatement statement;
+        Done done;
+        bool was_prepared = false; // by an earlier call
+    };
+
+    // The poller must not keep the connection alive.
+    struct Input final : Poller::Reader {
+        void on_readable() override
+        {
+            if (auto const self = client.lock()) {
+                LockGuard const guard(self->lock_);
+                self->receive();
+            }
+        }
+        std::weak_ptr<PostgresqlClient> client;
+    };
+
+    void configure(Pipeline& fresh) const
+    {
+        if (server_->is_store) {
+            SearchPath(fresh).queue_restriction(fresh);
+        }
+        for (char const* const setting : client_settings) {
+            fresh.queue(setting);
+        }
+        fresh.run();
+        try { // The server then ends the statement of a connection that `reset` has closed.
+            fresh.queue("SET client_connection_check_interval = 250");
+            fresh.run();
+        } catch (PostgresError const& error) { // Some versions and systems lack the setting.
+            if (error.may_have_committed()) {
+                throw;
+            }
+        }
+        fresh.queue(
+            fmt::format("SET statement_timeout = {}",
+                        std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX))
+                .c_str());
+        fresh.run();
+    }
+
+    // Waits briefly for the socket. Returns false if no statement is running.
+    bool continue_call()
+    {
+        constexpr int slice_ms = 10; // the poller may take the input for which this thread waits
+        pollfd event{};
+        {
+            LockGuard const guard(lock_);
+            receive();
+            if (!call_) {
+                return false;
+            }
+            event = pipeline().awaited_event();
+        }
+        ::poll(&event, 1, slice_ms);
+        return true;
+    }
+
+    void finish_or_close()
+    {
+        Duration const deadline = time_since_boot() + abandoned_statement_grace;
+        while (continue_call() && time_since_boot() < deadline) {
+        }
+        if (LockGuard const guard(lock_); call_) {
+            call_.reset();
+            close();
+        }
+    }
+
+    // The caller of the remaining methods holds the lock.
+
+    Pipeline& pipeline() { return *link_->connection; }
+
+    // The poller gets a descriptor of its own. libpq closes its one as soon as the connection
+    // fails, and another socket could get that number before it is removed from the poller.
+    void join_poller()
+    {
+        if (server_->poller == nullptr) {
+            return;
+        }
+        auto const input = std::make_shared<Input>();
+        input->client = weak_from_this();
+        polled_socket_ = ::fcntl(pipeline().awaited_event().fd, F_DUPFD_CLOEXEC, 0);
+        if (polled_socket_ >= 0 && !server_->poller->add(polled_socket_, input)) {
+            ::close(std::exchange(polled_socket_, -1));
+        }
+    }
+
+    void close()
+    {
+        if (polled_socket_ >= 0) {
+            server_->poller->remove(polled_socket_);
+            ::close(std::exchange(polled_socket_, -1));
+        }
+        link_.reset();
+        prepared_.clear();
+        prepared_count_ = 0;
+    }
+
+    void send()
+    {
+        auto const parameters = postgresql_parameters(call_->statement.values);
+        if (prepared_count_ != prepared_.size() && !pipeline().is_in_transaction()) {
+            prepared_.clear();
+            prepared_count_ = 0;
+            pipeline().queue("DEALLOCATE ALL");
+            pipeline().send();
+        }
+        if (server_->options.read_only) {
+            pipeline().queue("BEGIN READ ONLY");
+        }
+        auto const [entry, is_new] = prepared_.try_emplace(call_->statement.code);
+        if (is_new) {
+            entry->second = fmt::format("s{}", ++prepared_count_);
+            pipeline().prepare(entry->second.c_str(), entry->first.to_std().c_str());
+        }
+        call_->was_prepared = !is_new;
+        pipeline().queue_prepared_as_text(entry->second.c_str(), parameters);
+        pipeline().send();
+        if (server_->options.read_only) { // No setting and no lock outlasts the query.
+            pipeline().queue("ROLLBACK");
+            pipeline().queue("SELECT pg_advisory_unlock_all()");
+            pipeline().send();
+        }
+    }
+
+    void receive()
+    try {
+        if (call_) {
+            complete_if_ready(pipeline().continue_receiving());
+        } else if (link_) {
+            pipeline().read_while_idle();
+        }
+    } catch (PostgresError const& error) {
+        if (call_) {
+            fail(error);
+        } else {
+            close();
+        }
+    }
+
+    void complete_if_ready(std::optional<std::vector<Pipeline::Rows>> results)
+    {
+        if (results) {
+            std::size_t const later_results = server_->options.read_only ? 2 : 0; // see `send`
+            complete(
+                {postgresql_rows(std::move(results->at(results->size() - 1 - later_results)))});
+        }
+    }
+
+    void fail(PostgresError const& error)
+    {
+        std::string const& code = error.sqlstate();
+        // The server reports a wrong number of parameters as a violation of the protocol.
+        if (error.may_have_committed() && code != "08P01") {
+            close();
+            complete(
+                {lost_sql_reply(may_commit(call_->statement, server_->options),
+                                "the connection to the database has ended: " + error.cause())});
+            return;
+        }
+        SqlError const refusal = postgresql_refusal(error, call_->statement.values);
+        // A prepared statement keeps the types that its columns and parameters once had.
+        bool const may_be_stale =
+            call_->was_prepared && !is_sql_procedure(call_->statement.code.view()) &&
+            (code == "0A000" || code == "26000" || code == "42804" || code == "42883");
+        if (may_be_stale) {
+            prepared_.clear();
+        } else if (!call_->was_prepared || holds<SqlError::Rejected>(refusal)) {
+            prepared_.erase(call_->statement.code);
+        }
+        if (error.kind() == PostgresError::Kind::read_only && !server_->options.read_only) {
+            close(); // The next connection looks for the new primary.
+        }
+        complete(
+            {.result = may_be_stale ? SqlError{SqlError::Conflict{refusal.message()}} : refusal,
+             .was_stale = may_be_stale});
+    }
+
+    void complete(SqlOutcome outcome)
+    {
+        outcome.is_in_transaction = link_ && pipeline().is_in_transaction();
+        std::exchange(call_, std::nullopt)->done(std::move(outcome));
+    }
+
+    std::shared_ptr<PostgresqlServer> const server_;
+    Lock lock_;
+    std::optional<Primary> link_;
+    int polled_socket_ = -1;
+    std::optional<Call> call_;
+    // The names of the statements by their texts, of which a program has a fixed number.
+    std::unordered_map<String, std::string> prepared_;
+    std::size_t prepared_count_ = 0; // includes the statements that `prepared_` has forgotten
+};
+
+} // namespace
+
+SqlConnector postgresql_connector(std::string url, SqlOptions options, bool is_store,
+                                  std::shared_ptr<Poller> poller)
+{
+    std::shared_ptr<PostgresqlServer> const server(
+        new PostgresqlServer{PrimaryFinder(std::move(url)), options, is_store, std::move(poller)});
+    return [server] { return std::make_shared<PostgresqlClient>(server); };
+}
+
+} // namespace janus::detail

@@ -1,0 +1,180 @@
+#include "sql/postgresql_values.hpp"
+
+#include <charconv>
+#include <limits>
+
+#include <janus/encoding.hpp>
+
+#include "sql/errors.hpp"
+#include "sql/value_text.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+struct PostgresqlText {
+    using Text = std::optional<std::string>;
+
+    Text operator()(std::monostate) const { return std::nullopt; }
+    Text operator()(bool value) const { return value ? "true" : "false"; }
+    Text operator()(std::int64_t value) const { return fmt::to_string(value); }
+    Text operator()(double value) const { return fmt::to_string(value); }
+    Text operator()(SqlValue::Decimal const& value) const { return value.digits.to_std(); }
+    Text operator()(String const& value) const { return value.to_std(); }
+    Text operator()(Bytes const& value) const { return "\\x" + hex_encode(value).to_std(); }
+    Text operator()(Timestamp value) const { return sql_time_text(value) + "+00"; }
+    Text operator()(SqlValue::Elements const& elements) const
+    {
+        std::string array = "{";
+        for (SqlValue const& element : elements) {
+            Text const text = std::visit(*this, element.content);
+            array += array.size() == 1 ? "" : ",";
+            array +=
+                text ? fmt::format("\"{}\"",
+                                   String(*text).replace("\\", "\\\\").replace("\"", "\\\"").view())
+                     : "NULL";
+        }
+        return array + "}";
+    }
+};
+
+class PostgresqlTable final : public SqlTable {
+public:
+    explicit PostgresqlTable(Pipeline::Rows rows) : rows_(std::move(rows))
+    {
+        column_count = static_cast<std::size_t>(rows_.column_count());
+        row_count = static_cast<std::size_t>(rows_.count());
+        changed_rows = rows_.changed_count();
+    }
+
+    std::string_view column_name(std::size_t column) const override
+    {
+        return rows_.column_name(static_cast<int>(column));
+    }
+
+    SqlValue at(std::size_t row, std::size_t column) const override
+    {
+        int const field = static_cast<int>(column);
+        return rows_.is_null(field, static_cast<int>(row))
+                   ? SqlValue()
+                   : parse(rows_.column_type(field), rows_.bytes(field, static_cast<int>(row)));
+    }
+
+private:
+    // The numbers of the built-in types in pg_type.
+    enum Type : std::uint32_t {
+        boolean = 16,
+        bytea = 17,
+        int8 = 20,
+        int2 = 21,
+        int4 = 23,
+        oid = 26,
+        float4 = 700,
+        float8 = 701,
+        numeric = 1700
+    };
+
+    static SqlValue parse(std::uint32_t type, std::string_view text)
+    {
+        switch (type) {
+        case boolean:
+            return {text == "t"};
+        case int2:
+        case int4:
+        case int8:
+        case oid: {
+            std::int64_t number = 0;
+            std::from_chars(text.data(), text.data() + text.size(), number);
+            return {number};
+        }
+        case float4:
+        case float8:
+            return {parse_float(text)};
+        case numeric:
+            return {SqlValue::Decimal{text}};
+        case bytea:
+            if (text.starts_with("\\x")) {
+                return {hex_decode(text.substr(2)).unwrap()};
+            }
+            [[fallthrough]];
+        default:
+            return {String(text)};
+        }
+    }
+
+    static double parse_float(std::string_view text)
+    {
+        using Limits = std::numeric_limits<double>;
+        if (text.ends_with("Infinity")) {
+            return text[0] == '-' ? -Limits::infinity() : Limits::infinity();
+        }
+        return String(text).to_float().unwrap_or(Limits::quiet_NaN());
+    }
+
+    Pipeline::Rows rows_;
+};
+
+std::string message_without_values(PostgresError const& error, List<SqlValue> const& parameters)
+{
+    std::string text = error.what();
+    // An error about invalid data quotes that data, which may also come from a table.
+    if (std::size_t const quote = text.find('"');
+        quote != text.npos && error.sqlstate().starts_with("22")) {
+        text.replace(quote, text.rfind('"') + 1 - quote, "(not shown)");
+    }
+    text = without_sql_parameters(text, parameters).to_std();
+    return PostgresError(text, error.sqlstate()).cause();
+}
+
+} // namespace
+
+std::vector<std::optional<std::string>> postgresql_parameters(List<SqlValue> const& values)
+{
+    constexpr std::int64_t max_parameters = 65'535; // the protocol counts them in 16 bits
+    if (values.len() > max_parameters) {
+        throw sql_error<SqlError::Rejected>("the statement has more than {} parameters",
+                                            max_parameters);
+    }
+    std::vector<std::optional<std::string>> texts;
+    texts.reserve(static_cast<std::size_t>(values.len()));
+    for (SqlValue const& value : values) {
+        auto const& text = texts.emplace_back(std::visit(PostgresqlText(), value.content));
+        if (text && text->find('\0') != text->npos) { // libpq would cut the text off there
+            throw sql_error<SqlError::Rejected>(
+                "the parameter ${} contains a NUL character, which PostgreSQL cannot store as "
+                "text; pass `Bytes`",
+                texts.size());
+        }
+    }
+    return texts;
+}
+
+SqlRows postgresql_rows(Pipeline::Rows rows)
+{
+    return {std::make_shared<PostgresqlTable>(std::move(rows))};
+}
+
+SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& parameters)
+{
+    std::string const& code = error.sqlstate();
+    String const message =
+        fmt::format("{} (SQLSTATE {})", message_without_values(error, parameters), code);
+    if (code == "23505") {
+        return {SqlError::Duplicate{message}};
+    }
+    if (code.starts_with("23")) {
+        return {SqlError::Constraint{message}};
+    }
+    if (code == "57014") {
+        return {SqlError::Timeout{message}};
+    }
+    if (error.kind() == PostgresError::Kind::locked) {
+        return {SqlError::Conflict{message}};
+    }
+    if (error.kind() == PostgresError::Kind::exhausted) {
+        return {SqlError::Unavailable{message}};
+    }
+    return {SqlError::Rejected{message}};
+}
+
+} // namespace janus::detail

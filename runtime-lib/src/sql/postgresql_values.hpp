@@ -1,0 +1,24 @@
+#pragma once
+// Converts parameters, results and errors between Janus and the text format of PostgreSQL. Unlike
+// the binary format, that one lets a `String` carry a value of any type.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <janus/sql.hpp>
+
+#include "postgresql/pipeline.hpp"
+
+namespace janus::detail {
+
+/// Returns the text of each parameter, or nothing for NULL. Throws SqlError.
+std::vector<std::optional<std::string>> postgresql_parameters(List<SqlValue> const& values);
+
+/// Wraps a result, whose values are converted when they are read.
+SqlRows postgresql_rows(Pipeline::Rows rows);
+
+/// Converts an error that the server has reported, and removes the parameters that it quotes.
+SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& parameters);
+
+} // namespace janus::detail

@@ -1,0 +1,301 @@
+// A connection to an SQLite database, whose statements run on the connection's thread.
+
+#include <filesystem>
+#include <optional>
+#include <unordered_map>
+
+#include <sqlite3.h>
+
+#include "seams/lock.hpp"
+#include "seams/threads.hpp"
+#include "sql/connection.hpp"
+#include "sql/errors.hpp"
+#include "sql/session.hpp"
+#include "sql/simulated_sqlite.hpp"
+#include "sql/sqlite_values.hpp"
+#include "sql/statement_rules.hpp"
+#include "sql/value_text.hpp"
+#include "sqlite/store_file.hpp"
+#include "store/boot_time.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr int sqlite_steps_per_check = 10'000;
+// About the time of those steps. A simulation counts it instead of reading the real clock.
+constexpr Duration sqlite_time_per_check = microseconds(200);
+
+/// What the connections of one pool share.
+struct SqliteFile {
+    std::string path;
+    SqlOptions options;
+    bool is_simulated = false;
+    Lock opening = {}; // SQLite refuses one of two connections that switch to WAL mode together
+};
+
+class SqliteClient final : public SqlConnection {
+public:
+    explicit SqliteClient(std::shared_ptr<SqliteFile> file) : file_(std::move(file)) {}
+
+    bool is_open() override { return connection_.has_value(); }
+
+    void open() override
+    try {
+        LockGuard const guard(file_->opening);
+        if (std::error_code ignored; file_->options.read_only && file_->path != ":memory:" &&
+                                     !std::filesystem::exists(file_->path, ignored)) {
+            throw SqliteError(SQLITE_CANTOPEN, "the file does not exist");
+        }
+        connection_.emplace(file_->path, file_->is_simulated ? simulated_sqlite_vfs() : nullptr);
+        restart_timeout();
+        install_handlers();
+        // Otherwise a misspelt name in double quotes is taken for a string.
+        sqlite3_db_config(handle(), SQLITE_DBCONFIG_DQS_DML, 0, nullptr);
+        if (file_->options.read_only) {
+            restrict_to_queries();
+        } else {
+            prepare_for_writing();
+        }
+        if (file_->is_simulated) {
+            isolate_sqlite(handle());
+        }
+    } catch (SqliteError const& error) {
+        connection_.reset();
+        throw sql_error<SqlError::Unavailable>("cannot open '{}': {}", file_->path, error.what());
+    }
+
+    bool start(SqlStatement statement, Done done) override
+    {
+        statement_ = std::move(statement);
+        done_ = std::move(done);
+        return true;
+    }
+
+    void finish() override
+    {
+        SqlOutcome outcome{try_run()};
+        outcome.is_in_transaction = connection_->in_transaction();
+        statement_ = {};
+        std::exchange(done_, nullptr)(std::move(outcome));
+    }
+
+    void reset() override
+    {
+        restart_timeout();
+        if (connection_ && connection_->in_transaction() && !connection_->try_run("ROLLBACK")) {
+            prepared_.clear();
+            connection_.reset();
+        }
+    }
+
+private:
+    using Prepared = std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)>;
+
+    sqlite3* handle() const { return connection_->handle(); }
+    Duration now() const { return file_->is_simulated ? counted_time_ : time_since_boot(); }
+    bool must_end() const { return is_abandoned || now() >= deadline_; }
+    static void nap() { EventCount().sleep_for(0, milliseconds(1).micros()); }
+
+    void restart_timeout()
+    {
+        deadline_ = now() + file_->options.timeout;
+        is_committing_ = false;
+    }
+
+    // SQLite may call the progress handler after a commit, and would then report that commit as
+    // interrupted.
+    void install_handlers()
+    {
+        auto const on_progress = [](void* client) {
+            auto& self = *static_cast<SqliteClient*>(client);
+            self.counted_time_ += sqlite_time_per_check;
+            return !self.is_committing_ && self.must_end() ? 1 : 0;
+        };
+        auto const on_commit = [](void* client) {
+            static_cast<SqliteClient*>(client)->is_committing_ = true;
+            return 0;
+        };
+        auto const on_busy = [](void* client, int) {
+            nap();
+            return static_cast<SqliteClient*>(client)->must_end() ? 0 : 1;
+        };
+        sqlite3_progress_handler(handle(), sqlite_steps_per_check, on_progress, this);
+        sqlite3_commit_hook(handle(), on_commit, this);
+        sqlite3_busy_handler(handle(), on_busy, this);
+    }
+
+    // Some pragmas take effect while they are prepared, even after EXPLAIN.
+    void restrict_to_queries()
+    {
+        connection_->forbid_changes();
+        auto const authorize = [](void*, int action, char const* name, char const* value,
+                                  char const*, char const*) {
+            bool const may_change = action == SQLITE_PRAGMA && value != nullptr &&
+                                    !std::string_view(name).ends_with("info");
+            return may_change ? SQLITE_DENY : SQLITE_OK;
+        };
+        sqlite3_set_authorizer(handle(), authorize, nullptr);
+    }
+
+    void prepare_for_writing()
+    {
+        if (connection_->number("PRAGMA application_id") == sqlite_application_id) {
+            throw SqliteError(SQLITE_PERM, "it is a store of grains, which a writer would stall; "
+                                           "use `sql.views()`, or `read_only: true`");
+        }
+        if (connection_->number("PRAGMA page_count") == 0) {
+            connection_->try_run("PRAGMA journal_mode=WAL"); // another process may be doing so
+        }
+        connection_->run("PRAGMA foreign_keys=ON; PRAGMA synchronous=FULL; PRAGMA fullfsync=ON");
+    }
+
+    // A writer can reuse the write-ahead log only after a checkpoint that no reader has held back.
+    // Queries without a pause between them would therefore make the log grow without limit.
+    void let_log_restart()
+    {
+        constexpr std::uintmax_t large_log_bytes = 8 << 20; // twice the usual size
+        constexpr int usual_frames = 1'000;
+        std::error_code error;
+        std::uintmax_t const size = std::filesystem::file_size(
+            fmt::format("{}-wal", sqlite3_db_filename(handle(), "main")), error);
+        if (error || size < large_log_bytes || std::exchange(log_bytes_, size) == size) {
+            return;
+        }
+        for (Duration const end = now() + divide(file_->options.timeout, 4);
+             now() < end && !is_abandoned; nap()) {
+            int frames = 0;
+            int copied = 0;
+            if (sqlite3_wal_checkpoint_v2(handle(), "main", SQLITE_CHECKPOINT_PASSIVE, &frames,
+                                          &copied) != SQLITE_BUSY &&
+                (frames == copied || frames < usual_frames)) {
+                return;
+            }
+        }
+    }
+
+    sqlite3_stmt* prepare(String const& text)
+    {
+        if (auto const known = prepared_.find(text); known != prepared_.end()) {
+            return known->second.get();
+        }
+        // A transaction that begins as a reader would fail at its first write instead of waiting.
+        std::string const code = text == "BEGIN" ? "BEGIN IMMEDIATE" : text.to_std();
+        sqlite3_stmt* made = nullptr;
+        char const* rest = nullptr;
+        if (sqlite3_prepare_v3(handle(), code.c_str(), -1, SQLITE_PREPARE_PERSISTENT, &made,
+                               &rest) != SQLITE_OK) {
+            throw last_error();
+        }
+        Prepared owned(made, &sqlite3_finalize);
+        if (!skip_sql_spaces(rest).empty()) {
+            throw sql_error<SqlError::Rejected>(
+                "the text has several statements; run each by itself");
+        }
+        prepared_.emplace(text, std::move(owned));
+        return made;
+    }
+
+    Result<SqlRows, SqlError> try_run()
+    try {
+        restart_timeout();
+        if (file_->options.read_only && !file_->is_simulated) {
+            let_log_restart();
+        }
+        Prepared const running(prepare(statement_.code), [](sqlite3_stmt* ended) {
+            sqlite3_reset(ended);
+            return sqlite3_clear_bindings(ended);
+        });
+        bind_sqlite_parameters(running.get(), statement_.values);
+        return read_rows(running.get());
+    } catch (SqlError const& error) {
+        return error;
+    } catch (std::bad_alloc const&) {
+        return lost_sql_reply(is_committing_, "the result does not fit into memory");
+    }
+
+    SqlRows read_rows(sqlite3_stmt* running)
+    {
+        auto const table = std::make_shared<SqlValueTable>();
+        std::int64_t const changes_before = sqlite3_total_changes64(handle());
+        int code = sqlite3_step(running);
+        // The first step prepares the statement again if the schema has changed.
+        int const columns = sqlite3_column_count(running);
+        for (; code == SQLITE_ROW; code = sqlite3_step(running)) {
+            for (int column = 0; column < columns; ++column) {
+                table->values.push_back(sqlite_column(running, column));
+            }
+            ++table->row_count;
+        }
+        if (code != SQLITE_DONE) {
+            throw last_error();
+        }
+        for (int column = 0; column < columns; ++column) {
+            table->names.emplace_back(sqlite3_column_name(running, column));
+        }
+        table->column_count = table->names.size();
+        table->changed_rows = sqlite3_total_changes64(handle()) != changes_before
+                                  ? sqlite3_changes64(handle())
+                                  : static_cast<std::int64_t>(table->row_count);
+        return {table};
+    }
+
+    SqlError last_error() const
+    {
+        int const code = sqlite3_extended_errcode(handle());
+        String const message = sqlite3_errmsg(handle());
+        switch (code & 0xFF) {
+        case SQLITE_CONSTRAINT:
+            return code == SQLITE_CONSTRAINT_UNIQUE || code == SQLITE_CONSTRAINT_PRIMARYKEY
+                       ? SqlError{SqlError::Duplicate{message}}
+                       : SqlError{SqlError::Constraint{message}};
+        case SQLITE_INTERRUPT:
+            return sql_error<SqlError::Timeout>("the statement has taken more than {} ms",
+                                                file_->options.timeout.millis());
+        case SQLITE_BUSY:
+            return sql_error<SqlError::Timeout>("another transaction keeps '{}' locked",
+                                                file_->path);
+        case SQLITE_IOERR:
+        case SQLITE_FULL:
+        case SQLITE_NOMEM:
+        case SQLITE_CORRUPT:
+        case SQLITE_NOTADB:
+        case SQLITE_CANTOPEN:
+            return lost_sql_reply(is_committing_,
+                                  fmt::format("'{}': {}", file_->path, message.view()));
+        default:
+            return {SqlError::Rejected{without_sql_parameters(message, statement_.values)}};
+        }
+    }
+
+    std::shared_ptr<SqliteFile> const file_;
+    SqlStatement statement_;
+    Done done_;
+    Duration deadline_;
+    Duration counted_time_;
+    bool is_committing_ = false;
+    std::uintmax_t log_bytes_ = 0; // the size at which `let_log_restart` has last acted
+    std::optional<SqliteConnection> connection_;
+    std::unordered_map<String, Prepared>
+        prepared_; // by text, of which a program has a fixed number
+};
+
+SqlConnector connector_of(std::shared_ptr<SqliteFile> file)
+{
+    return [file] { return std::make_shared<SqliteClient>(file); };
+}
+
+} // namespace
+
+SqlConnector sqlite_connector(std::string path, SqlOptions options)
+{
+    return connector_of(std::shared_ptr<SqliteFile>(new SqliteFile{std::move(path), options}));
+}
+
+SqlConnector memory_connector(SqlOptions options, bool is_simulated)
+{
+    return connector_of(
+        std::shared_ptr<SqliteFile>(new SqliteFile{":memory:", options, is_simulated}));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,79 @@
+#include "sql/statement_rules.hpp"
+
+#include <algorithm>
+
+#include "sql/errors.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Removes the next word from `text`, and returns it in upper case.
+String take_sql_keyword(std::string_view& text)
+{
+    text = skip_sql_spaces(text);
+    auto const is_letter = [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+    };
+    std::string_view const word(text.begin(), std::ranges::find_if_not(text, is_letter));
+    text.remove_prefix(word.size());
+    return String(word).to_ascii_uppercase();
+}
+
+bool is_keyword_among(String const& word, std::initializer_list<std::string_view> keywords)
+{
+    return std::ranges::find(keywords, word.view()) != keywords.end();
+}
+
+} // namespace
+
+std::string_view skip_sql_spaces(std::string_view text)
+{
+    for (;;) {
+        text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\f\v;"), text.size()));
+        if (!text.starts_with("--") && !text.starts_with("/*")) {
+            return text;
+        }
+        std::string_view const closing = text[0] == '-' ? "\n" : "*/";
+        std::size_t const end = text.find(closing, 2);
+        text.remove_prefix(end == text.npos ? text.size() : end + closing.size());
+    }
+}
+
+bool is_sql_procedure(std::string_view text)
+{
+    return is_keyword_among(take_sql_keyword(text), {"CALL", "DO"});
+}
+
+void check_sql_statement(std::string_view text, bool is_read_only)
+{
+    using Rejected = SqlError::Rejected;
+    if (skip_sql_spaces(text).empty() || text.find('\0') != text.npos) {
+        throw sql_error<Rejected>("the statement is empty, or contains a NUL character");
+    }
+    String const word = take_sql_keyword(text);
+    if (is_keyword_among(word, {"SELECT", "WITH", "VALUES", "TABLE", "EXPLAIN", "SHOW"}) ||
+        (word.is_empty() && text.starts_with('('))) {
+        return;
+    }
+    if (word.is_empty()) {
+        throw sql_error<Rejected>("the statement does not begin with a keyword");
+    }
+    if (is_read_only) {
+        throw sql_error<Rejected>("the database is read-only, so it cannot run {}", word.view());
+    }
+    if (is_keyword_among(word, {"BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT",
+                                "RELEASE"})) {
+        throw sql_error<Rejected>("{} cannot be a statement; use the method `transaction`",
+                                  word.view());
+    }
+    if (is_keyword_among(word, {"RESET", "DISCARD", "PREPARE", "DEALLOCATE", "LISTEN", "ATTACH"}) ||
+        (word == "SET" &&
+         !is_keyword_among(take_sql_keyword(text), {"LOCAL", "TRANSACTION", "CONSTRAINTS"}))) {
+        throw sql_error<Rejected>("{} would change one connection for all users of the pool{}",
+                                  word.view(),
+                                  word == "SET" ? "; use SET LOCAL in a transaction" : "");
+    }
+}
+
+} // namespace janus::detail

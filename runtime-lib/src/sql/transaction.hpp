@@ -1,0 +1,48 @@
+#pragma once
+// SqlTransaction is a transaction or a savepoint. Its handle may reach other actors and may outlive
+// it, so whatever uses the session takes it out, and puts it back afterwards. If that user is
+// cancelled or killed, the session is destroyed instead, and the transaction can no longer commit.
+
+#include <optional>
+
+#include "seams/lock.hpp"
+#include "sql/session.hpp"
+
+namespace janus::detail {
+
+/// Any thread may use a transaction, which must outlive its tasks. The tasks throw SqlError.
+class SqlTransaction {
+public:
+    SqlTransaction(std::unique_ptr<SqlSession> session, std::int64_t number)
+        : number_(number), session_(std::move(session))
+    {}
+    /// Makes a savepoint, which has the session of `outer` until it ends. Throws SqlError.
+    explicit SqlTransaction(std::shared_ptr<SqlTransaction> outer)
+        : outer_(std::move(outer)), number_(outer_->number_), session_(outer_->take_session())
+    {}
+
+    Task<> begin();
+    /// Runs a statement. After a failure, all later statements and the commit fail too.
+    Task<SqlRows> run(SqlStatement statement);
+    /// Records a failure that the database has not seen.
+    void fail(SqlError const& error);
+    /// Commits or rolls back. Throws only if it should commit and cannot.
+    Task<> end(bool should_commit);
+    /// Ends the transaction, if it is still open, and has it rolled back in the background.
+    void abandon();
+
+private:
+    std::unique_ptr<SqlSession> take_session();
+    void put_back(std::unique_ptr<SqlSession> session);
+    Task<> roll_back(std::unique_ptr<SqlSession> session);
+    Task<SqlRows> control(SqlSession& session, char const* text) const;
+
+    std::shared_ptr<SqlTransaction> const outer_; // null unless this is a savepoint
+    std::int64_t const number_;
+    Lock lock_;
+    std::unique_ptr<SqlSession> session_;
+    std::optional<SqlError> failure_; // the first one
+    bool has_ended_ = false;
+};
+
+} // namespace janus::detail
