@@ -121,6 +121,8 @@ bool has_stable_value(Expr const& expression)
     case ExprKind::enum_case:
     case ExprKind::closure:
         return true;
+    case ExprKind::list:
+        return as<Many>(expression).elements.empty();
     case ExprKind::local: {
         Local const& local = *as<LocalRef>(expression).local;
         return !local.mutable_ && !local.self && local.kind != LocalKind::state;
