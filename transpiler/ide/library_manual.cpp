@@ -51,6 +51,8 @@ constexpr std::pair<std::string_view, std::string_view> sections_of_types[] = {
     {"Result", "options-and-results.md#Methods of `T"},
     {"Set", "collections.md#Sets"},
     {"SortedMap", "collections.md#Sorted maps"},
+    {"SqlDatabase", "sql.md#`sql.Database"},
+    {"SqlStatement", "sql.md#Stand-ins"},
     {"String", "strings.md"},
     {"Timestamp", "time.md#Timestamps"},
 };

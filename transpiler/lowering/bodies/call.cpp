@@ -390,7 +390,8 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     if (waits_for_reply && !parts.empty()) {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
     }
-    cpp::Expr called = parts_.reuse.method(made, receiver, name, std::move(parts));
+    cpp::Expr called =
+        parts_.reuse.method(made, receiver, library_method_name(made, name), std::move(parts));
     if (!function.suspends) {
         return called;
     }

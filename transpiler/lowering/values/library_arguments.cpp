@@ -65,4 +65,27 @@ std::vector<cpp::Expr> library_arguments(Function const& function, std::span<Exp
     return passed;
 }
 
+/// Returns whether the C++ type of the expression may depend on a template's parameters.
+static bool may_be_dependent(Expr const* value)
+{
+    if (!value || value->type->open) {
+        return true;
+    }
+    if (value->kind == ExprKind::call) {
+        auto const& call = as<Call>(*value);
+        return !call.type_arguments.empty() || call.static_owner || call.function->actor ||
+               std::ranges::any_of(call.arguments, may_be_dependent);
+    }
+    if (value->kind == ExprKind::field) {
+        return may_be_dependent(as<FieldAccess>(*value).base);
+    }
+    return value->kind != ExprKind::global && value->kind != ExprKind::local &&
+           value->kind != ExprKind::integer && value->kind != ExprKind::string;
+}
+
+std::string library_method_name(Call const& call, std::string const& name)
+{
+    return name.ends_with('>') && may_be_dependent(call.arguments[0]) ? "template " + name : name;
+}
+
 } // namespace janus::lowering

@@ -16,4 +16,7 @@ std::vector<cpp::Expr> library_arguments(semantics::Function const& function,
                                          std::span<semantics::Expr* const> arguments,
                                          std::vector<cpp::Expr> lowered);
 
+/// Adds `template` to a method with type arguments, if C++ may need that.
+std::string library_method_name(semantics::Call const& call, std::string const& name);
+
 } // namespace janus::lowering

@@ -128,6 +128,7 @@ Accesses effects_of_entering(Function const& function)
         found.waits = found.effects.has({EffectKind::saves});
         found.calls_impls = function.role == LibraryRole::decodes_json; // It may hash keys.
         if (function.role == LibraryRole::decodes_json ||
+            function.role == LibraryRole::converts_sql_rows ||
             function.role == LibraryRole::makes_zero_values) {
             found.effects.add({EffectKind::runs_defaults});
         }

@@ -50,6 +50,7 @@ constexpr std::array libraries{
     Library{"std/random", "random"},
     Library{"std/regex", "regex"},
     Library{"std/sim", "sim"},
+    Library{"std/sql", "sql"},
     Library{"std/string", "string"},
     Library{"std/time", "time"},
     Library{"std/url", "url"},
@@ -104,6 +105,7 @@ ModuleScope& library_scope(Environment& environment, std::string_view library)
                                     : library == "jwt"     ? "Jwt"
                                     : library == "regex"   ? "Regex"
                                     : library == "metrics" ? "Metric"
+                                    : library == "sql"     ? "Sql"
                                                            : "";
     for (auto const& [name, symbol] : environment.prelude.names) {
         if (symbol.is_type()) {

@@ -33,6 +33,12 @@ std::optional<Need> need_of_library(LibraryRole role)
     if (role == LibraryRole::encodes_json) {
         return need::JsonEncodable{};
     }
+    if (role == LibraryRole::converts_sql_value) {
+        return need::SqlValue{};
+    }
+    if (role == LibraryRole::converts_sql_rows) {
+        return need::SqlRow{};
+    }
     return std::nullopt;
 }
 

@@ -43,6 +43,8 @@ struct Printable {
 };
 struct JsonEncodable {};
 struct JsonDecodable {};
+struct SqlValue {};
+struct SqlRow {};
 /// The type is on the error side of a `T ! E`.
 struct ErrorType {};
 /// A value of the type is dropped, so it should not hold an error.
@@ -70,11 +72,12 @@ struct UnchangedReceiver {
 
 } // namespace need
 
-using Need = std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
-                          need::CanonicalKey, need::FitsLiteral, need::IntegerOperand,
-                          need::Printable, need::JsonEncodable, need::JsonDecodable,
-                          need::ErrorType, need::Droppable, need::Bound, need::TraitObject,
-                          need::TraitMethod, need::Instance, need::UnchangedReceiver>;
+using Need =
+    std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
+                 need::CanonicalKey, need::FitsLiteral, need::IntegerOperand, need::Printable,
+                 need::JsonEncodable, need::JsonDecodable, need::SqlValue, need::SqlRow,
+                 need::ErrorType, need::Droppable, need::Bound, need::TraitObject,
+                 need::TraitMethod, need::Instance, need::UnchangedReceiver>;
 
 struct Requirement {
     Need need;

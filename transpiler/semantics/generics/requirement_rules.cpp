@@ -10,6 +10,7 @@
 #include "semantics/program/json_support.hpp"
 #include "semantics/program/literal_range.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/sql_support.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
@@ -116,6 +117,17 @@ public:
     {
         return because(why_not_json_decodable(environment_.types, type_), Code::S2030,
                        "cannot be read from JSON");
+    }
+
+    Problem operator()(need::SqlValue) const
+    {
+        return because(why_not_sql_value(type_), Code::S2036, "cannot be a parameter of SQL");
+    }
+
+    Problem operator()(need::SqlRow) const
+    {
+        return because(why_not_sql_row(environment_.types, type_), Code::S2036,
+                       "cannot be a row of SQL");
     }
 
     Problem operator()(need::ErrorType) const

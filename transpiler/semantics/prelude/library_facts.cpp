@@ -32,6 +32,8 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"makes_zero_values", LibraryRole::makes_zero_values},
     {"decodes_json", LibraryRole::decodes_json},
     {"encodes_json", LibraryRole::encodes_json},
+    {"converts_sql_value", LibraryRole::converts_sql_value},
+    {"converts_sql_rows", LibraryRole::converts_sql_rows},
     {"iterates", LibraryRole::iterates},
 };
 

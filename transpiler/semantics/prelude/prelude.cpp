@@ -48,7 +48,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     for (std::string_view const part :
          {"types", "values", "collections", "functions", "characters", "actors", "numbers",
           "durations", "arithmetic", "c_style", "c_style_handles", "files", "metrics", "net",
-          "http_types", "http", "encodings", "regex", "sign_in"}) {
+          "http_types", "http", "encodings", "regex", "sign_in", "sql"}) {
         declare_module(environment, declarations, environment.prelude,
                        parse_part(environment, part), false, false);
     }

@@ -117,6 +117,8 @@ bool is_handle(TypeRef type)
 {
     return type->kind == TypeKind::supervisor_ref ||
            is_library_type(type, {"HttpEventSource", "JwtIssuer", "JwtKey", "Regex"}) ||
+           is_library_type(type,
+                           {"SqlDatabase", "SqlRows", "SqlStatement", "SqlText", "SqlValue"}) ||
            is_library_type(type, {"ActorRef",    "Allocator",     "Arena",       "CancelToken",
                                   "Channel",     "ClusterGroup",  "Context",     "File",
                                   "GrainRef",    "HttpBody",      "HttpCall",    "HttpServer",

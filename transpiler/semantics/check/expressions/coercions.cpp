@@ -4,6 +4,7 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/expressions/sql_conversions.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/value_parts.hpp"
 
@@ -144,6 +145,9 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
     if (from == to || from->kind == TypeKind::error || to->kind == TypeKind::error ||
         from->kind == TypeKind::never) {
         return expression;
+    }
+    if (Expr* const made = SqlConversions(*this).try_convert(expression, to)) {
+        return made;
     }
     bool const floating = is_float(to) || inference_.is_variable(to, VariableKind::floating);
     if (floating && inference_.is_variable(from, VariableKind::integer)) {
