@@ -27,6 +27,8 @@ if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
     COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h
             "${PROJECT_SOURCE_DIR}/examples/wallet/main.jan")
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/sign_in simulated"
+    COMMAND janusc test --sim --seeds 10 "${PROJECT_SOURCE_DIR}/examples/sign_in/main.jan")
 endif()
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS run TIMEOUT 300)
