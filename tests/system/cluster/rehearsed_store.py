@@ -11,7 +11,10 @@ PROGRAM = """
 message DiaryMsg { Write }
 grain Diary(owner: String) implements DiaryMsg do
     var days: [String]
-    on_reminder do fs.write("effect.txt", "fired")? end
+    on_reminder do
+        fs.write("effect.txt", "fired")?
+        assert(sql.database("effect.txt").execute("CREATE TABLE fired (id)").is_err)
+    end
     receive do
         | Write => do
             days.push($"day {days.len()}")
