@@ -1,2 +1,1 @@
-# There is no component.cpp, so the linker takes this component only if a program calls it.
-janus_add_component(sql USES sqlite postgresql)
+janus_add_component(sql ON_DEMAND USES sqlite postgresql)

@@ -24,6 +24,7 @@ needs net 1 'pub func f() -> !void do println(http.get("http://a")?.status) end'
 needs net 1 'pub func f() -> !void do println(http.subscribe("http://a")?) end'
 needs regex 1 'pub func f() -> String do regex.escape("a") end'
 needs passwords 1 'pub func f() -> bool do crypto.needs_rehash("a") end'
+needs sql 1 'pub func f() do println(sql.views()) end'
 needs jwt 1 'pub func f() -> String do jwt.generate_key() end'
 needs grains 2 "${protocol}grain Room(name: String) $body"
 needs grains 2 "${protocol}pub func f(room: GrainRef[Msg]) do println(room) end"
@@ -53,6 +54,7 @@ also_on_demand=$(ls "$sources" | xargs)
 links 'core program regex' 'println(regex.escape("a"))'
 links 'core passwords program stdlib' 'println(crypto.needs_rehash("a"))'
 links "${all/net/jwt net}" 'println(jwt.generate_key())'
+links "${all/sqlite/sql sqlite}" 'println(sql.views())'
 links 'core program' 'println(1)'
 links 'core program stdlib' 'println(uuid.v4())'
 links "$all" "${protocol}grain Room(name: String) ${body}println(1)"
