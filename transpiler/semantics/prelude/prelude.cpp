@@ -46,9 +46,10 @@ void declare_prelude(Environment& environment, Declarations& declarations)
 {
     // The order of the parts decides the order of overloads.
     for (std::string_view const part :
-         {"types", "values", "collections", "functions", "characters", "actors", "numbers",
-          "durations", "arithmetic", "c_style", "c_style_handles", "files", "metrics", "net",
-          "http_types", "http", "encodings", "regex", "sign_in", "sql"}) {
+         {"types",   "values",    "collections", "functions", "characters",      "actors",
+          "numbers", "durations", "arithmetic",  "c_style",   "c_style_handles", "files",
+          "metrics", "net",       "http_types",  "http",      "encodings",       "regex",
+          "sign_in", "sql"}) {
         declare_module(environment, declarations, environment.prelude,
                        parse_part(environment, part), false, false);
     }
