@@ -19,6 +19,8 @@ constexpr std::int64_t retry_without_keys_ms = 1'000;
 // While the issuer cannot be reached, its keys stay in use for this long after their time.
 constexpr std::int64_t stale_keys_ms = 3'600'000;
 
+} // namespace
+
 // The keys of one issuer. At most one caller downloads them at a time. Any actor may use the
 // object.
 class CachedKeys {
@@ -140,6 +142,8 @@ private:
     Deadline usable_until_ = 0;
     std::optional<Completion<Unit>> running_;
 };
+
+namespace {
 
 class KeyCaches {
 public:
