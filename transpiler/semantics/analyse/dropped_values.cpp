@@ -74,6 +74,25 @@ Diagnostic unused_value(Expr const& value)
     return problem.suggest(help);
 }
 
+/// Returns whether the value is the verdict on a password, whose errors may have been handled.
+bool is_password_verdict(Expr const& value)
+{
+    if (value.kind == ExprKind::propagate) {
+        return is_password_verdict(*as<Propagate>(value).operand);
+    }
+    if (value.kind == ExprKind::catch_) {
+        return is_password_verdict(*as<Catch>(value).operand);
+    }
+    if (value.kind != ExprKind::call) {
+        return false;
+    }
+    auto const& call = as<Call>(value);
+    bool const unwraps = call.function->kind == FunctionKind::builtin && !call.arguments.empty() &&
+                         call.arguments[0]->type->kind == TypeKind::result;
+    return unwraps ? is_password_verdict(*call.arguments[0])
+                   : call.function->role == LibraryRole::checks_password;
+}
+
 /// Returns whether a statement may be there for the sake of this node.
 bool is_wanted_for_effect(ReachedNode reached)
 {
@@ -112,6 +131,14 @@ void warn_of_dropped_errors(Environment& environment, BodyFindings& body)
 {
     for (DroppedValue const& dropped : body.dropped) {
         Expr& value = *dropped.value;
+        if (!body.is_broken && !(dropped.local && dropped.local->used) &&
+            dropped.place != DropPlace::with_step && is_password_verdict(value)) {
+            environment.report(
+                Diagnostic{Code::W0024, value.span,
+                           "the result of `verify_password` is not used, so any password passes"}
+                    .suggest("a wrong password is `false` and not an error; test it with `if`"));
+            continue;
+        }
         if (!is_dropped(dropped)) {
             continue;
         }

@@ -28,6 +28,7 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"", LibraryRole::none},
     {"serves_http", LibraryRole::serves_http},
     {"wraps_handler", LibraryRole::wraps_handler},
+    {"checks_password", LibraryRole::checks_password},
     {"runs_on_node", LibraryRole::runs_on_node},
     {"makes_zero_values", LibraryRole::makes_zero_values},
     {"decodes_json", LibraryRole::decodes_json},

@@ -10,6 +10,7 @@ enum class LibraryRole : std::uint8_t {
     none,
     serves_http,       ///< Its handler runs in parallel if it shares nothing.
     wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
+    checks_password,   ///< Its `bool` must be used, even though the call has effects.
     runs_on_node,      ///< Its function argument runs on another node.
     makes_zero_values, ///< Its first type argument needs a zero value.
     decodes_json,      ///< Its first type argument must be readable from JSON.
