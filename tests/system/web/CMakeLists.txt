@@ -14,6 +14,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}web/library simulated"
 # The second test then finds the program in the cache.
 set_tests_properties("${JANUS_TEST_PREFIX}web/library simulated" PROPERTIES
   DEPENDS "${JANUS_TEST_PREFIX}web/library")
+add_test(NAME "${JANUS_TEST_PREFIX}web/parallel"
+  COMMAND bash "${here}/parallel.sh" "$<TARGET_FILE:janusc>")
 if(NOT JANUS_SANITIZE) # A sanitizer cannot be linked statically, and needs much memory.
   add_test(NAME "${JANUS_TEST_PREFIX}web/peers"
     COMMAND bash "${here}/peers.sh" "$<TARGET_FILE_DIR:janusc>" "${CMAKE_CURRENT_BINARY_DIR}/npm")
