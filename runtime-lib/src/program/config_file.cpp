@@ -1,6 +1,7 @@
 #include "program/config_file.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <cstring>
@@ -151,13 +152,19 @@ std::string unknown_key_message(std::string const& key, ConfigKeys const& keys)
 
 // The table belongs to janusc. But a line that is appended to the file ends up in the table, and an
 // option such as `store` must not be ignored there.
-void check_project_table(std::string const& path, toml::table const& table, ConfigKeys const& keys)
+void check_project_table(std::string const& path, std::string_view title, toml::table const& table,
+                         ConfigKeys const& keys)
 {
+    constexpr std::array own_keys{"name",         "entry",      "imports", "components",
+                                  "canonical",    "link",       "include", "sources",
+                                  "link_folders", "pkg_config", "defines"};
     for (auto const& [name, node] : table) {
-        bool const is_for_janusc = name == "name" || name == "entry" || name == "imports";
+        bool const is_for_janusc =
+            title == "dependencies" ? node.is_table()
+                                    : std::count(own_keys.begin(), own_keys.end(), name.str()) != 0;
         if (!is_for_janusc && keys.contains(std::string(name.str()))) {
-            throw ConfigError(fmt::format("{}:{}: '{}' is an option; move it above [project]", path,
-                                          name.source().begin.line, name.str()));
+            throw ConfigError(fmt::format("{}:{}: '{}' is an option; move it above [{}]", path,
+                                          name.source().begin.line, name.str(), title));
         }
     }
 }
@@ -170,8 +177,8 @@ std::map<std::string, ConfigEntry> read_config_file(std::string const& path, Con
     std::map<std::string, ConfigEntry> entries;
     for (auto const& [name, node] : parse_config(path)) {
         std::string const key(name.str());
-        if (key == "project" && node.is_table()) {
-            check_project_table(path, *node.as_table(), keys);
+        if ((key == "project" || key == "package" || key == "dependencies") && node.is_table()) {
+            check_project_table(path, key, *node.as_table(), keys);
             continue;
         }
         unsigned const line = name.source().begin.line;
