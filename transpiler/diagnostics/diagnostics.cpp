@@ -38,6 +38,13 @@ void shorten(std::string& text)
 
 bool Diagnostics::shown(Diagnostic const& diagnostic) const
 {
+    auto const is_local = [&](Place const& place) {
+        return place.span.file == diagnostic.span.file;
+    };
+    if (diagnostic.severity != Severity::error && muted_files_.contains(diagnostic.span.file) &&
+        std::ranges::all_of(diagnostic.places, is_local)) {
+        return false;
+    }
     if (diagnostic.severity == Severity::error || policy_.as_errors.contains(diagnostic.code)) {
         return true;
     }

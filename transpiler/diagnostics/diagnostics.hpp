@@ -41,6 +41,10 @@ public:
     /// Removes all diagnostics from a recorder, and returns them in the order of their arrival.
     [[nodiscard]] std::vector<Diagnostic> take();
 
+    /// Drops later warnings about a file that the user cannot change, unless they also concern
+    /// another file.
+    void mute_warnings(std::uint32_t file) { muted_files_.insert(file); }
+
     void add(Diagnostic diagnostic);
     /// Adds the content of a sink that has the same policy and is about a single file. All its
     /// spans are moved to the file `file`.
@@ -64,6 +68,7 @@ private:
     [[nodiscard]] bool shown(Diagnostic const& diagnostic) const;
 
     Policy policy_;
+    std::set<std::uint32_t> muted_files_;
     std::vector<Diagnostic> entries_;
     std::map<std::uint32_t, std::size_t> errors_by_file_;
     std::map<std::uint32_t, std::size_t> warnings_by_file_;

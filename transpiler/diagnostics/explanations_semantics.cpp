@@ -368,8 +368,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "The Janus language has this feature, but this version of janusc does not support it.", ""},
     {Code::C0002, "This is a bug in janusc. Please report it with the source that caused it.", ""},
     {Code::C0003,
-     "The C++ compiler rejected the generated code. Either an `extern` does not match its\n"
-     "header, or this is a bug in janusc.",
+     "The C++ compiler or the linker failed. An `extern` may not match its header, or\n"
+     "janus.toml may not name the library or source that defines it. In a program without\n"
+     "native code, this is a bug in janusc.",
      ""},
     {Code::C0004,
      "The runtime consists of components, and this program is built with only some of them. Add\n"

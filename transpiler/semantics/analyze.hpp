@@ -20,15 +20,17 @@ struct ResolvedImport {
     ast::Import const* syntax = nullptr;
     int module = -1;
     std::string library;
+    std::string header = {}; // the file of a `use cpp`, if the C++ compiler must not search for it
 };
 
 struct ModuleInput {
     std::string path; // "chat/room"
     ast::Module const* syntax = nullptr;
     std::vector<ResolvedImport> imports;
-    bool sibling = false; // named on the command line with others that form one program
-    bool entry = false;   // its `main`, or its file-level statements, start the program
-    bool to_emit = false; // C++ is generated for it
+    bool sibling = false;       // named on the command line with others that form one program
+    bool entry = false;         // its `main`, or its file-level statements, start the program
+    bool to_emit = false;       // C++ is generated for it
+    bool is_dependency = false; // part of another package, whose tests are not ours
 };
 
 /// Checks the modules and reports problems to `diagnostics`. The program is complete only if there

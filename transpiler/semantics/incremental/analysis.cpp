@@ -5,6 +5,7 @@
 #include "semantics/analyse/recursive_types.hpp"
 #include "semantics/check/settings_uses.hpp"
 #include "semantics/incremental/bodies.hpp"
+#include "semantics/incremental/contested_names.hpp"
 #include "semantics/incremental/linking.hpp"
 
 namespace janus::semantics {
@@ -168,6 +169,7 @@ void Analysis::find_unused_imports(std::size_t module)
         used.insert(body->found.used_imports.begin(), body->found.used_imports.end());
     }
     warn_of_unused_imports(environment_, inputs_[module], environment_.scopes[module], used);
+    report_contested_names(environment_, inputs_, module, used);
     state.unused_imports = recorder_.take();
 }
 

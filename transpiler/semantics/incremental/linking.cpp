@@ -6,6 +6,7 @@
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/environment/recording.hpp"
+#include "semantics/incremental/contested_names.hpp"
 
 #include <fmt/format.h>
 
@@ -116,7 +117,8 @@ void Linker::link(ModuleScope& scope, ModuleInput const& input)
     for (ResolvedImport const& import : input.imports) {
         ast::Import const& syntax = *import.syntax;
         if (syntax.kind == ast::Import::Kind::use_foreign && syntax.language == "cpp") {
-            scope.module->cpp_includes.push_back(syntax.text);
+            scope.module->cpp_includes.push_back(
+                import.header.empty() ? syntax.text : environment_.keep(import.header));
             continue;
         }
         ModuleScope* const target = imported_scope(environment_, import);
@@ -203,6 +205,9 @@ void Linker::warn_of_equal_overloads()
     };
     for (ModuleScope const& scope : environment_.scopes) {
         for (auto const& [name, overloads] : scope.functions) {
+            if (overloads.front()->module != scope.module) {
+                continue; // The functions are imported from several packages.
+            }
             for (std::size_t at = 1; at < overloads.size(); ++at) {
                 for (std::size_t earlier = 0; earlier < at; ++earlier) {
                     if (name == "main") {
@@ -252,15 +257,17 @@ Declarations Linker::run() &&
     for (std::size_t at = 0; at < inputs_.size(); ++at) {
         check_profile(environment_, environment_.scopes[at], *inputs_[at].syntax);
         check_annotation_places(environment_, *inputs_[at].syntax);
-        bool const named = inputs_[at].entry || inputs_[at].sibling;
+        bool const is_tested = inputs_[at].entry || inputs_[at].sibling ||
+                               (options.tests_of_imports && !inputs_[at].is_dependency);
         declare_module(environment_, declarations_, environment_.scopes[at], *inputs_[at].syntax,
-                       inputs_[at].entry, options.tests && (named || options.tests_of_imports));
+                       inputs_[at].entry, options.tests && is_tested);
     }
     for (auto const& declared : declarations_.actors) {
         declare_row(environment_, *declared.entity, *declared.syntax, *declared.scope);
     }
     for (std::size_t at = 0; at < inputs_.size(); ++at) {
         select_names(environment_.scopes[at], inputs_[at]);
+        select_contested_names(environment_, inputs_, at);
     }
     index_siblings();
     resolve_signatures(environment_, declarations_);
