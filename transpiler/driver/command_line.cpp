@@ -220,7 +220,7 @@ void add_run(CLI::App& app, CommandLine& line, OptionWords& words)
                     "  JANUS_CACHE_DIR  the folder of the build cache (default ~/.cache/janus)\n"
                     "  JANUS_CACHE_MB   the size limit of the build cache in MiB (default 1024)\n"
                     "  JANUS_CXX        the C++ compiler to use\n"
-                    "  JANUS_CXXFLAGS   additional flags for the C++ compiler\n"
+                    "  JANUS_CXXFLAGS   additional flags for compiling and linking\n"
                     "  JANUS_TOOLCHAIN  the toolchain.txt to use");
 }
 

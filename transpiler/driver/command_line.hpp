@@ -26,6 +26,7 @@ enum class Command {
     explain,
     dump,
     cache,
+    fetch,
     state,
     schema,
     lsp,
@@ -36,15 +37,17 @@ enum class Command {
 struct CommandLine {
     Command command{};
     Options options;
-    bool json = false;             // --diagnostics=json
-    bool side_by_side = false;     // emit
-    bool check_only = false;       // fmt and fix: --check
-    bool reveals = false;          // state --reveal
-    bool uses_cmake = false;       // new --cmake
-    std::string out_folder;        // compile --out-dir
-    std::string executable;        // build -o
-    bool includes_private = false; // doc --private
-    bool only_builds = false;      // run and test: --no-run
+    bool json = false;                  // --diagnostics=json
+    bool side_by_side = false;          // emit
+    bool check_only = false;            // fmt and fix: --check
+    bool reveals = false;               // state --reveal
+    bool uses_cmake = false;            // new --cmake
+    std::string out_folder;             // compile --out-dir
+    std::string executable;             // build -o
+    bool includes_private = false;      // doc --private
+    bool only_builds = false;           // run and test: --no-run
+    std::string project_folder;         // fetch, and compile --project
+    std::vector<std::string> importers; // compile --if-imported-by
     std::string depfile;
     std::string depfile_target;
     std::string store;                          // run and test: --store

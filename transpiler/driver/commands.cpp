@@ -6,10 +6,12 @@
 #include "driver/building/output_file.hpp"
 #include "driver/building/side_by_side.hpp"
 #include "driver/disk.hpp"
+#include "driver/packages/package_graph.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/dump.hpp"
 #include "syntax/dump/dump.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <fmt/format.h>
 #include <iostream>
@@ -63,9 +65,48 @@ int fail(std::string const& problem)
     return 2;
 }
 
+/// Compiles the files if an importer needs one of them, and otherwise generates empty files. A
+/// build system can thus have a rule for every module of a package.
+static std::unique_ptr<Result> compile_if_imported(Options const& options,
+                                                   std::vector<std::string> const& importers)
+{
+    LoadOptions program = options.load;
+    program.files = importers;
+    Result whole{options.policy}; // The importers' own rules report their errors.
+    load(Disk{}, program, whole.loaded, whole.diagnostics);
+    Result named{options.policy};
+    load(Disk{}, options.load, named.loaded, named.diagnostics);
+    auto result = std::make_unique<Result>(options.policy);
+    bool is_needed = !named.loaded.unreadable.empty();
+    for (semantics::ModuleInput const& module : named.loaded.modules) {
+        if (module.to_emit) {
+            is_needed |= std::ranges::count(whole.loaded.modules, module.path,
+                                            &semantics::ModuleInput::path) != 0;
+            std::string const comment = "// No Janus source of this target imports the module.\n";
+            result->generated.push_back({module.path + ".jan.cpp", comment});
+            // The header must not hide that of a library which does import the module.
+            result->generated.push_back(
+                {module.path + ".jan.hpp",
+                 fmt::format("{}#pragma GCC system_header\n#include_next <{}.jan.hpp>\n", comment,
+                             module.path)});
+        }
+    }
+    if (is_needed) {
+        result = compile(Disk{}, options);
+    }
+    result->loaded.read_files = whole.loaded.read_files;
+    return result;
+}
+
 int compile_command(CommandLine const& line)
 {
-    auto const result = compile(Disk{}, line.options);
+    Options options = line.options;
+    if (!line.project_folder.empty()) {
+        options.load.packages =
+            find_packages(require_project(line.project_folder), line.project_folder);
+    }
+    auto const result = line.importers.empty() ? compile(Disk{}, options)
+                                               : compile_if_imported(options, line.importers);
     if (int const code = report(*result, line.json)) {
         return code;
     }
@@ -80,6 +121,9 @@ int compile_command(CommandLine const& line)
         return 0;
     }
     std::vector<std::string> sources;
+    for (Package const& package : options.load.packages) {
+        sources.push_back(absolute_path(options.load, fs::path{package.folder} / project_file));
+    }
     for (std::string const& file : result->loaded.read_files) {
         sources.push_back(fs::absolute(file).lexically_normal().string());
     }

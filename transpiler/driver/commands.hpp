@@ -28,8 +28,12 @@ int cache_command(CommandLine const& line);
 int new_command(CommandLine const& line);
 /// Prints what this machine has and lacks. Returns 1 if it cannot build programs.
 int doctor_command(CommandLine const& line);
-/// Returns only if the program could not be started, or when `--watch` ends.
+/// Returns only if the program could not be started.
 int run_command(CommandLine const& line);
+/// Implements `--watch`. No project has been applied to `line`, because janus.toml may change.
+int watch_command(CommandLine const& line);
+/// Fetches the packages that are missing, and can describe all packages as JSON.
+int fetch_command(CommandLine const& line);
 /// Writes an optimised executable. If that fails, the previous one stays in place.
 int build_command(CommandLine const& line);
 

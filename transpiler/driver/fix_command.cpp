@@ -2,9 +2,9 @@
 #include "driver/commands.hpp"
 
 #include "diagnostics/render.hpp"
+#include "driver/apply_project.hpp"
 #include "driver/building/output_file.hpp"
 #include "driver/disk.hpp"
-#include "driver/project.hpp"
 #include "driver/project_tests.hpp"
 #include "driver/workspace/workspace.hpp"
 #include "semantics/canonical/old_uses.hpp"
@@ -108,9 +108,7 @@ private:
         LoadOptions load = line_.options.load;
         load.files = {(folder / project.entry).lexically_normal().string()};
         load.project_tests = ProjectTests{folder.string(), find_test_files(folder)};
-        for (std::string const& imports : project.imports) {
-            load.include_folders.push_back((folder / imports).string());
-        }
+        add_search_paths(load, project, folder);
         fix_program(load, paths);
     }
 

@@ -1,6 +1,7 @@
 #include "driver/import_path.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace janus::driver {
 
@@ -18,6 +19,15 @@ std::string import_text(ast::Import const& import)
     }
     if (text.ends_with(".jan")) {
         text.resize(text.size() - 4);
+    }
+    return text;
+}
+
+std::string tidy_path(std::string const& path)
+{
+    std::string text = std::filesystem::path{path}.lexically_normal().string();
+    while (text.size() > 1 && text.back() == '/') {
+        text.pop_back();
     }
     return text;
 }

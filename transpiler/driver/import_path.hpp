@@ -11,6 +11,9 @@ namespace janus::driver {
 /// Returns the path of an import with slashes and without `.jan`, such as `chat/room`.
 [[nodiscard]] std::string import_text(ast::Import const& import);
 
+/// Returns the path without `.`, inner `..` and a final slash.
+[[nodiscard]] std::string tidy_path(std::string const& path);
+
 /// Returns whether `path` is inside `folder`. Neither may end with a slash, and both must be
 /// absolute or both relative to the same folder.
 [[nodiscard]] bool is_below(std::string_view folder, std::string_view path);

@@ -31,7 +31,11 @@ public:
            diagnostics::Diagnostics& diagnostics, ParseFile const& parse)
         : files_(files), options_(options), loaded_(loaded), diagnostics_(diagnostics),
           parse_(parse), include_folders_(options.include_folders)
-    {}
+    {
+        for (Package const& package : options.packages) {
+            by_folder_.emplace(absolute(package.folder), &package);
+        }
+    }
 
     void run()
     {
@@ -57,6 +61,11 @@ public:
     }
 
 private:
+    struct Place {
+        std::string folder;
+        std::string root;
+    };
+
     void add_named(std::string const& file, bool to_emit)
     {
         if (std::optional<int> const known = find(file)) {
@@ -69,7 +78,7 @@ private:
             return;
         }
         std::string root = options_.module_root;
-        if (root.empty()) {
+        if (root.empty() || package_of(file)) {
             root = source_folder(file);
         } else if (!is_below(absolute(root), absolute(file))) {
             loaded_.unreadable.push_back(fmt::format(
@@ -133,19 +142,57 @@ private:
 
     void add(std::string const& file, std::string const& root, std::string text)
     {
-        std::string const path = path_below(absolute(root), absolute(file));
+        Package const* const package = package_of(file);
+        std::string const path = package ? module_path_in(*package, file, options_.working_folder)
+                                         : path_below(absolute(root), absolute(file));
         std::string dotted = path;
         std::replace(dotted.begin(), dotted.end(), '/', '.');
         source::SourceFile const& source = loaded_.sources.add(file, dotted, std::move(text));
+        if (!package) {
+            check_namespace(path, source.id());
+        } else if (package->is_fetched) {
+            diagnostics_.mute_warnings(source.id());
+            loaded_.fetched_files.push_back(source.id());
+        }
 
         semantics::ModuleInput module;
         module.path = path;
+        module.is_dependency = package && package != &options_.packages.front();
         module.syntax = parse_ ? &parse_(source)
                                : &loaded_.syntax.emplace_back(syntax::parse(source, diagnostics_));
         by_file_.emplace(absolute(file), static_cast<int>(loaded_.modules.size()));
         loaded_.modules.push_back(std::move(module));
         loaded_.read_files.push_back(file);
-        roots_.push_back(root);
+        roots_.push_back(package ? package->module_root() : root);
+        packages_.push_back(package);
+    }
+
+    /// Returns the package of the innermost known janus.toml above a file. Returns null if that is
+    /// the project's, or if there is none.
+    [[nodiscard]] Package const* package_of(std::string const& file) const
+    {
+        for (fs::path folder = absolute(file); !by_folder_.empty() && folder.has_relative_path();) {
+            folder = folder.parent_path();
+            if (auto const found = by_folder_.find(folder); found != by_folder_.end()) {
+                return found->second->name.empty() ? nullptr : found->second;
+            }
+        }
+        return nullptr;
+    }
+
+    /// Reports a module of the project whose stored names would begin like those of a package.
+    void check_namespace(std::string const& path, std::uint32_t file)
+    {
+        if (Package const* const owner = package_of_module(options_.packages, path)) {
+            diagnostics_.add(
+                Diagnostic{Code::S0008,
+                           {file, 0, 0},
+                           fmt::format("module `{}` is in the namespace of the package `{}`", path,
+                                       owner->name)}
+                    .note(fmt::format("the package is in {}", owner->folder))
+                    .suggest(
+                        "rename the file or its folder; `@was` keeps the state of its grains"));
+        }
     }
 
     void follow_imports_from(std::size_t first)
@@ -163,12 +210,39 @@ private:
                 imports.push_back(resolve(index, *item.import));
             }
         }
+        check_qualifiers(imports);
         loaded_.modules[index].imports = std::move(imports);
+    }
+
+    /// Reports modules of different packages that a file imports under one name. Their authors
+    /// cannot know of each other, and the name would silently mean the first.
+    void check_qualifiers(std::vector<semantics::ResolvedImport> const& imports)
+    {
+        auto const origin = [&](semantics::ResolvedImport const& import) {
+            return import.module < 0 ? nullptr : packages_[static_cast<std::size_t>(import.module)];
+        };
+        std::map<std::string_view, semantics::ResolvedImport const*> by_name;
+        for (semantics::ResolvedImport const& import : imports) {
+            ast::Import const& written = *import.syntax;
+            if (written.path.empty() || !written.names.empty()) {
+                continue;
+            }
+            std::string_view const name =
+                (written.alias ? written.alias : written.path.back()).text;
+            auto const& first = *by_name.try_emplace(name, &import).first->second;
+            if (origin(first) != origin(import)) {
+                diagnostics_.add(
+                    Diagnostic{Code::S0008, written.span,
+                               fmt::format("two imported modules are called `{}`", name)}
+                        .at(first.syntax->span, "the other one is imported here")
+                        .suggest("give one of them another name with `as`"));
+            }
+        }
     }
 
     semantics::ResolvedImport resolve(std::size_t importer, ast::Import const& import)
     {
-        semantics::ResolvedImport found{&import, -1, {}};
+        semantics::ResolvedImport found{&import, -1, {}, find_header(importer, import)};
         if (import.kind == ast::Import::Kind::use_foreign ||
             import.kind == ast::Import::Kind::graft) {
             return found;
@@ -185,26 +259,77 @@ private:
     /// returns -1 and sets `library` to the matching part of the standard library, if any.
     int find_module(std::size_t importer, std::string const& wanted, std::string& library)
     {
-        std::vector<std::string> looked_at;
+        std::string const name = wanted.substr(0, wanted.find('/'));
+        Package const* const package = visible_package(importer, name);
         for (Place const& place : places(importer)) {
-            for (char const* ending : {".jan", "/mod.jan"}) {
-                std::string const file =
-                    normal((fs::path{place.folder} / (wanted + ending)).string());
-                if (std::optional<int> const known = find(file)) {
-                    note_absent(looked_at);
-                    return *known;
-                }
-                if (std::optional<std::string> text = files_.read(file)) {
-                    note_absent(looked_at);
-                    add(file, place.root, std::move(*text));
-                    return static_cast<int>(loaded_.modules.size()) - 1;
-                }
-                looked_at.push_back(file);
+            if (auto const found = find_in(place, wanted, packages_[importer])) {
+                return *found;
             }
         }
-        note_absent(looked_at);
-        library = semantics::library_of(wanted);
-        return -1;
+        if (!package) {
+            library = semantics::library_of(wanted);
+            return -1;
+        }
+        std::string const inner = wanted == name ? fs::path{package->entry}.stem().string()
+                                                 : wanted.substr(name.size() + 1);
+        return find_in({package->module_root(), {}}, inner, package).value_or(-1);
+    }
+
+    /// Looks for a module that belongs to `package`, so that no path leads into another package.
+    std::optional<int> find_in(Place const& place, std::string const& wanted,
+                               Package const* package)
+    {
+        for (char const* ending : {".jan", "/mod.jan"}) {
+            std::string const file = normal((fs::path{place.folder} / (wanted + ending)).string());
+            if (package_of(file) != package) {
+                continue;
+            }
+            if (std::optional<int> const known = find(file)) {
+                return known;
+            }
+            if (std::optional<std::string> text = files_.read(file)) {
+                add(file, place.root, std::move(*text));
+                return static_cast<int>(loaded_.modules.size()) - 1;
+            }
+            loaded_.absent_files.push_back(file);
+        }
+        return std::nullopt;
+    }
+
+    /// Returns the package with this name if it is the importer's own or a direct dependency.
+    [[nodiscard]] Package const* visible_package(std::size_t importer,
+                                                 std::string const& name) const
+    {
+        Package const* const package = find_package(options_.packages, name);
+        if (!package) {
+            return nullptr;
+        }
+        Package const& user =
+            packages_[importer] ? *packages_[importer] : options_.packages.front();
+        return package == &user || std::ranges::count(user.dependencies, name) != 0 ? package
+                                                                                    : nullptr;
+    }
+
+    /// Returns the file of a `use cpp` that a package brings itself, or the empty string. The C++
+    /// compiler would search one list of folders, where another package may have the same name.
+    std::string find_header(std::size_t importer, ast::Import const& import)
+    {
+        Package const* const package = packages_[importer];
+        if (!package || import.kind != ast::Import::Kind::use_foreign || import.language != "cpp") {
+            return {};
+        }
+        std::vector<std::string> folders{places(importer).front().folder, package->module_root()};
+        for (ManifestValue const& folder : package->native.include_folders) {
+            folders.push_back(folder.text);
+        }
+        for (std::string const& folder : folders) {
+            std::string file = absolute((fs::path{folder} / import.text).string());
+            if (files_.exists(file) && !files_.is_directory(file)) {
+                return file;
+            }
+            loaded_.absent_files.push_back(file);
+        }
+        return {};
     }
 
     static std::string dotted(std::string path)
@@ -230,6 +355,15 @@ private:
                         {join(import.path.front().span, import.path.back().span), near}};
                 }
             }
+        } else if (Package const* const package = package_of_module(options_.packages, wanted)) {
+            if (visible_package(importer, package->name)) {
+                problem.note(fmt::format("the modules of the package `{}` are in {}", package->name,
+                                         package->module_root()));
+            } else {
+                problem.suggest(fmt::format("add `{}` to [dependencies]; a module can import only "
+                                            "the packages that its own janus.toml names",
+                                            package->name));
+            }
         } else {
             Place const place = places(importer).front();
             auto const path = [&](char const* ending) {
@@ -239,23 +373,16 @@ private:
                 "looked for `{}` and `{}`{}", path(".jan"), path("/mod.jan"),
                 places(importer).size() > 1 ? ", then in the folders given with -I" : ""));
             problem.suggest(
-                "write the path of the file without `.jan`, or name its folder with `-I`");
+                options_.packages.empty()
+                    ? "write the path of the file without `.jan`, or name its folder with `-I`"
+                    : "write the path of the file without `.jan`, or add its package to "
+                      "[dependencies]");
         }
         diagnostics_.add(std::move(problem));
     }
 
-    void note_absent(std::vector<std::string> const& files)
-    {
-        loaded_.absent_files.insert(loaded_.absent_files.end(), files.begin(), files.end());
-    }
-
-    struct Place {
-        std::string folder;
-        std::string root;
-    };
-
     /// Returns the search path for an import: the importer's folder, its module root and the -I
-    /// folders, in this order.
+    /// folders, in this order. The -I folders do not apply to a package.
     [[nodiscard]] std::vector<Place> places(std::size_t importer) const
     {
         std::string const& root = roots_[importer];
@@ -270,6 +397,9 @@ private:
             places.push_back({folder, its_root});
         };
         add(root, root);
+        if (packages_[importer]) {
+            return places;
+        }
         for (std::string const& folder : include_folders_) {
             add(folder, is_below(absolute(root), absolute(folder)) ? root : folder);
         }
@@ -299,8 +429,10 @@ private:
     diagnostics::Diagnostics& diagnostics_;
     ParseFile const& parse_;
     std::vector<std::string> include_folders_;
-    std::map<std::string, int> by_file_; // by absolute path
-    std::vector<std::string> roots_;     // the module root of each module
+    std::map<std::string, int> by_file_;              // by absolute path
+    std::vector<std::string> roots_;                  // the module root of each module
+    std::vector<Package const*> packages_;            // the package of each module, or null
+    std::map<std::string, Package const*> by_folder_; // by absolute path
 };
 
 } // namespace
@@ -313,11 +445,7 @@ void load(source::FileSystem const& files, LoadOptions const& options, Loaded& l
 
 std::string absolute_path(LoadOptions const& options, std::string const& path)
 {
-    std::string text = normal((fs::path{options.working_folder} / path).string());
-    while (text.size() > 1 && text.back() == '/') {
-        text.pop_back();
-    }
-    return text;
+    return tidy_path(fs::path{options.working_folder} / path);
 }
 
 } // namespace janus::driver

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
+#include "driver/packages/package.hpp"
 #include "semantics/analyze.hpp"
 #include "source/file_system.hpp"
 #include "source/source_file.hpp"
@@ -30,6 +31,7 @@ struct LoadOptions {
     bool no_main = false;
     bool emit_imports = false; // also translate the imported modules
     std::optional<ProjectTests> project_tests;
+    Packages packages;
 };
 
 /// The parsed files. It must not be moved, because `modules` points into `sources` and `syntax`.
@@ -38,9 +40,10 @@ struct Loaded {
     std::deque<ast::Module> syntax;
     std::vector<semantics::ModuleInput> modules; // same order as `sources`
     std::vector<std::string> read_files;
-    std::vector<std::string> absent_files; // searched for; creating one would change the program
-    std::vector<std::string> unreadable;   // error messages about files on the command line
-    bool acyclic = true;                   // false if the imports form a cycle
+    std::vector<std::string> absent_files;    // searched for; creating one would change the program
+    std::vector<std::string> unreadable;      // error messages about files on the command line
+    std::vector<std::uint32_t> fetched_files; // the user cannot act on their warnings
+    bool acyclic = true;                      // false if the imports form a cycle
 };
 
 /// Parses a file, and returns a tree that outlives the result of `load`.

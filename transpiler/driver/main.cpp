@@ -1,8 +1,7 @@
+#include "driver/apply_project.hpp"
 #include "driver/building/jobs.hpp"
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
-#include "driver/project.hpp"
-#include "driver/project_tests.hpp"
 #include "driver/rehearsal/rehearse_command.hpp"
 #include "lsp/server.hpp"
 
@@ -22,64 +21,18 @@ static bool uses_project(Command command)
     return std::ranges::find(commands, command) != commands.end();
 }
 
-/// Applies the project in `folder`, which is empty for the working folder.
-static void apply(Project const& project, std::filesystem::path const& folder, CommandLine& line)
-{
-    LoadOptions& load = line.options.load;
-    for (std::string const& imports : project.imports) {
-        load.include_folders.push_back((folder / imports).string());
-    }
-    if (line.command == Command::build && project.components && !line.options.chosen) {
-        line.options.chosen = ComponentChoice{*project.components, "`components` in janus.toml"};
-    }
-    if (project.is_canonical) {
-        line.options.policy.enabled.insert(janus::diagnostics::Code::W0060);
-    }
-    if (!load.files.empty()) {
-        return;
-    }
-    load.files = {(folder / project.entry).string()};
-    if (line.options.analyze.tests) {
-        std::string const top = folder.empty() ? "." : folder.string();
-        load.project_tests = ProjectTests{top, find_test_files(top)};
-        line.options.analyze.tests_of_imports = true;
-    }
-    if (line.executable.empty()) {
-        line.executable = project.name;
-    }
-}
-
-/// Applies the project whose folder is the only operand, or else that of the working folder. Only
-/// `check` and `doc` take a folder, because a program reads janus.toml in the working folder.
-static void apply_project(CommandLine& line)
-{
-    std::vector<std::string>& files = line.options.load.files;
-    if ((line.command == Command::check || line.command == Command::doc) && files.size() == 1) {
-        std::filesystem::path const folder = files.front();
-        if (std::optional<Project> const project = read_project(folder)) {
-            files.clear();
-            apply(*project, folder, line);
-            return;
-        }
-    }
-    if (std::optional<Project> const project = read_project()) {
-        apply(*project, {}, line);
-    }
-}
-
 static int run(CommandLine& line)
 {
+    line.options.load.working_folder = std::filesystem::current_path().string();
     if (line.upgrade_from) {
-        return rehearse_command(line, &apply_project);
+        return rehearse_command(line);
+    }
+    if (line.watches) {
+        return watch_command(line);
     }
     if (uses_project(line.command)) {
         apply_project(line);
-        if (line.options.load.files.empty()) {
-            return fail("name a FILE, or run this in a folder whose janus.toml has a [project] "
-                        "table; `janusc new NAME` makes one");
-        }
     }
-    line.options.load.working_folder = std::filesystem::current_path().string();
     switch (line.command) {
     case Command::compile:
         return compile_command(line);
@@ -105,6 +58,8 @@ static int run(CommandLine& line)
         return schema_command(line);
     case Command::cache:
         return cache_command(line);
+    case Command::fetch:
+        return fetch_command(line);
     case Command::lsp:
         return janus::lsp::serve();
     case Command::new_project:

@@ -5,6 +5,10 @@
 #include "driver/commands.hpp"
 #include "driver/component_uses.hpp"
 #include "driver/disk.hpp"
+#include "driver/native/libraries.hpp"
+#include "driver/native/link_errors.hpp"
+#include "driver/native/units.hpp"
+#include "driver/project.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -19,14 +23,43 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Returns a hash of what the janus.toml files and the environment say about the program's parts.
+std::string packages_key(Packages const& packages, PkgConfigResults const& pkg_config)
+{
+    ContentHash hash;
+    auto const add_all = [&](Words const& words) {
+        hash.add(static_cast<std::uint64_t>(words.size()));
+        for (std::string const& word : words) {
+            hash.add(word);
+        }
+    };
+    for (char const* name : {"CPATH", "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "LIBRARY_PATH"}) {
+        char const* const value = std::getenv(name);
+        hash.add(value ? value : "");
+    }
+    for (Package const& package : packages) {
+        add_all(joined({package.name, package.folder, package.entry}, package.dependencies));
+        for (NativeKey const& key : native_keys()) {
+            for (ManifestValue const& value : package.native.*key.list) {
+                hash.add(key.name).add(value.text);
+            }
+        }
+    }
+    for (auto const& [name, flags] : pkg_config) {
+        add_all(flags.compile);
+        add_all(flags.link);
+    }
+    return hash.text();
+}
+
 /// Returns a hash of everything that affects the executable, except the content of the files.
-std::string run_key(CommandLine const& line, Toolchain const& toolchain)
+std::string run_key(CommandLine const& line, Toolchain const& toolchain,
+                    PkgConfigResults const& pkg_config)
 {
     Options const& options = line.options;
     ContentHash hash;
     hash.add(toolchain.identity).add(options.load.working_folder).add(options.load.module_root);
-    char const* const header_path = std::getenv("CPLUS_INCLUDE_PATH");
-    hash.add(options.analyze.profile).add(header_path ? header_path : "");
+    hash.add(options.analyze.profile).add(packages_key(options.load.packages, pkg_config));
     hash.add(options.chosen ? component_list(options.chosen->components) : "");
     ProjectTests const tests = options.load.project_tests.value_or(ProjectTests{});
     for (auto const* list : {&options.load.files, &options.load.siblings,
@@ -75,26 +108,6 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
                : fmt::format("nothing to test: there is no `test \"name\" do … end` in {}",
                              line.options.load.project_tests ? "this project"
                                                              : fmt::format("'{}'", file));
-}
-
-/// Returns the search path for headers of `use cpp`: the sources' folders, then the -I folders.
-std::vector<std::string> header_folders(Result const& result, LoadOptions const& load)
-{
-    bool foreign = false;
-    for (ast::Module const& module : result.loaded.syntax) {
-        for (ast::Item const& item : module.items) {
-            foreign |= item.import && item.import->kind == ast::Import::Kind::use_foreign;
-        }
-    }
-    std::vector<std::string> folders;
-    if (!foreign) {
-        return folders;
-    }
-    for (std::string const& file : result.loaded.read_files) {
-        folders.push_back(fs::absolute(file).parent_path().string());
-    }
-    folders.insert(folders.end(), load.include_folders.begin(), load.include_folders.end());
-    return folders;
 }
 
 /// Returns the inputs with the content that the compiler read, which may differ from the disk now.
@@ -163,23 +176,26 @@ std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::str
     return program;
 }
 
-} // namespace
-
-PreparedProgram prepare_program(CommandLine const& line)
+/// Builds the program from `parts`, which it fills. Adds the files that it looks at to `inputs`, so
+/// that the caller has them if it throws ProjectError.
+PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Inputs& inputs)
 {
+    Packages const& packages = line.options.load.packages;
     BuildCache const cache = cache_of(line);
     auto found = read_toolchain(line.mode, &cache);
     if (auto const* const error = std::get_if<ToolchainError>(&found)) {
         return {std::nullopt, fail(error->text), inputs_of({}, line.options.load)};
     }
     Toolchain& toolchain = std::get<Toolchain>(found);
-    std::string const name = "run-" + run_key(line, toolchain);
+    PkgConfigResults const pkg_config =
+        query_pkg_config(packages, line.mode == BuildMode::release_static);
+    std::string const name = "run-" + run_key(line, toolchain, pkg_config);
     if (auto const known = find_cached_run(cache, name)) {
         return *known;
     }
 
     auto const result = compile(Disk{}, line.options);
-    Inputs inputs = inputs_of(result->loaded, line.options.load);
+    inputs.add(inputs_of(result->loaded, line.options.load));
     if (int const code = report(*result, line.json)) {
         return {std::nullopt, code, inputs};
     }
@@ -191,9 +207,12 @@ PreparedProgram prepare_program(CommandLine const& line)
         !problem.empty()) {
         return {std::nullopt, fail(problem), inputs};
     }
-    BuiltProgram const built = build_program(toolchain, cache, result->generated,
-                                             header_folders(*result, line.options.load));
-    std::cerr << built.messages << std::flush;
+    parts.units = plan_units(*result, line.options.load, pkg_config, inputs);
+    parts.link_flags = find_libraries(packages, pkg_config, toolchain, parts.libraries);
+    parts.generated = result->generated;
+    BuiltProgram const built = build_program(toolchain, cache, parts);
+    std::cerr << build_messages(built, *result, line.json) << std::flush;
+    inputs.add(parts.libraries);
     inputs.add(built.headers);
     if (built.executable && !built.entry.empty()) {
         std::ostringstream cached;
@@ -203,6 +222,25 @@ PreparedProgram prepare_program(CommandLine const& line)
     }
     cache.trim();
     return {built.executable, 1, inputs};
+}
+
+} // namespace
+
+PreparedProgram prepare_program(CommandLine const& line)
+{
+    ProgramParts parts;
+    Inputs inputs;
+    if (line.watches) {
+        add_pkg_config_files(line.options.load.packages, inputs);
+    }
+    try {
+        PreparedProgram program = prepare_from(line, parts, inputs);
+        program.inputs.add(inputs);
+        return program;
+    } catch (ProjectError const& error) {
+        inputs.add(parts.libraries);
+        return {std::nullopt, fail(error.what()), inputs};
+    }
 }
 
 } // namespace janus::driver

@@ -1,7 +1,11 @@
 #include "driver/project.hpp"
 
 #include "driver/disk.hpp"
+#include "driver/import_path.hpp"
+#include "driver/packages/git_url.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <cstdlib>
 #include <fmt/format.h>
 #include <toml_library.hpp>
@@ -10,11 +14,15 @@ namespace janus::driver {
 
 namespace {
 
-constexpr char const* project_file = "janus.toml";
+std::string place_of(toml::node const& node)
+{
+    toml::source_region const& source = node.source();
+    return fmt::format("{}:{}", source.path ? *source.path : project_file, source.begin.line);
+}
 
 [[noreturn]] void refuse(toml::node const& node, std::string_view problem)
 {
-    throw ProjectError(fmt::format("{}:{}: {}", project_file, node.source().begin.line, problem));
+    throw ProjectError(fmt::format("{}: {}", place_of(node), problem));
 }
 
 /// Returns the empty string unless the node is a string that can be a path.
@@ -77,33 +85,135 @@ Components components_in(toml::node const& node)
     return components;
 }
 
-Project project_in(toml::node const& table, std::filesystem::path const& folder)
+ManifestList native_list_in(toml::node const& node, NativeKey const& key)
+{
+    if (!node.is_array()) {
+        refuse(node,
+               fmt::format("'{}' must be an array, and each element {}", key.name, key.expected));
+    }
+    ManifestList values;
+    for (toml::node const& element : *node.as_array()) {
+        values.push_back({path_in(element), place_of(element)});
+        if (!key.accepts(values.back().text)) {
+            refuse(element, fmt::format("element {} of '{}' must be {}", values.size(), key.name,
+                                        key.expected));
+        }
+    }
+    return values;
+}
+
+bool flag_in(toml::node const& node, std::string_view key)
+{
+    if (!node.is_boolean()) {
+        refuse(node, fmt::format("'{}' must be true or false", key));
+    }
+    return node.value_or(false);
+}
+
+/// The rule gives each name its own C++ namespace, and its own folder where case is ignored.
+void check_package_name(std::string_view name, toml::node const& node)
+{
+    if (name.empty() || name.front() < 'a' || name.back() == '_' || name.find("__") != name.npos ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != name.npos) {
+        refuse(node, "a package needs a name such as \"geo_shapes\", which begins with a small "
+                     "letter and has only small letters and digits, joined by single underscores");
+    }
+    if (name == "std" || name == "janus") {
+        refuse(node, fmt::format("the name `{}` is reserved; give the package another name", name));
+    }
+}
+
+GitCommit git_commit_in(toml::table const& table)
+{
+    toml::node const& url = *table.get("git");
+    GitCommit git{path_in(url), table["commit"].value_exact<std::string>().value_or("")};
+    if (std::string_view const problem = git_url_problem(git.url); !problem.empty()) {
+        refuse(url, problem);
+    }
+    for (char& digit : git.commit) {
+        digit = static_cast<char>(std::tolower(static_cast<unsigned char>(digit)));
+    }
+    // These are the lengths of SHA-1 and SHA-256.
+    if ((git.commit.size() != 40 && git.commit.size() != 64) ||
+        git.commit.find_first_not_of("0123456789abcdef") != std::string::npos) {
+        refuse(url, "'git' needs a 'commit' with the full hash, because a branch or a tag can "
+                    "change; `git ls-remote URL` lists the hashes");
+    }
+    return git;
+}
+
+Dependency dependency_in(std::string_view name, toml::node const& node)
+{
+    toml::table const* const table = node.as_table();
+    if (!table || !(table->contains("path") || table->contains("git"))) {
+        refuse(node, "a dependency must be { path = \"FOLDER\" } or { git = \"URL\", commit = "
+                     "\"HASH\" }; options of the program belong above the first table");
+    }
+    check_package_name(name, node);
+    Dependency dependency{std::string{name}, place_of(node)};
+    if (table->contains("git")) {
+        dependency.git = git_commit_in(*table);
+    }
+    for (auto const& [key, value] : *table) {
+        if (key == "path") {
+            dependency.folder = path_in(value);
+            if (!is_plain_path(dependency.folder)) {
+                refuse(value,
+                       "'path' must be a folder, such as \"../geo\"; a URL belongs in 'git'");
+            }
+        } else if (key == "override") {
+            dependency.overrides = flag_in(value, key.str());
+        } else if (!dependency.git || (key != "git" && key != "commit")) {
+            refuse(value, "a dependency takes only 'path', 'override', and 'git' with 'commit'");
+        }
+    }
+    return dependency;
+}
+
+Project project_in(toml::node const& table, std::string_view title,
+                   std::filesystem::path const& folder)
 {
     if (!table.is_table()) {
-        refuse(table, "'project' must be a table; write [project] on a line of its own");
+        refuse(table,
+               fmt::format("'{0}' must be a table; write [{0}] on a line of its own", title));
     }
     Project project;
+    project.is_package = title == "package";
     for (auto const& [key, node] : *table.as_table()) {
+        auto const native = std::ranges::find(native_keys(), key.str(), &NativeKey::name);
         if (key == "name") {
             project.name = name_in(node);
         } else if (key == "entry") {
+            if (project.is_package && !is_below(".", tidy_path(path_in(node)))) {
+                refuse(node, "'entry' must be in the folder of the package");
+            }
             project.entry = entry_in(node, folder);
-        } else if (key == "imports") {
+        } else if (key == "imports" && !project.is_package) {
             project.imports = imports_in(node, folder);
-        } else if (key == "components") {
+        } else if (key == "components" && !project.is_package) {
             project.components = components_in(node);
         } else if (key == "canonical") {
-            if (!node.is_boolean()) {
-                refuse(node, "'canonical' must be true or false");
-            }
-            project.is_canonical = node.value_or(false);
+            project.is_canonical = flag_in(node, key.str());
+        } else if (native != native_keys().end()) {
+            project.native.*native->list = native_list_in(node, *native);
         } else {
-            refuse(node, "[project] takes only 'name', 'entry', 'imports', 'components' and "
-                         "'canonical'; options of the program belong above it");
+            std::string others = project.is_package ? "" : ", 'imports', 'components'";
+            for (NativeKey const& known : native_keys()) {
+                others += fmt::format(", '{}'", known.name);
+            }
+            refuse(node,
+                   fmt::format("[{}] takes only 'name', 'entry'{} and 'canonical'; options of "
+                               "the program belong above it",
+                               title, others));
         }
     }
+    if (project.is_package) {
+        toml::node const* const name = table.as_table()->get("name");
+        check_package_name(project.name, name ? *name : table);
+    }
     if (project.entry.empty()) {
-        refuse(table, "[project] needs a line such as entry = \"src/main.jan\"");
+        refuse(table, fmt::format("[{}] needs a line such as entry = \"src/{}.jan\"", title,
+                                  project.is_package ? project.name : "main"));
     }
     return project;
 }
@@ -117,7 +227,7 @@ toml::table parse_file(std::string const& path, std::string_view shown_name)
                                        shown_name));
     }
     try {
-        return toml::parse(*text);
+        return toml::parse(*text, shown_name);
     } catch (toml::parse_error const& error) {
         throw ProjectError(fmt::format("{}:{}:{}: this is not valid TOML ({})", shown_name,
                                        error.source().begin.line, error.source().begin.column,
@@ -127,15 +237,43 @@ toml::table parse_file(std::string const& path, std::string_view shown_name)
 
 } // namespace
 
-std::optional<Project> read_project(std::filesystem::path const& folder)
+std::optional<Project> read_project(std::filesystem::path const& folder,
+                                    std::string const& shown_name)
 {
     std::string const path = (folder / project_file).string();
     if (!Disk{}.exists(path)) {
         return std::nullopt;
     }
-    toml::table const file = parse_file(path, project_file);
-    toml::node const* const table = file.get("project");
-    return table ? std::optional{project_in(*table, folder)} : std::nullopt;
+    toml::table const file = parse_file(path, shown_name);
+    // A program may have settings with the names `package` and `dependencies`.
+    toml::table const* const package = file["package"].as_table();
+    toml::table const* const dependencies = file["dependencies"].as_table();
+    toml::node const* const table = package ? package : file.get("project");
+    if (package && file.contains("project")) {
+        refuse(*package, "write either [project] for a program, or [package] for a library");
+    }
+    if (!table) {
+        if (dependencies) {
+            refuse(*dependencies, "[dependencies] needs a [project] or a [package] table");
+        }
+        return std::nullopt;
+    }
+    Project project = project_in(*table, package ? "package" : "project", folder);
+    if (dependencies) {
+        for (auto const& [name, node] : *dependencies) {
+            project.dependencies.push_back(dependency_in(name.str(), node));
+        }
+    }
+    return project;
+}
+
+Project require_project(std::filesystem::path const& folder)
+{
+    std::optional<Project> project = read_project(folder);
+    if (!project) {
+        throw ProjectError("the folder has no janus.toml with a [project] or a [package] table");
+    }
+    return std::move(*project);
 }
 
 std::string read_configured_store()

@@ -1,4 +1,6 @@
+#include "driver/apply_project.hpp"
 #include "driver/commands.hpp"
+#include "driver/disk.hpp"
 #include "driver/gdb.hpp"
 #include "driver/prepare_program.hpp"
 #include "driver/project_tests.hpp"
@@ -66,26 +68,60 @@ int start(CommandLine const& line, Executable const& program)
     return fail(exec_program(program.path(), arguments));
 }
 
-int watch_program(CommandLine line)
+/// Applies the project to `line` and builds it. Every janus.toml becomes an input.
+PreparedProgram prepare_project(CommandLine& line)
 {
-    auto const rescan = [&tests = line.options.load.project_tests] {
-        if (!tests) {
-            return false;
-        }
-        auto const before = std::exchange(tests->files, find_test_files(tests->folder));
-        return tests->files != before;
-    };
-    return watch([&] { return prepare_program(line); },
-                 [&](Executable const& program) { return start(line, program); }, rescan);
+    Inputs manifests;
+    auto const record = [&](std::string const& file) { manifests.add(file, Disk{}.read(file)); };
+    record(project_file);
+    PreparedProgram program;
+    try {
+        apply_project(line, {.on_manifest = record});
+        program = prepare_program(line);
+    } catch (ProjectError const& error) {
+        program.exit_code = fail(error.what());
+    }
+    program.inputs.add(manifests);
+    return program;
 }
 
 } // namespace
 
+int watch_command(CommandLine const& line)
+{
+    CommandLine applied = line;
+    apply_project(applied);
+    Packages packages = applied.options.load.packages;
+    bool const finds_tests = applied.options.load.project_tests.has_value();
+    auto const find_tests = [&] {
+        return finds_tests ? find_test_files(".") : std::vector<std::string>{};
+    };
+    std::vector<std::string> tests = find_tests();
+    auto const rescan = [&] {
+        auto const before = std::exchange(tests, find_tests());
+        return tests != before;
+    };
+    auto const prepare = [&] {
+        // janus.toml is invalid while its entry file is missing, as during a `git checkout`.
+        Inputs entries;
+        for (Package const& package : packages) {
+            entries.add(package.entry, Disk{}.read(package.entry));
+        }
+        applied = line;
+        PreparedProgram program = prepare_project(applied);
+        if (program.executable) {
+            packages = applied.options.load.packages;
+        } else {
+            program.inputs.add(entries);
+        }
+        return program;
+    };
+    return watch(
+        prepare, [&](Executable const& program) { return start(applied, program); }, rescan);
+}
+
 int run_command(CommandLine const& line)
 {
-    if (line.watches) {
-        return watch_program(line);
-    }
     PreparedProgram const program = prepare_program(line);
     if (program.executable && line.only_builds) {
         fs::path const file = program.executable->path();

@@ -1,8 +1,8 @@
+#include "driver/apply_project.hpp"
 #include "driver/building/jobs.hpp"
 #include "driver/building/process.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
-#include "driver/project.hpp"
 #include "platform/platform.hpp"
 #include "semantics/program/schema.hpp"
 
@@ -50,9 +50,11 @@ void select_program(LoadOptions& load, Words const& files)
         throw ProjectError("name a FILE, or a folder whose janus.toml has a [project] table");
     }
     load.files = names_project ? Words{(folder / project->entry).string()} : files;
-    if (project) {
-        for (std::string const& imports : project->imports) {
-            load.include_folders.push_back((folder / imports).string());
+    // A rehearsal has already applied the project with which it has built the program.
+    if (project && load.packages.empty()) {
+        add_search_paths(load, *project, folder);
+        if (names_project && project->is_package) {
+            add_package_modules(load);
         }
     }
 }

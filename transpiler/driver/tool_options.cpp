@@ -255,6 +255,31 @@ void add_doctor(CLI::App& app, CommandLine& line)
         ->footer("Exit codes: 0 programs can be built, 1 something required is missing.");
 }
 
+void add_package_options(CLI::App& app, CommandLine& line, std::string& format)
+{
+    CLI::App& fetch =
+        *app.add_subcommand("fetch", "Fetch the packages, so that builds work offline");
+    fetch.callback([&line] { line.command = Command::fetch; });
+    fetch.add_option("FOLDER", line.project_folder, "The project (default: the working folder)")
+        ->type_name("");
+    fetch.add_flag_callback(
+        "--json", [&format] { format = "json"; },
+        "Print the packages with their modules and native code");
+    CLI::App& compile = *app.get_subcommand("compile");
+    compile
+        .add_option("--project", line.project_folder,
+                    "Use the packages of this folder's janus.toml")
+        ->group("Files")
+        ->type_name("DIR");
+    compile
+        .add_option("--if-imported-by", line.importers,
+                    "Write empty files unless one of these files needs the package's module")
+        ->allow_extra_args(false)
+        ->needs("--project")
+        ->group("Files")
+        ->type_name("FILE");
+}
+
 void add_lsp(CLI::App& app, CommandLine& line)
 {
     std::string const stdio = "Use standard input and output, which is the default";
@@ -304,6 +329,7 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_explain(app, line);
     add_lsp(app, line);
     add_new(app, line);
+    add_package_options(app, line, format);
     add_doc(app, line);
     add_debug_adapter(app, line);
     add_rehearsal_options(*app.get_subcommand("test"), line);

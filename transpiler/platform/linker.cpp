@@ -50,4 +50,26 @@ std::vector<std::string> flags_to_load_from(ObjectFormat format,
     return {};
 }
 
+// -Xlinker keeps a comma in the folder's name.
+std::vector<std::string> flags_to_search_at_start(std::string const& folder)
+{
+    return {"-Xlinker", "-rpath", "-Xlinker", folder};
+}
+
+std::vector<std::string> library_files(ObjectFormat format, std::string const& name,
+                                       bool needs_archive)
+{
+    std::string const stem = "lib" + name;
+    if (needs_archive) {
+        return {stem + ".a"};
+    }
+    return {stem + (format == ObjectFormat::mach_o ? ".dylib" : ".so"), stem + ".a"};
+}
+
+bool is_linker_flag(std::string const& flag)
+{
+    return flag.starts_with("-l") || flag.starts_with("-L") || flag.starts_with("-Wl,") ||
+           flag.starts_with("-fuse-ld") || flag == "-rdynamic";
+}
+
 } // namespace janus::platform

@@ -32,4 +32,14 @@ struct FastLinker {
 [[nodiscard]] std::vector<std::string> flags_to_load_from(ObjectFormat format,
                                                           std::filesystem::path const& folder);
 
+/// Returns the flags that make a program search `folder` for shared libraries when it starts.
+[[nodiscard]] std::vector<std::string> flags_to_search_at_start(std::string const& folder);
+
+/// Returns the names of the files that `-lNAME` stands for, the preferred one first.
+[[nodiscard]] std::vector<std::string> library_files(ObjectFormat format, std::string const& name,
+                                                     bool needs_archive);
+
+/// Returns whether a flag of the compiler concerns only the linker, such as `-lm`.
+[[nodiscard]] bool is_linker_flag(std::string const& flag);
+
 } // namespace janus::platform

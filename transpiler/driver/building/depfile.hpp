@@ -14,7 +14,7 @@ namespace janus::driver {
 [[nodiscard]] std::string depfile_text(std::string_view target,
                                        std::span<std::string const> sources);
 
-/// Returns the prerequisites of a rule that a compiler has written with `-MMD`.
+/// Returns the prerequisites of a rule that a compiler has written with `-MD`.
 [[nodiscard]] std::vector<std::string> prerequisites(std::string_view rule);
 
 } // namespace janus::driver

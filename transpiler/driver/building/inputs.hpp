@@ -15,6 +15,9 @@ class Inputs {
 public:
     /// Records a file, which was absent if `content` is nullopt. Adding a file again has no effect.
     void add(std::filesystem::path const& file, std::optional<std::string_view> content);
+    /// Records the size, times and inode of a file, or its absence. They stand for the content of
+    /// libraries and their headers, which would take too long to read in every run.
+    void add_status(std::filesystem::path const& file);
     void add(Inputs const& others);
 
     /// Reads all files again, and returns whether each still has the recorded hash.

@@ -38,8 +38,9 @@ private:
 };
 
 struct RunningJob {
+    // janusc recognises only the untranslated messages of the tools.
     RunningJob(Job& started, std::filesystem::path const& folder)
-        : job(started), process(started.command, folder)
+        : job(started), process(joined({"env", "LC_ALL=C"}, started.command), folder)
     {}
 
     Job& job;
@@ -91,7 +92,7 @@ std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
         }
         ended->job.succeeded = code == 0;
         std::string tool_output = ended->process.output();
-        if (tool_output.empty()) {
+        if (tool_output.empty() || tool_output.starts_with("env: ")) {
             tool_output = fmt::format("cannot run '{}'\n", ended->job.command.front());
         }
         if (!ended->job.succeeded && failure_output.find(tool_output) == std::string::npos) {

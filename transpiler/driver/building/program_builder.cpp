@@ -4,10 +4,12 @@
 #include "driver/building/depfile.hpp"
 #include "driver/building/output_file.hpp"
 #include "driver/building/precompiled_header.hpp"
+#include "driver/building/tool_output.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <iomanip>
 #include <sstream>
 
 namespace janus::driver {
@@ -16,58 +18,41 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns X from g++'s "fatal error: X: No such file or directory" or from clang's "fatal error:
-/// 'X' file not found". Returns the empty string for other output.
-std::string missing_header(std::string const& tool_output)
+std::string failure_message(std::string const& problem, std::string const& tool_output)
 {
-    constexpr std::string_view sign = "fatal error: ";
-    std::size_t const begin = tool_output.find(sign);
-    std::size_t const end = tool_output.find_first_of("\n", begin);
-    std::string const line =
-        begin == std::string::npos ? "" : tool_output.substr(begin, end - begin);
-    bool const missing = line.find("No such file") != std::string::npos ||
-                         line.find("file not found") != std::string::npos;
-    return missing ? line.substr(sign.size(), line.find_first_of(": ", sign.size()) - sign.size())
-                   : std::string{};
-}
-
-std::string failure_message(std::string const& tool, std::string const& what,
-                            std::string const& tool_output)
-{
-    if (std::string const header = missing_header(tool_output); !header.empty()) {
-        return fmt::format("janusc: error[C0003]: the C++ header {} of a `use cpp` was not found; "
-                           "add its folder to CPLUS_INCLUDE_PATH\n",
-                           header);
-    }
     if (tool_output.starts_with("cannot run '")) {
         return fmt::format(
             "janusc: error[C0003]: {}`janusc doctor` reports what this machine lacks\n",
             tool_output);
     }
-    return fmt::format("janusc: error[C0003]: '{}' failed while {}; either an `extern` does not "
-                       "match its header, or this is a bug in janusc\n{}",
-                       tool, what, tool_output);
+    return fmt::format("janusc: error[C0003]: {}\n{}", problem, tool_output);
+}
+
+/// Returns whether a flag leaves the precompiled header valid. g++ refuses the header if it has
+/// seen a macro's name, and clang would ignore the macro in the system headers that it holds.
+bool suits_precompiled_header(std::string const& flag, bool is_clang)
+{
+    if (flag.starts_with("-D")) {
+        return is_clang && !flag.starts_with("-D_") && !flag.starts_with("-DNDEBUG");
+    }
+    return flag == "-pthread" || flag.starts_with("-isystem") || flag.starts_with("-Wno-");
+}
+
+/// Returns whether the runtime or the precompiled code should have defined a symbol.
+bool is_runtime_symbol(std::string const& symbol)
+{
+    return std::min(symbol.find("janus::"), symbol.find("std::")) < symbol.find('(');
 }
 
 /// One attempt to build. Throws std::filesystem::filesystem_error if its folders are unusable.
 class Build {
 public:
     /// If `use_fast_path` is false, neither a precompiled header nor a fast linker is used.
-    Build(Toolchain const& toolchain, BuildCache const& cache,
-          std::vector<GeneratedFile> const& files, Words const& include_folders, bool use_fast_path)
-        : toolchain_(toolchain), cache_(cache), files_(files), use_fast_path_(use_fast_path),
+    Build(Toolchain const& toolchain, BuildCache const& cache, ProgramParts const& parts,
+          bool use_fast_path)
+        : toolchain_(toolchain), cache_(cache), parts_(parts), use_fast_path_(use_fast_path),
           work_(cache.work_folder())
     {
-        for (std::string const& folder : include_folders) {
-            foreign_flags_.push_back("-I" + fs::absolute(folder).lexically_normal().string());
-        }
-        // These folders are passed with -I, because the compiler would otherwise treat them as
-        // system folders and omit their headers from the dependency file.
-        char const* const variable = std::getenv("CPLUS_INCLUDE_PATH");
-        std::istringstream more{variable && has_foreign_headers() ? variable : ""};
-        for (std::string folder; std::getline(more, folder, ':');) {
-            foreign_flags_.push_back("-I" + (fs::current_path() / folder).string());
-        }
         if (use_fast_path) {
             header_ = find_precompiled_header(toolchain, cache, work_.path());
         }
@@ -76,10 +61,8 @@ public:
     BuiltProgram run()
     {
         ContentHash all;
-        for (GeneratedFile const& file : files_) {
-            if (file.name.ends_with(".cpp")) {
-                all.add(modules_.emplace_back(Module{&file, key_of(file)}).key);
-            }
+        for (Unit const& unit : parts_.units) {
+            all.add(objects_.emplace_back(Object{&unit, key_of(unit)}).key);
         }
         CacheLock const lock{cache_.lock_file("program-" + all.text())};
         if (compile()) {
@@ -89,19 +72,14 @@ public:
     }
 
 private:
-    struct Module {
-        GeneratedFile const* source;
-        std::string key; // hash of all inputs except the headers of `use cpp`
-        Inputs headers{};
+    struct Object {
+        Unit const* unit;
+        std::string key;   // hash of the inputs that are known before compiling
+        Inputs headers{};  // the files that are not generated
+        Words generated{}; // the generated files that were read, also through hand-written ones
         fs::path folder{}; // contains the object file
-
-        [[nodiscard]] std::string entry() const
-        {
-            return "module-" + hash_of(key + headers.text());
-        }
     };
 
-    [[nodiscard]] bool has_foreign_headers() const { return !foreign_flags_.empty(); }
     [[nodiscard]] fs::path sources() const { return work_.path() / "generated"; }
     /// Returns the source folder for debug information. Only a debug build records the real folder,
     /// because gdb needs it to resolve the relative paths in the generated code.
@@ -110,177 +88,304 @@ private:
         return toolchain_.mode == BuildMode::debug ? fs::current_path().string() : ".";
     }
 
-    [[nodiscard]] std::string key_of(GeneratedFile const& source) const
+    [[nodiscard]] GeneratedFile const* find_generated(std::string const& name) const
+    {
+        auto const found = std::ranges::find(parts_.generated, name, &GeneratedFile::name);
+        return found == parts_.generated.end() ? nullptr : &*found;
+    }
+
+    [[nodiscard]] bool uses_precompiled_header(Unit const& unit) const
+    {
+        auto const suits = [&](std::string const& flag) {
+            return suits_precompiled_header(flag, toolchain_.is_clang);
+        };
+        return !header_.compile_flags.empty() && unit.is_generated() &&
+               (!unit.search || std::ranges::all_of(unit.search->flags, suits));
+    }
+
+    [[nodiscard]] Words flags_for(Unit const& unit) const
+    {
+        Words flags = toolchain_.compile_flags;
+        if (unit.source.ends_with(".c")) {
+            std::erase_if(flags, [](std::string const& flag) {
+                return flag.starts_with("-std=") || flag == "-ffold-simple-inlines";
+            });
+            // Older compilers would guess the function's type, and so cut a returned pointer.
+            flags = joined(flags, {"-x", "c", "-Werror=implicit-function-declaration"});
+        } else {
+            flags = joined(flags, toolchain_.warning_flags);
+        }
+        return unit.search ? joined(flags, unit.search->arguments()) : flags;
+    }
+
+    [[nodiscard]] std::string key_of(Unit const& unit) const
     {
         ContentHash hash;
-        hash.add(toolchain_.compile_identity)
-            .add(source_folder())
-            .add(header_.compile_flags.size());
-        for (std::string const& flag : joined(toolchain_.warning_flags, foreign_flags_)) {
+        hash.add(toolchain_.compile_identity).add(source_folder()).add(unit.source);
+        hash.add(std::uint64_t{uses_precompiled_header(unit)});
+        for (std::string const& flag : flags_for(unit)) {
             hash.add(flag);
         }
-        for (GeneratedFile const* file : included_files(source, files_)) {
-            hash.add(file->name).add(file->text);
-        }
-        // Hand-written headers may include any generated one.
-        for (GeneratedFile const& file : files_) {
-            if (has_foreign_headers() && file.name.ends_with(".hpp")) {
-                hash.add(file.text);
+        if (GeneratedFile const* const source = find_generated(unit.source)) {
+            for (GeneratedFile const* file : included_files(*source, parts_.generated)) {
+                hash.add(file->name).add(file->text);
             }
         }
         return hash.text();
     }
 
-    // The headers of a module are known only after compiling it. A separate cache entry therefore
-    // lists them with their hashes, and the name of the object depends on that list and on the key.
-    bool find_cached_object(Module& module) const
+    [[nodiscard]] std::string entry_of(Object const& object) const
     {
-        if (has_foreign_headers()) {
-            std::istringstream cached{cache_.find_text("headers-" + module.key).value_or("")};
-            module.headers = Inputs::read(cached);
-            if (!cached || !module.headers.are_unchanged()) {
+        ContentHash hash;
+        hash.add(object.key).add(object.headers.text());
+        for (std::string const& name : object.generated) {
+            GeneratedFile const* const file = find_generated(name);
+            hash.add(name).add(file ? file->text : "");
+        }
+        return "module-" + hash.text();
+    }
+
+    // What a hand-written file includes is known only after compiling it. A separate cache entry
+    // therefore lists those files, and the name of the object depends on them and on the key.
+    bool find_cached_object(Object& object) const
+    {
+        if (object.unit->search) {
+            std::istringstream cached{cache_.find_text("includes-" + object.key).value_or("")};
+            object.headers = Inputs::read(cached);
+            if (!cached || !object.headers.are_unchanged()) {
                 return false;
             }
-        }
-        module.folder = cache_.find(module.entry()).value_or("");
-        return !module.folder.empty();
-    }
-
-    void read_headers(Module& module)
-    {
-        module.headers = {};
-        for (fs::path const header :
-             prerequisites(read_whole(module.folder / "rule").value_or(""))) {
-            if (header.is_relative() || header.extension() == ".pch") {
-                continue; // a generated or precompiled header
-            }
-            module.headers.add(header, read_whole(header));
-            // If the header was saved while the compiler ran, it is unknown which version was read.
-            std::error_code error;
-            auto const saved = fs::last_write_time(header, error);
-            if (saved > fs::last_write_time(sources()) &&
-                saved <= fs::file_time_type::clock::now()) {
-                is_reusable_ = false;
-                built_.headers.add(header, std::nullopt);
+            for (std::string name; cached >> std::quoted(name);) {
+                object.generated.push_back(name);
             }
         }
+        object.folder = cache_.find(entry_of(object)).value_or("");
+        return !object.folder.empty();
     }
 
-    void store(Module& module) const
+    /// Adds the files that the compiler has read to those that `scan_includes` has found.
+    void read_rule(Object& object)
     {
-        if (has_foreign_headers()) {
-            cache_.store_text("headers-" + module.key, module.headers.text());
+        auto const begun = fs::last_write_time(sources());
+        object.generated.clear();
+        for (fs::path const file : prerequisites(read_whole(object.folder / "rule").value_or(""))) {
+            if (file.is_relative()) {
+                object.generated.push_back(file.lexically_normal());
+            } else if (file.extension() != ".pch" && file.extension() != ".gch") {
+                object.headers.add_status(file);
+                // If the file was saved while the compiler ran, either version may have been read.
+                std::error_code error;
+                auto const saved = fs::last_write_time(file, error);
+                if (saved > begun && saved <= fs::file_time_type::clock::now()) {
+                    is_reusable_ = false;
+                    built_.headers.add(file, std::nullopt);
+                }
+            }
         }
-        module.folder = cache_.store(module.entry(), module.folder);
+        is_reusable_ = is_reusable_ && object.headers.are_unchanged();
     }
 
-    [[nodiscard]] Job compile_job(Module const& module) const
+    void store(Object& object) const
     {
-        Words command{toolchain_.compiler, "-pipe", "-I.",
-                      fmt::format("-fdebug-prefix-map={}={}", fs::canonical(sources()).string(),
-                                  source_folder())};
-        for (Words const* flags : {&toolchain_.compile_flags, &toolchain_.warning_flags,
-                                   &header_.compile_flags, &foreign_flags_}) {
-            command = joined(command, *flags);
+        if (object.unit->search) {
+            std::ostringstream text;
+            text << object.headers.text();
+            for (std::string const& name : object.generated) {
+                text << std::quoted(name) << '\n';
+            }
+            cache_.store_text("includes-" + object.key, text.str());
+            fs::remove(object.folder / "rule");
         }
-        if (has_foreign_headers()) {
-            command = joined(joined({"env", "-u", "CPLUS_INCLUDE_PATH"}, command),
-                             {"-MMD", "-MF", module.folder / "rule"});
+        object.folder = cache_.store(entry_of(object), object.folder);
+    }
+
+    [[nodiscard]] Job compiler_job(Unit const& unit, Words const& options) const
+    {
+        Words const command{toolchain_.compiler, "-pipe", "-I.",
+                            fmt::format("-fdebug-prefix-map={}={}",
+                                        fs::canonical(sources()).string(), source_folder())};
+        fs::path name = unit.source;
+        return {"compiling " +
+                    (unit.is_generated() ? name.replace_extension() : name.filename()).string(),
+                joined(joined(command, flags_for(unit)), joined(options, {unit.source}))};
+    }
+
+    [[nodiscard]] Job begin_compiling(Object& object) const
+    {
+        Unit const& unit = *object.unit;
+        fs::create_directory(object.folder = work_.path() / object.key);
+        Words options = uses_precompiled_header(unit) ? header_.compile_flags : Words{};
+        if (unit.search) {
+            object.headers = scan_includes(*unit.search);
+            options = joined(options, {"-MD", "-MF", object.folder / "rule"});
         }
-        fs::path const source = module.source->name;
-        return {"compiling " + fs::path{source}.replace_extension().string(),
-                joined(command, {"-c", source, "-o", module.folder / "module.o"})};
+        return compiler_job(unit, joined(options, {"-c", "-o", object.folder / "module.o"}));
     }
 
     bool compile()
     {
-        for (GeneratedFile const& file : files_) {
+        for (GeneratedFile const& file : parts_.generated) {
             if (auto const problem = replace_file(sources() / file.name, file.text)) {
                 built_.messages = fmt::format("janusc: error: {}\n", *problem);
                 return false;
             }
         }
-        std::vector<Module*> missing;
+        std::vector<Object*> missing;
         std::vector<Job> jobs;
-        for (Module& module : modules_) {
-            if (find_cached_object(module)) {
-                continue;
+        for (Object& object : objects_) {
+            if (!find_cached_object(object)) {
+                missing.push_back(&object);
+                jobs.push_back(begin_compiling(object));
             }
-            fs::create_directory(module.folder = work_.path() / module.key);
-            missing.push_back(&module);
-            jobs.push_back(compile_job(module));
         }
         std::string const tool_output = run_jobs(jobs, sources());
+        Unit const* failed = nullptr;
         for (std::size_t i = 0; i < missing.size(); ++i) {
-            read_headers(*missing[i]);
-            if (jobs[i].succeeded && is_reusable_) {
+            read_rule(*missing[i]);
+            if (!jobs[i].succeeded) {
+                failed = missing[i]->unit;
+            } else if (is_reusable_) {
                 store(*missing[i]);
             }
         }
-        for (Module const& module : modules_) {
-            built_.headers.add(module.headers);
+        for (Object const& object : objects_) {
+            built_.headers.add(object.headers);
         }
-        if (!tool_output.empty()) {
-            built_.messages =
-                failure_message(toolchain_.compiler, "compiling the generated code", tool_output);
+        if (failed) {
+            explain_compiler_failure(*failed, tool_output);
         }
-        return tool_output.empty();
+        return !failed;
+    }
+
+    void explain_compiler_failure(Unit const& unit, std::string const& tool_output)
+    {
+        std::string const header = missing_header(tool_output);
+        std::string problem =
+            fmt::format("'{}' failed while compiling {}", toolchain_.compiler,
+                        unit.is_generated() ? "the generated code; either an `extern` does not "
+                                              "match its header, or this is a bug in janusc"
+                                            : unit.source);
+        if (unit.search && !header.empty() && !header.starts_with('/') && !find_generated(header)) {
+            problem = fmt::format("the header '{}' was not found; in janus.toml, add its folder to "
+                                  "`include` or its library to `pkg_config`",
+                                  header);
+            built_.has_mistake = true;
+        } else if (uses_precompiled_header(unit)) {
+            // One file shows whether the precompiled header is to blame.
+            Job plain = compiler_job(unit, {"-fsyntax-only"});
+            built_.has_mistake = has_located_error(run_jobs({&plain, 1}, sources()));
+        } else {
+            built_.has_mistake = has_located_error(tool_output);
+        }
+        built_.messages = failure_message(problem, tool_output);
+    }
+
+    [[nodiscard]] std::string program_entry() const
+    {
+        ContentHash hash;
+        hash.add(toolchain_.identity).add(parts_.libraries.text());
+        for (Object const& object : objects_) {
+            hash.add(entry_of(object));
+        }
+        for (fs::path const& file : parts_.objects) {
+            hash.add(read_whole(file).value_or(""));
+        }
+        for (std::string const& flag : parts_.link_flags) {
+            hash.add(flag);
+        }
+        return "program-" + hash.text();
     }
 
     void link()
     {
-        ContentHash hash;
-        Job job{"linking", {toolchain_.linker, "-o", "program"}};
-        for (Module const& module : modules_) {
-            hash.add(module.entry());
-            job.command.push_back(module.folder / "module.o");
-        }
-        std::string const entry = "program-" + hash.add(toolchain_.identity).text();
-        built_.entry = is_reusable_ ? entry : "";
-        if ((built_.executable = cached_program(cache_, entry))) {
-            return;
-        }
-        job.command = joined(job.command, header_.link_flags);
-        if (use_fast_path_) {
-            job.command = joined(job.command, toolchain_.fast_link_flags);
+        std::string const entry = program_entry();
+        if (is_reusable_) {
+            built_.entry = entry;
+            if ((built_.executable = cached_program(cache_, entry))) {
+                return;
+            }
         }
         fs::path const folder = work_.path() / entry;
         fs::create_directory(folder);
-        std::string const tool_output = run_jobs({&job, 1}, folder);
+        Words const fast = use_fast_path_ ? toolchain_.fast_link_flags : Words{};
+        std::string tool_output = run_linker(folder, fast);
+        // A fast linker does not support every flag and library.
+        if (!tool_output.empty() && !built_.has_mistake && !fast.empty()) {
+            tool_output = run_linker(folder, {});
+        }
         if (tool_output.empty()) {
             built_.executable =
                 Executable::open((is_reusable_ ? cache_.store(entry, folder) : folder) / "program");
         }
         if (!built_.executable) {
-            built_.messages = failure_message(toolchain_.linker, "linking", tool_output);
+            explain_linker_failure(tool_output);
         }
+    }
+
+    std::string run_linker(fs::path const& folder, Words const& choice_of_linker)
+    {
+        Job job{"linking", joined({toolchain_.linker, "-o", "program"}, choice_of_linker)};
+        for (Object const& object : objects_) {
+            job.command.push_back(object.folder / "module.o");
+        }
+        job.command.insert(job.command.end(), parts_.objects.begin(), parts_.objects.end());
+        job.command = joined(joined(job.command, parts_.link_flags), header_.link_flags);
+        std::string tool_output = run_jobs({&job, 1}, folder);
+        built_.undefined_symbols = undefined_symbols(tool_output);
+        built_.has_mistake = has_duplicate_symbol(tool_output) ||
+                             !std::ranges::all_of(built_.undefined_symbols, is_runtime_symbol);
+        return tool_output;
+    }
+
+    void explain_linker_failure(std::string tool_output)
+    {
+        std::string problem = fmt::format("'{}' failed while linking", toolchain_.linker);
+        auto const is_named = [&](std::string const& flag) {
+            std::string const last = flag.substr(flag.rfind(',') + 1);
+            return !last.empty() && tool_output.find(last) != std::string::npos;
+        };
+        if (!built_.undefined_symbols.empty()) {
+            problem = fmt::format("nothing defines `{}`; in janus.toml, add the library to `link` "
+                                  "or `pkg_config`, or the C or C++ file to `sources`",
+                                  fmt::join(built_.undefined_symbols, "`, `"));
+        } else if (has_duplicate_symbol(tool_output)) {
+            problem = "a symbol is defined twice; rename one definition, or make it `static` or "
+                      "`inline`";
+        } else if (tool_output.find(cache_.folder().string()) == std::string::npos) {
+            built_.has_mistake = std::ranges::any_of(parts_.link_flags, is_named);
+        }
+        for (Object const& object : objects_) {
+            std::string const file = object.folder / "module.o";
+            for (std::size_t at; (at = tool_output.find(file)) != file.npos;) {
+                tool_output.replace(at, file.size(), object.unit->source);
+            }
+        }
+        built_.messages = failure_message(problem, tool_output);
     }
 
     Toolchain const& toolchain_;
     BuildCache const& cache_;
-    std::vector<GeneratedFile> const& files_;
+    ProgramParts const& parts_;
     bool const use_fast_path_;
     TemporaryFolder const work_;
-    Words foreign_flags_;
     PrecompiledHeader header_{{}, toolchain_.link_flags()};
-    std::vector<Module> modules_;
+    std::vector<Object> objects_;
     bool is_reusable_ = true;
     BuiltProgram built_;
 };
 
 /// Builds in `cache`, or in a temporary cache if `cache` is null.
-BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache,
-                     std::vector<GeneratedFile> const& files, Words const& include_folders,
+BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache, ProgramParts const& parts,
                      bool use_fast_path)
 {
     try {
         if (cache) {
-            return Build{toolchain, *cache, files, include_folders, use_fast_path}.run();
+            return Build{toolchain, *cache, parts, use_fast_path}.run();
         }
         TemporaryFolder const folder{fs::temp_directory_path()};
         BuildCache const own{folder.path(), 0};
         static_cast<void>(own.prepare()); // the build notices if it failed
-        BuiltProgram built = Build{toolchain, own, files, include_folders, use_fast_path}.run();
+        BuiltProgram built = Build{toolchain, own, parts, use_fast_path}.run();
         built.entry.clear();
         return built;
     } catch (fs::filesystem_error const& error) {
@@ -301,15 +406,17 @@ std::optional<Executable> cached_program(BuildCache const& cache, std::string co
 }
 
 // Compilers report missing files and full disks in too many ways to recognise. A failed build is
-// therefore retried without the cache and the fast path, and only a second failure is reported.
+// therefore retried without the cache and the fast path, unless the program itself has a mistake.
 BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
-                           std::vector<GeneratedFile> const& files, Words const& include_folders)
+                           ProgramParts const& parts)
 {
     std::optional<std::string> problem = cache.prepare();
-    BuiltProgram built =
-        attempt(toolchain, problem ? nullptr : &cache, files, include_folders, true);
+    BuiltProgram built = attempt(toolchain, problem ? nullptr : &cache, parts, true);
+    if (built.has_mistake) {
+        return built;
+    }
     if (!built.executable) {
-        built = attempt(toolchain, nullptr, files, include_folders, false);
+        built = attempt(toolchain, nullptr, parts, false);
         if (!built.executable) {
             return built;
         }

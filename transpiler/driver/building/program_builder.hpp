@@ -1,10 +1,10 @@
-//! Turns generated C++ into an executable. It compiles the modules that are not in the build cache
-//! in parallel, and links them with the runtime. Several processes may build at once.
+//! Turns C++ and C into an executable. It compiles the files that are not in the build cache in
+//! parallel, and links them with the runtime. Several processes may build at once.
 #pragma once
 
 #include "driver/building/build_cache.hpp"
 #include "driver/building/generated_file.hpp"
-#include "driver/building/inputs.hpp"
+#include "driver/building/header_search.hpp"
 #include "driver/building/process.hpp"
 #include "driver/building/toolchain.hpp"
 
@@ -14,18 +14,35 @@
 
 namespace janus::driver {
 
-struct BuiltProgram {
-    std::optional<Executable> executable; // empty if the build failed
-    std::string entry;    // the name of the cache entry; empty if it must not be reused
-    Inputs headers;       // the known headers that `use cpp` brought in
-    std::string messages; // whole lines for standard error
+/// A file that becomes one object.
+struct Unit {
+    std::string source; ///< The name of a generated file, or the absolute path of any other.
+    std::optional<HeaderSearch> search = {}; ///< Set if the unit reads hand-written files.
+
+    [[nodiscard]] bool is_generated() const { return !source.starts_with('/'); }
 };
 
-/// Builds the program. `include_folders` are searched for the headers of `use cpp`. If the cache is
-/// unusable for any reason, the program is built without it.
+/// Everything that goes into a program besides the runtime.
+struct ProgramParts {
+    std::vector<GeneratedFile> generated;
+    std::vector<Unit> units;
+    std::vector<std::filesystem::path> objects; ///< Compiled already; the paths are absolute.
+    Words link_flags;
+    Inputs libraries; ///< The files that `link_flags` depend on.
+};
+
+struct BuiltProgram {
+    std::optional<Executable> executable; // empty if the build failed
+    std::string entry;        // the name of the cache entry; empty if it must not be reused
+    Inputs headers;           // the hand-written files that the units depend on
+    std::string messages;     // whole lines for standard error
+    Words undefined_symbols;  // the symbols that the linker has not found
+    bool has_mistake = false; // the program itself is wrong, so another attempt would fail too
+};
+
+/// Builds the program. If the cache is unusable for any reason, the program is built without it.
 [[nodiscard]] BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
-                                         std::vector<GeneratedFile> const& files,
-                                         std::vector<std::string> const& include_folders);
+                                         ProgramParts const& parts);
 
 /// Returns the executable of a cache entry, or nothing if the entry no longer exists.
 [[nodiscard]] std::optional<Executable> cached_program(BuildCache const& cache,

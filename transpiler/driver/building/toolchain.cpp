@@ -2,12 +2,14 @@
 
 #include "driver/building/compiler.hpp"
 #include "driver/building/content_hash.hpp"
+#include "driver/building/flag_words.hpp"
 #include "driver/building/output_file.hpp"
 #include "platform/platform.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <fmt/format.h>
+#include <iterator>
 #include <map>
 #include <sstream>
 
@@ -203,11 +205,19 @@ void apply_environment(Toolchain& toolchain)
     if (char const* const compiler = std::getenv("JANUS_CXX"); compiler && *compiler) {
         toolchain.compiler = toolchain.linker = compiler;
     }
-    if (char const* const flags = std::getenv("JANUS_CXXFLAGS")) {
-        std::istringstream words{flags};
-        for (std::string flag; words >> flag;) {
-            (is_warning_flag(flag) ? toolchain.warning_flags : toolchain.compile_flags)
-                .push_back(flag);
+    char const* const variable = std::getenv("JANUS_CXXFLAGS");
+    std::istringstream words{variable ? variable : ""};
+    Words const flags = with_absolute_folders(Words(std::istream_iterator<std::string>{words}, {}));
+    for (std::string const& flag : flags) {
+        if (is_warning_flag(flag)) {
+            toolchain.warning_flags.push_back(flag);
+            continue;
+        }
+        toolchain.user_link_flags.push_back(flag);
+        if (flag.starts_with('-') ? !platform::is_linker_flag(flag) : !is_library_file(flag)) {
+            toolchain.compile_flags.push_back(flag);
+            // A flag such as --coverage needs a library of the compiler that has applied it.
+            toolchain.linker = toolchain.compiler;
         }
     }
 }
@@ -247,7 +257,7 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
         }
     }
     toolchain.link_identity = hash.text();
-    for (std::string const& flag : toolchain.warning_flags) {
+    for (std::string const& flag : joined(toolchain.warning_flags, toolchain.user_link_flags)) {
         hash.add(flag);
     }
     hash.add_status(platform::own_executable());

@@ -44,6 +44,7 @@ struct Toolchain {
     std::vector<std::string> warning_flags;
     std::string linker;                       // the compiler that the runtime was built with
     std::vector<std::string> fast_link_flags; // select mold or another fast linker, if installed
+    std::vector<std::string> user_link_flags; // from JANUS_CXXFLAGS
     std::vector<LinkItem> link_items;         // passed after the objects, in this order
     std::vector<std::filesystem::path> include_folders; // the runtime's own
     Components components;                              // those that `link_items` link

@@ -78,7 +78,8 @@ void move_paths(LoadOptions& load, fs::path const& root, fs::path const& old_roo
 
 } // namespace
 
-fs::path find_old_version(std::string const& reference, fs::path const& scratch, LoadOptions& load)
+OldVersion find_old_version(std::string const& reference, fs::path const& scratch,
+                            LoadOptions& load)
 {
     fs::path const here = fs::current_path();
     fs::path const sources = load.files.empty() ? here : fs::canonical(load.files[0]).parent_path();
@@ -87,7 +88,7 @@ fs::path find_old_version(std::string const& reference, fs::path const& scratch,
         fs::path const inner = load.files.empty() ? "." : path_within(load.files[0], here);
         bool const mirrors_here = !inner.empty() && fs::exists(folder / inner);
         move_paths(load, mirrors_here ? here : sources, folder, folder);
-        return folder;
+        return {folder};
     }
     std::string const unknown =
         fmt::format("'{}' is neither a folder nor a git revision", reference);
@@ -101,7 +102,7 @@ fs::path find_old_version(std::string const& reference, fs::path const& scratch,
     fs::path const folder = (copy / path_within(here, top)).lexically_normal();
     fs::create_directories(folder);
     move_paths(load, top, copy, folder);
-    return folder;
+    return {folder, CopiedRepository{copy, top}};
 }
 
 } // namespace janus::driver

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "driver/loader.hpp"
+#include "driver/packages/package_graph.hpp"
 
 #include <filesystem>
 #include <stdexcept>
@@ -13,11 +14,15 @@ struct OldVersionError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-/// Returns the working folder of the old version, and makes the paths in `load` name its files.
+struct OldVersion {
+    std::filesystem::path folder;                    ///< Its working folder.
+    std::optional<CopiedRepository> repository = {}; ///< Set for a git revision.
+};
+
+/// Finds the old version, and makes the paths in `load` name its files.
 /// `reference` is a folder, or else a git revision, whose files are copied into the empty folder
 /// `scratch`. The repository is only read. Throws OldVersionError.
-[[nodiscard]] std::filesystem::path find_old_version(std::string const& reference,
-                                                     std::filesystem::path const& scratch,
-                                                     LoadOptions& load);
+[[nodiscard]] OldVersion find_old_version(std::string const& reference,
+                                          std::filesystem::path const& scratch, LoadOptions& load);
 
 } // namespace janus::driver

@@ -1,10 +1,10 @@
 #include "driver/rehearsal/rehearse_command.hpp"
 
+#include "driver/apply_project.hpp"
 #include "driver/building/jobs.hpp"
 #include "driver/building/temporary_folder.hpp"
 #include "driver/commands.hpp"
 #include "driver/prepare_program.hpp"
-#include "driver/project.hpp"
 #include "driver/rehearsal/old_version.hpp"
 
 #include <csignal>
@@ -20,13 +20,10 @@ namespace fs = std::filesystem;
 
 /// Builds the version in the working folder into `target`, and appends the words that describe it
 /// to janus-state. Returns the exit code.
-int build_version(CommandLine line, ApplyProject apply_project, fs::path const& target,
+int build_version(CommandLine line, PackageSearch const& search, fs::path const& target,
                   Words& words)
 try {
-    apply_project(line);
-    if (line.options.load.files.empty()) {
-        return fail("no FILE was named, and there is no janus.toml with a [project] table");
-    }
+    apply_project(line, search);
     line.options.load.working_folder = fs::current_path().string();
     line.simulates = true;
     PreparedProgram const program = prepare_program(line);
@@ -44,7 +41,7 @@ try {
 }
 
 /// Replaces the process with janus-state. Returns an exit code if a version cannot be built.
-int build_and_rehearse(CommandLine const& line, ApplyProject apply_project, fs::path const& scratch)
+int build_and_rehearse(CommandLine const& line, fs::path const& scratch)
 try {
     for (std::string const& file : line.options.load.files) {
         if (!fs::exists(file)) {
@@ -54,15 +51,17 @@ try {
     fs::path const here = fs::current_path();
     CommandLine old_line = line;
     old_line.options.policy.warnings_are_errors = false;
-    fs::current_path(find_old_version(*line.upgrade_from, scratch, old_line.options.load));
+    OldVersion const old = find_old_version(*line.upgrade_from, scratch, old_line.options.load);
+    fs::current_path(old.folder);
     Words words{"text", "rehearse"};
-    if (build_version(old_line, apply_project, scratch / "old-program", words) != 0) {
+    if (build_version(old_line, {.repository = old.repository}, scratch / "old-program", words) !=
+        0) {
         return fail(fmt::format("the old version, '{}', cannot be built, so nothing was rehearsed; "
                                 "the errors above refer to its files",
                                 *line.upgrade_from));
     }
     fs::current_path(here);
-    if (int const code = build_version(line, apply_project, scratch / "new-program", words)) {
+    if (int const code = build_version(line, {}, scratch / "new-program", words)) {
         return code;
     }
     Words options = line.test_arguments;
@@ -96,7 +95,7 @@ int wait_for_rehearsal(pid_t child, sigset_t const& signals)
 } // namespace
 
 // A child process does the work, so that this one can remove the temporary folder after a signal.
-int rehearse_command(CommandLine const& line, ApplyProject apply_project)
+int rehearse_command(CommandLine const& line)
 try {
     sigset_t signals;
     sigset_t before;
@@ -118,10 +117,12 @@ try {
     std::signal(SIGTTOU, SIG_IGN); // The new group is not the terminal's foreground group.
     ::sigprocmask(SIG_SETMASK, &before, nullptr);
     ::setenv("TMPDIR", scratch.path().c_str(), 1);
-    if (char const* const cache = std::getenv("JANUS_CACHE_DIR"); cache && *cache) {
-        ::setenv("JANUS_CACHE_DIR", fs::absolute(cache).c_str(), 1);
+    for (char const* const name : {"JANUS_CACHE_DIR", "JANUS_PACKAGE_DIR"}) {
+        if (char const* const folder = std::getenv(name); folder && *folder) {
+            ::setenv(name, fs::absolute(folder).c_str(), 1);
+        }
     }
-    std::_Exit(build_and_rehearse(line, apply_project, scratch.path()));
+    std::_Exit(build_and_rehearse(line, scratch.path()));
 } catch (std::system_error const& error) {
     return fail(error.what());
 }

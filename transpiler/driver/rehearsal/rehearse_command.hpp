@@ -6,10 +6,7 @@
 
 namespace janus::driver {
 
-/// Completes a command line from the janus.toml of the working folder. Throws ProjectError.
-using ApplyProject = void (*)(CommandLine& line);
-
 /// Returns the exit code. No project has been applied to `line`, because each version has its own.
-int rehearse_command(CommandLine const& line, ApplyProject apply_project);
+int rehearse_command(CommandLine const& line);
 
 } // namespace janus::driver

@@ -198,6 +198,9 @@ void Workspace::State::check_everything(UpdateCounts& counts)
 void Workspace::State::collect_diagnostics()
 {
     diagnostics = diagnostics::Diagnostics(options.policy);
+    for (std::uint32_t const id : loaded->fetched_files) {
+        diagnostics.mute_warnings(id);
+    }
     for (std::uint32_t id = 0; id < files.size(); ++id) {
         diagnostics.append(files[id].versions->latest().diagnostics, id);
     }

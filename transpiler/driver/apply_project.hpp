@@ -1,0 +1,21 @@
+//! Completes a command line from janus.toml.
+#pragma once
+
+#include "driver/command_line.hpp"
+#include "driver/packages/package_graph.hpp"
+
+namespace janus::driver {
+
+/// Lets `load` find the `imports` and the packages of the project in `folder`. Throws ProjectError.
+void add_search_paths(LoadOptions& load, Project const& project,
+                      std::filesystem::path const& folder, PackageSearch const& search = {});
+
+/// Makes `load` read all modules of its first package, whose entry file need not import them.
+void add_package_modules(LoadOptions& load);
+
+/// Applies the project whose folder is the only operand, or else that of the working folder. Only
+/// `check` and `doc` take a folder, because a program reads janus.toml in the working folder.
+/// Throws ProjectError, also if there is no file to work on in the end.
+void apply_project(CommandLine& line, PackageSearch const& search = {});
+
+} // namespace janus::driver
