@@ -2,7 +2,7 @@
 
 #include "driver/compile.hpp"
 #include "driver/import_path.hpp"
-#include "driver/project.hpp"
+#include "driver/packages/package_graph.hpp"
 #include "driver/time_zones.hpp"
 #include "ide/display/runnables.hpp"
 #include "syntax/parser.hpp"
@@ -21,21 +21,6 @@ namespace fs = std::filesystem;
 std::string folder_of(std::string const& file)
 {
     return fs::path{file}.parent_path().string();
-}
-
-std::optional<ProgramFiles> project_in(fs::path const& folder)
-{
-    std::optional<driver::Project> const project = driver::read_project(folder);
-    if (!project) {
-        return std::nullopt;
-    }
-    auto const absolute = [&](std::string const& path) {
-        return (folder / path).lexically_normal().string();
-    };
-    ProgramFiles program{
-        folder.string(), {absolute(project->entry)}, project->imports, project->is_canonical};
-    std::ranges::transform(program.imports, program.imports.begin(), absolute);
-    return program;
 }
 
 /// Shows only the imports of each file, so that the loader can follow them at little cost.
@@ -123,6 +108,7 @@ driver::Options ProgramFiles::options() const
     driver::Options made;
     made.load.files = files;
     made.load.include_folders = imports;
+    made.load.packages = packages;
     made.load.working_folder = folder;
     made.analyze.tests = true;
     made.analyze.tests_of_imports = true;
@@ -155,12 +141,37 @@ ProgramSearch::ProgramSearch(Documents const& documents, std::string file)
         folder = folder.parent_path();
         try {
             if (documents_.exists((folder / "janus.toml").string())) {
-                project_ = project_in(folder);
+                read_project_in(folder);
             }
         } catch (driver::ProjectError const& error) {
             project_error_ = fmt::format("{} (in {})", error.what(), folder.string());
             return;
         }
+    }
+}
+
+void ProgramSearch::read_project_in(std::string const& folder)
+{
+    std::optional<driver::Project> project = driver::read_project(folder);
+    if (!project) {
+        return;
+    }
+    auto const absolute = [&](std::string const& path) {
+        return (fs::path{folder} / path).lexically_normal().string();
+    };
+    project_ = {folder, {absolute(project->entry)}, project->imports, project->is_canonical};
+    std::ranges::transform(project_->imports, project_->imports.begin(), absolute);
+    // Opening a file must not contact the servers that its project names.
+    driver::PackageSearch const search{
+        .may_fetch = false, .on_manifest = [&](std::string const& file) {
+            static_cast<void>(documents_.exists(file)); // This watches the file.
+        }};
+    try {
+        project_->packages = driver::find_packages(*project, folder, search);
+    } catch (driver::ProjectError const&) {
+        project->dependencies.clear(); // The modules of a package must keep their names.
+        project_->packages = driver::find_packages(*project, folder, search);
+        throw;
     }
 }
 

@@ -13,6 +13,7 @@ struct ProgramFiles {
     std::vector<std::string> files;   ///< The first file starts the program.
     std::vector<std::string> imports; ///< The folders that janus.toml adds to the search path.
     bool is_canonical = false;        ///< janus.toml asks for warnings about old forms.
+    driver::Packages packages = {};
 
     friend auto operator<=>(ProgramFiles const&, ProgramFiles const&) = default;
 
@@ -34,10 +35,11 @@ public:
     /// Returns the programs that contain the file, which are at least one. Each starts at the
     /// project's entry or at a file that no other file imports.
     [[nodiscard]] std::vector<ProgramFiles> all() const;
-    /// Returns the mistake in the file's janus.toml, which is then ignored, or an empty string.
+    /// Returns the mistake in a janus.toml, or an empty string. What it concerns is ignored.
     [[nodiscard]] std::string const& project_error() const { return project_error_; }
 
 private:
+    void read_project_in(std::string const& folder);
     [[nodiscard]] ProgramFiles starting_at(std::string const& entry) const;
     [[nodiscard]] std::vector<std::string> possible_entries() const;
 

@@ -98,3 +98,49 @@ editorTest(
         await editor.until(() => editor.latestCodes("src/main.jan").length === 0);
     },
 );
+
+const manifest = '[package]\nname = "geo"\nentry = "lib.jan"\n';
+const user = (source) => `[project]\nentry = "main.jan"\n[dependencies]\ngeo = { ${source} }\n`;
+const withPackage = {
+    "app/janus.toml": user('path = "../geo"'),
+    "app/main.jan": caller("import geo.tools"),
+    "geo/janus.toml": manifest,
+    "geo/lib.jan": "",
+    "geo/tools.jan": `${helper}message M { Go }
+grain Map(key: i64) implements M do
+    var count: i64
+    receive do | Go => count += 1 end
+end\n`,
+};
+editorTest("a package is completed, and renamed with its own name", withPackage, async (editor) => {
+    editor.open("app/main.jan");
+    assert.deepEqual(await editor.codes("app/main.jan"), []);
+    for (const [place, label] of Object.entries({ "import ge‸": "geo", "geo.to‸": "tools" })) {
+        const { items } = await editor.request("completion", "app/main.jan", place);
+        assert.ok(items.some((item) => item.label === label));
+    }
+    editor.close("app/main.jan");
+    editor.open("geo/tools.jan");
+    editor.apply(await editor.request("rename", "geo/tools.jan", "‸Map", { newName: "Chart" }));
+    assert.match(editor.text("geo/tools.jan"), /@was\("geo.tools.Map"\)/);
+});
+
+const commit = "a".repeat(40);
+const unfetched = {
+    "janus.toml": user(`git = "https://example.invalid/geo", commit = "${commit}"`),
+    "main.jan": caller("import geo"),
+};
+editorTest("a git package is awaited, and never changed", unfetched, async (editor) => {
+    editor.open("main.jan");
+    assert.deepEqual(await editor.codes("main.jan"), ["S4001"]);
+    await editor.until(() => editor.messages.length > 0);
+    assert.match(editor.messages.pop(), /run `janusc fetch`/);
+    const copy = `${process.env.JANUS_CACHE_DIR}/packages/${commit}`;
+    fs.mkdirSync(`${copy}.new`, { recursive: true });
+    fs.writeFileSync(`${copy}.new/lib.jan`, helper);
+    fs.writeFileSync(`${copy}.new/janus.toml`, manifest);
+    fs.renameSync(`${copy}.new`, copy);
+    await editor.until(() => editor.latestCodes("main.jan").length === 0);
+    const renamed = editor.request("rename", "main.jan", "‸helper", { newName: "aid" });
+    await assert.rejects(renamed, /fetched package/);
+});

@@ -1,3 +1,5 @@
+#include "driver/import_path.hpp"
+#include "driver/packages/git_fetch.hpp"
 #include "ide/editing/missing_arms.hpp"
 #include "ide/editing/quick_fixes.hpp"
 #include "ide/editing/rename.hpp"
@@ -109,6 +111,12 @@ Json rename(Session& session, Json const& params)
     for (auto const& [other, files] :
          session.in_other_programs(at, ide::reference_under(at)->target)) {
         rename_in(other, files);
+    }
+    std::string const fetched = real_path(driver::fetched_packages_folder().string());
+    for (FileEdit const& one : edits) {
+        if (driver::is_below(fetched, real_path(one.file->path()))) {
+            throw ide::RenameError("a fetched package has this name, and cannot be changed here");
+        }
     }
     // Neovim compares only the version of the first file with its buffer.
     return session.workspace_edit(merged_edits(edits, real_path(at.source().path())));

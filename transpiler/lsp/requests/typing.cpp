@@ -29,6 +29,27 @@ Array parameter_labels(Client const& client, ide::Signature const& signature)
     return labels;
 }
 
+/// Returns the packages that a file may import if `below` is empty, and otherwise the modules in a
+/// folder of one of them, such as `geo/`.
+std::vector<std::string> names_in_packages(Session& session, driver::Packages const& packages,
+                                           source::SourceFile const& file, std::string const& below)
+{
+    if (below.empty() && !packages.empty()) {
+        driver::Package const* const own = driver::package_of_module(packages, file.module_path());
+        return (own ? *own : packages.front()).dependencies;
+    }
+    std::vector<std::string> names;
+    if (driver::Package const* const package = driver::package_of_module(packages, below)) {
+        for (std::string const& module : session.documents.sources_in(
+                 real_path(package->module_root() + below.substr(package->name.size())))) {
+            if (module != real_path(package->entry)) {
+                names.push_back(std::filesystem::path{module}.stem());
+            }
+        }
+    }
+    return names;
+}
+
 } // namespace
 
 Json completion(Session& session, Json const& params)
@@ -38,7 +59,9 @@ Json completion(Session& session, Json const& params)
     ide::Cursor const at = session.cursor_in(params);
     ide::Completions const found = ide::complete(at, [&](std::string const& below) {
         std::filesystem::path const own = at.source().path();
-        std::vector<std::string> names;
+        std::vector<std::string> names = names_in_packages(
+            session, session.programs.of_file(session.path_in(params)).files().packages,
+            at.source(), below);
         for (std::filesystem::path const file :
              session.documents.sources_in(real_path((own.parent_path() / below).string()))) {
             if (file != own) {
