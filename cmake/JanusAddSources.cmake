@@ -1,5 +1,5 @@
 # janus_add_sources(<target> SOURCES a.jan ... [MODULE_ROOT dir] [OPTIONS ...] [PROGRAM] [NO_MAIN]
-#                   [RELATIVE_PATHS] [COMPONENTS ...])
+#                   [RELATIVE_PATHS] [COMPONENTS ...] [PROJECT dir])
 #
 # Compiles Janus sources into a target. docs/guides/cmake.md explains how to use it. The design has
 # these reasons:
@@ -12,6 +12,7 @@
 #   write the same file.
 
 include_guard(GLOBAL)
+include("${CMAKE_CURRENT_LIST_DIR}/JanusAddProject.cmake")
 
 # A function uses the policies that are set where it is defined. This policy allows CODEGEN.
 if(POLICY CMP0171)
@@ -89,7 +90,7 @@ endfunction()
 
 function(janus_add_sources target)
   cmake_parse_arguments(PARSE_ARGV 1 arg
-    "PROGRAM;NO_MAIN;RELATIVE_PATHS" "MODULE_ROOT" "SOURCES;OPTIONS;COMPONENTS")
+    "PROGRAM;NO_MAIN;RELATIVE_PATHS" "MODULE_ROOT;PROJECT" "SOURCES;OPTIONS;COMPONENTS")
   if(NOT TARGET "${target}")
     message(FATAL_ERROR "janus_add_sources: '${target}' is not a target")
   endif()
@@ -100,7 +101,7 @@ function(janus_add_sources target)
   endif()
   if(NOT arg_SOURCES OR arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "janus_add_sources(${target} SOURCES a.jan ... [MODULE_ROOT dir] "
-      "[OPTIONS ...] [PROGRAM] [NO_MAIN] [RELATIVE_PATHS] [COMPONENTS ...])")
+      "[OPTIONS ...] [PROGRAM] [NO_MAIN] [RELATIVE_PATHS] [COMPONENTS ...] [PROJECT dir])")
   endif()
   if(TARGET "${target}_janus_generate")
     message(FATAL_ERROR "janus_add_sources(${target}): called twice; name all sources in one call")
@@ -147,27 +148,55 @@ ${target}_janus_generate.dir/compiler_depend.internal")
 
   set(out_dir "${CMAKE_CURRENT_BINARY_DIR}/${target}_janus")
   janus_keep_tools_out("${out_dir}")
-  list(GET arg_SOURCES 0 entry)
+  set(own_files "")
   foreach(source IN LISTS arg_SOURCES)
     janus_source_path(path "${source}" "${arg_MODULE_ROOT}")
-    cmake_path(RELATIVE_PATH path BASE_DIRECTORY "${arg_MODULE_ROOT}" OUTPUT_VARIABLE module)
+    list(APPEND own_files "${path}")
+  endforeach()
+  list(GET own_files 0 entry)
+
+  janus_find_project(project "${arg_PROJECT}")
+  set(packages "[]")
+  set(janusc janus::janusc)
+  if(project)
+    janus_fetch_packages(fetched "${target}" "${project}")
+    string(JSON packages GET "${fetched}" packages)
+    # The build must use the same copies, even if its environment is different.
+    string(JSON package_dir GET "${fetched}" package_dir)
+    set(janusc
+      ${CMAKE_COMMAND} -E env "JANUS_PACKAGE_DIR=${package_dir}" $<TARGET_FILE:janus::janusc>)
+    list(APPEND arg_OPTIONS --project "${project}")
+  endif()
+  janus_package_modules(package_files package_modules "${packages}")
+  set(files ${own_files} ${package_files})
+  list(REMOVE_DUPLICATES files)
+
+  foreach(path IN LISTS files)
+    list(FIND package_files "${path}" position)
+    if(position EQUAL -1)
+      cmake_path(RELATIVE_PATH path BASE_DIRECTORY "${arg_MODULE_ROOT}" OUTPUT_VARIABLE module)
+    else()
+      list(GET package_modules ${position} module)
+    endif()
     set(stem "${out_dir}/${module}")
     set(options ${arg_OPTIONS})
-    if(arg_PROGRAM)
-      foreach(sibling IN LISTS arg_SOURCES)
-        if(NOT sibling STREQUAL source)
-          janus_source_path(sibling_path "${sibling}" "${arg_MODULE_ROOT}")
-          list(APPEND options --with "${sibling_path}")
+    if(NOT path IN_LIST own_files)
+      list(TRANSFORM own_files PREPEND --if-imported-by= OUTPUT_VARIABLE importers)
+      list(APPEND options ${importers})
+    elseif(arg_PROGRAM)
+      foreach(sibling IN LISTS own_files)
+        if(NOT sibling STREQUAL path)
+          list(APPEND options --with "${sibling}")
         endif()
       endforeach()
     endif()
-    if(arg_NO_MAIN OR (arg_PROGRAM AND NOT source STREQUAL entry))
+    if(arg_NO_MAIN OR NOT path IN_LIST own_files OR (arg_PROGRAM AND NOT path STREQUAL entry))
       list(APPEND options --no-main)
     endif()
     add_custom_command(
       OUTPUT "${stem}.stamp"
       BYPRODUCTS "${stem}.hpp" "${stem}.cpp"
-      COMMAND janus::janusc compile --module-root "${arg_MODULE_ROOT}" --out-dir "${out_dir}"
+      COMMAND ${janusc} compile --module-root "${arg_MODULE_ROOT}" --out-dir "${out_dir}"
               --depfile "${stem}.d" --depfile-target "${stem}.stamp"
               "-I$<JOIN:$<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>,;-I>"
               ${options} "${path}"
@@ -186,7 +215,8 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     PRIVATE ${arg_SOURCES} ${units} ${stamps}
     ${scope} FILE_SET janus_headers TYPE HEADERS BASE_DIRS "${out_dir}" FILES ${headers})
   target_include_directories("${target}" ${scope} "$<BUILD_INTERFACE:${arg_MODULE_ROOT}>")
-  target_link_libraries("${target}" ${scope} ${libraries})
+  janus_add_native_code("${target}" ${scope} "${packages}")
+  janus_link_libraries("${target}" ${scope} ${libraries})
   # CMake ignores SKIP_LINTING before version 3.27.
   set_source_files_properties(${units} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
   # An actor need not use its parameters.

@@ -25,6 +25,7 @@ endfunction()
 
 janus_add_cmake_test("consumer" consumer.sh Ninja)
 janus_add_cmake_test("janusc new" new_project.sh Ninja)
+janus_add_cmake_test("janus.toml" project_file.sh Ninja)
 janus_add_cmake_test("subproject" embedded.sh Ninja)
 janus_add_cmake_test("components of the package" components.sh Ninja package)
 janus_add_cmake_test("components of a subproject" components.sh Ninja subproject)
