@@ -10,7 +10,7 @@ run_tests() { python3 "$root/cmake/dev/run_tests.py" "$@"; }
 # Adds the servers, clients and tools that tests use, so that an unexpected skip can be an error. A
 # plain `./dev test` does not install them, because Debian would start the servers.
 require_test_tools() {
-    packages+=(postgresql pgbouncer nginx haproxy prometheus sqlite3 git
+    packages+=(postgresql pgbouncer nginx haproxy prometheus sqlite3 git pkgconf
         nodejs node-ws python3-websockets "chromium|chromium-browser" wrk apache2-utils
         dpkg-dev file "clang-format-19|clang-format" "${fault_lab_packages[@]}" neovim)
     # Other builds of Node include npm, and conflict with Debian's package of it.

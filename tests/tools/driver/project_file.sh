@@ -53,5 +53,32 @@ refused "$valid"'\ncomponents = "net"' 3 'must be an array of names'
 refused "$valid"'\ncomponents = ["net",\n"hunter2"]' 4 "element 2 of 'components' is not a"
 refused "$valid"'\nname = "../shop"' 3 'without a folder'
 refused "$valid"'\nstore = "postgresql://ann:hunter2@db"' 3 'belong above it'
+refused "$valid"'\nlink = "pq"' 3 "'link' must be an array"
+for line in 'link = ["-fplugin=hunter2"]' 'link = ["libgeo.a"]' 'pkg_config = ["--hunter2"]' \
+    'pkg_config = ["./hunter2.pc"]' 'sources = ["hunter2.h"]' 'include = [1]' \
+    'link_folders = ["ftp://hunter2@host"]' 'defines = ["A B=hunter2"]'; do
+    refused "$valid\n$line" 3 "element 1 of '${line%% *}' must be"
+done
+
+refused '[package]\nentry = "src/main.jan"' 1 'a package needs a name'
+refused '[package]\nname = "std"' 2 reserved
+refused '[package]\nentry = "../main.jan"' 2 'in the folder of the package'
+refused "$valid"'\n[package]' 3 'either [project]'
+refused '[dependencies]' 1 'needs a [project]'
+dependency() { refused "$valid\n[dependencies]\n$1" 4 "$2"; }
+dependency 'store = "postgresql://ann:hunter2@db"' 'a dependency must be'
+dependency 'my-geo = { path = "lib" }' 'a package needs a name'
+dependency 'geo = { path = "https://hunter2@host/geo" }' "a URL belongs in 'git'"
+dependency 'geo = { path = "lib", version = "1" }' 'takes only'
+for version in 'branch = "main"' 'commit = "4f2a9c1"' 'commit = "--hunter2"'; do
+    dependency "geo = { git = \"git@host:geo\", $version }" 'the full hash'
+done
+for url in https://{hunter2,ann:hunter2,ann:a/hunter2}@host/geo 'https://host/geo?token=hunter2' \
+    {ssh://,}ann:hunter2@host:geo; do
+    dependency "geo = { git = \"$url\" }" 'must not contain credentials'
+done
+for url in --upload-pack=hunter2 ext::hunter2 ssh://{,git@}-ohunter2/geo hunter2://host ''; do
+    dependency "geo = { git = \"$url\" }" "'git' must be a URL"
+done
 
 finish

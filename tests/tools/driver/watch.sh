@@ -61,4 +61,28 @@ await '2 passed, 0 failed'
 kill $watcher
 wait
 
+# Every janus.toml is followed, and so is what it names, even while that is missing.
+mkdir geo
+save main.jan $'import geo\nprintln("side ", side())'
+save geo/geo.jan 'extern func side() -> i32'
+project=$'[project]\nentry = "main.jan"\n'
+package=$'[package]\nname = "geo"\nentry = "geo.jan"\n'
+save janus.toml "$project"
+watch run
+await S4001
+save janus.toml "$project"$'[dependencies]\ngeo = { path = "geo" }'
+await 'is not a package'
+save geo/janus.toml "$package"
+await 'the symbol `side`'
+save geo/janus.toml "$package"'sources = ["side.c"]'
+await 'there is no file'
+save geo/side.c $'#include "side.h"\nint side(void) { return SIDE; }'
+await "'side.h' was not found"
+for value in 1 2; do
+    save geo/side.h "#define SIDE $value"
+    await "side $value"
+done
+kill $watcher
+wait
+
 finish
