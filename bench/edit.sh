@@ -67,6 +67,15 @@ with_cmake() { # SIDE FILE BUILD-TYPE
     timed "$2" cmake --build "$1/$3" --parallel "$(nproc)" --target shops
 }
 
+# Adds a function to one of 20 modules, all of which import a module with a `use cpp`.
+changed_declaration() { # SIDE FILE
+    [[ "$1" != go ]] || return 0
+    [[ -d "$1/mixed" ]] || bash "$here/edit/mixed.sh" "$1/mixed"
+    local module="$1/mixed/shop_10.jan"
+    echo "pub func added_$(wc -l <"$module")() do end" >>"$module"
+    JANUS_CACHE_DIR="$work/$1/cache" timed "$2" "$1/janus/bin/janusc" run "$1/mixed/main.jan"
+}
+
 one_object() { # SIDE FILE OBJECT
     [[ "$1" != go ]] || return 0
     rm -f "$1/Debug/CMakeFiles/$3"
@@ -85,6 +94,7 @@ row "hello" edited hello main
 for module in chat/main chat/room job_board/main job_board/jobs job_board/crew; do
     row "$module.jan" edited "${module%/*}" "${module#*/}"
 done
+row "a declaration, 20 modules with C++" changed_declaration
 row "first run of an installation" first_run
 row "CMake, Debug: one of 20 modules" with_cmake Debug
 row "  its C++ alone" one_object shops.dir/shops_janus/shop_10.jan.cpp.o
