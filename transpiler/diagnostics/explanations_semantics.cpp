@@ -102,10 +102,11 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "that. Write `&mut self` in the trait.",
      ""},
     {Code::S2032,
-     "Without a header, an `extern func` can take numbers, `bool`, `char`, plain enums, `&mut`\n"
-     "of these (a pointer) and `String` (a `char const*`). It can return a number, a `bool`, a\n"
-     "`char`, a plain enum or nothing.",
-     "extern func getenv(name: String) -> String\n"},
+     "A C function can take and return numbers, `bool`, `char`, plain enums, `String`, `Bytes`\n"
+     "and handles, which are declared as `@free(\"name\") extern type`. It can also take lists of\n"
+     "numbers, and a `&mut` of a number, a buffer or a struct of numbers. It returns a pointer\n"
+     "through a parameter as `&mut ?T`.",
+     "extern func count(names: [String]) -> i32\n"},
     {Code::S2040,
      "A grain is identified by the bytes of its key. If `==` disagrees with those bytes, equal\n"
      "keys name two grains, or unequal keys name one. Use a plainer type, such as a sorted list.",
@@ -189,6 +190,15 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "name the files together as one program, whose files see each other without imports.",
      ""},
     {Code::S4004, "The name exists in that module, but is not declared `pub` there.", ""},
+    {Code::S4010,
+     "A graft names a .zig file, relative to the Janus file. janusc runs Zig 0.15 on that file,\n"
+     "and finds Zig in JANUS_ZIG or in PATH.",
+     "graft list = zig \"std/ArrayList\"\n"},
+    {Code::S4011,
+     "Janus can call a `pub fn` that is not generic. It may take and return integers, `f32`,\n"
+     "`f64`, `bool`, slices, arrays, tuples, optionals, structs, enums and tagged unions. It may\n"
+     "also take an `Allocator` or a pointer to one of these types, and return an error union.",
+     ""},
     {Code::S5001,
      "A `match` must cover every value. Add an arm for each missing case, or `_ => ...` for\n"
      "the rest.",

@@ -21,6 +21,11 @@ struct Header {
 constexpr std::array headers{
     Header{"detail/actor/recursive_call.hpp", " RecursiveCall "},
     Header{"detail/codec/stored_field.hpp", " local_field secret_field stored_field "},
+    Header{"detail/foreign/blocking_call.hpp", " call_blocking "},
+    Header{"detail/foreign/c_call.hpp", " CArgument CCall "},
+    Header{"detail/foreign/c_handle.hpp", " CHandle "},
+    Header{"detail/foreign/stand_in.hpp", " Replaceable begin_stand_ins "},
+    Header{"detail/foreign/zig_call.hpp", " ZigFrame call_zig "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},
     Header{"detail/message/strips.hpp", " Strips endless outlined "},

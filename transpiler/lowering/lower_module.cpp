@@ -3,6 +3,7 @@
 #include "lowering/declarations/actors.hpp"
 #include "lowering/declarations/data_types.hpp"
 #include "lowering/declarations/field_defaults.hpp"
+#include "lowering/declarations/foreign_functions.hpp"
 #include "lowering/declarations/foreign_types.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/declarations/impls.hpp"
@@ -31,6 +32,7 @@ public:
           options_(options)
     {
         module_.tests = options.tests;
+        module_.has_stand_ins = options.tests && has_stand_ins(program);
     }
 
     cpp::Unit run()
@@ -66,6 +68,7 @@ public:
             function(*module.main, {});
         }
         tests();
+        unit_.not_simulable = functions_not_simulable(module_);
         unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;
@@ -81,6 +84,16 @@ public:
     }
 
 private:
+    /// Makes the function that was defined last begin without the stand-ins of earlier tests.
+    void begin_stand_ins(cpp::Expr is_simulated)
+    {
+        if (module_.has_stand_ins) {
+            std::vector<cpp::Stmt>& body = unit_.functions.back().body;
+            body.insert(body.begin(), cpp::expression(cpp::call("janus::begin_stand_ins",
+                                                                {std::move(is_simulated)})));
+        }
+    }
+
     void tests()
     {
         unit_.number = module_.module.file;
@@ -88,12 +101,14 @@ private:
             std::vector<std::string> settings;
             for (Function* const made : test.settings) {
                 function(*made, {});
+                begin_stand_ins(cpp::name("false")); // No node exists yet.
                 settings.push_back(module_.names.simple(made));
             }
             cpp::Lines comments = module_.comments.take_around(
                 {test.span.file, test.span.begin, test.span.begin + 1});
             comments.push_back(fmt::format("// test \"{}\"", test.title));
             function(*test.function, std::move(comments));
+            begin_stand_ins(cpp::call("janus::sim_is_running", {}));
             std::uint32_t const line =
                 module_.file ? module_.file->position(test.span.begin).line : 0;
             unit_.tests.push_back(
@@ -216,16 +231,10 @@ private:
 
     void function(Function& declared, cpp::Lines comments)
     {
-        bool const foreign = declared.kind == FunctionKind::extern_;
-        if (is_undeclared_c_function(declared)) {
-            for (cpp::Function& made : lower_c_function(module_, declared)) {
-                unit_.functions.push_back(std::move(made));
-            }
+        if (declared.foreign) {
+            lower_foreign_function(module_, declared, unit_);
         }
-        if (foreign && !declared.simulable) {
-            unit_.not_simulable.emplace_back(declared.cpp_name);
-        }
-        if (foreign || !declared.body) {
+        if (!declared.body) {
             return;
         }
         bool const is_main = &declared == module_.module.main;

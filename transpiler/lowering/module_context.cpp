@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "lowering/spelling/names.hpp"
+#include "lowering/values/literals.hpp"
 
 namespace janus::lowering {
 
@@ -77,8 +78,13 @@ std::string ModuleContext::spell(Entity const& entity, std::span<TypeRef const> 
 
 std::string ModuleContext::spell_function(Function const& function) const
 {
-    return is_undeclared_c_function(function) ? spell_in(function.module, names.simple(&function))
-                                              : spell(function);
+    if (!is_undeclared_c_function(function) && !is_zig_function(function)) {
+        return spell(function);
+    }
+    // Other arguments would make C++ consider functions such as `janus::add` too.
+    return std::ranges::all_of(function.parameters, is_small, &Local::type)
+               ? spell_in(function.module, names.simple(&function))
+               : with_namespace(function.module, names.simple(&function));
 }
 
 std::string ModuleContext::spell_impl(TypeRef trait, TypeRef type) const
@@ -149,6 +155,16 @@ std::string ModuleContext::spell_arguments(std::span<TypeRef const> arguments) c
     return text;
 }
 
+static std::string spell_extern_type(ExternType const& type)
+{
+    if (type.is_handle()) {
+        std::string const name = fmt::format("{}.{}{}", type.module->path, type.prefix, type.name);
+        return fmt::format("janus::CHandle<{}>", lowering::quoted(name));
+    }
+    return fmt::format("{}{}>", type.serializable ? "janus::Serialized<" : "janus::Foreign<",
+                       type.cpp_name);
+}
+
 std::string ModuleContext::spell(TypeRef type) const
 {
     auto const& arguments = type->arguments;
@@ -202,9 +218,7 @@ std::string ModuleContext::spell(TypeRef type) const
     case TypeKind::supervisor_ref:
         return "janus::SupervisorRef";
     case TypeKind::extern_type:
-        return fmt::format(
-            "{}{}>", type->extern_type->serializable ? "janus::Serialized<" : "janus::Foreign<",
-            type->extern_type->cpp_name);
+        return spell_extern_type(*type->extern_type);
     case TypeKind::option:
         return fmt::format("janus::Option<{}>", spell(arguments[0]));
     case TypeKind::result: {

@@ -33,6 +33,8 @@ struct ModuleContext {
     bool wrap;             // integer arithmetic wraps around instead of panicking
     bool tests = false;    // failed assertions show the values they compared
     bool compares = false; // at least one assertion shows its values
+    /// Whether each call of a foreign function first looks for a stand-in.
+    bool has_stand_ins = false;
     source::SourceFile const* file;
     source::Span place; // the declaration being lowered, for diagnostics about its types
     NameSet hidden;     // names that mean something else in the current C++ scope
@@ -61,7 +63,7 @@ struct ModuleContext {
     }
     /// Returns the type as a function result, the only position where `void` is not `janus::Unit`.
     std::string spell_result(semantics::TypeRef type) const;
-    /// Returns the name by which to call a function, whether Janus or C declares it.
+    /// Returns the name by which to call a function, in whichever language it is written.
     std::string spell_function(semantics::Function const& function) const;
     /// Returns the name for a call of a Janus function. It includes the namespace if an argument
     /// could make C++ consider functions of other namespaces, such as `std::move`.

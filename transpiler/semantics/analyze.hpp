@@ -31,6 +31,7 @@ struct ModuleInput {
     bool entry = false;         // its `main`, or its file-level statements, start the program
     bool to_emit = false;       // C++ is generated for it
     bool is_dependency = false; // part of another package, whose tests are not ours
+    GraftFacts const* graft = nullptr;
 };
 
 /// Checks the modules and reports problems to `diagnostics`. The program is complete only if there

@@ -39,6 +39,9 @@ std::string_view reason_to_keep(driver::Workspace& program, Reference const& ref
     }
     std::string const name = name_of(target);
     Location const& declaration = declarations.front();
+    if (declaration.file->path().ends_with(".zig.jan")) {
+        return "a Zig file declares it";
+    }
     if (name == "self" || (!scope && declaration.file->text(declaration.span) != name)) {
         return "the compiler declares it";
     }

@@ -1,5 +1,6 @@
 #include "lowering/bodies/call.hpp"
 
+#include "lowering/bodies/foreign_call.hpp"
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/library_arguments.hpp"
@@ -334,7 +335,8 @@ static std::vector<Operand> builtin_operands(Call const& call)
         bool const is_start = i == 1 && ownership::library_method(call, {"fold", "reduce"});
         Use const use{deduced || receiver, is_start || (!receiver && function.mutates_self)};
         bool const changed = (receiver && function.mutates_self) || borrows(function, i);
-        wanted.push_back({call.arguments[i], use, receiver, changed});
+        wanted.push_back(
+            {call.arguments[i], use, receiver || (changed && function.foreign), changed});
     }
     return wanted;
 }
@@ -370,8 +372,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     bool const through_receiver =
         !function.owner && made.arguments.size() == function.parameters.size() + 1;
     if (!function.owner && !through_receiver) {
-        cpp::Expr called = function.blocking ? blocking_call(name, std::move(parts))
-                                             : cpp::call(name, std::move(parts));
+        cpp::Expr called = lower_native_call(module_, names_, made, name, std::move(parts));
         if (!function.suspends) {
             return called;
         }
@@ -404,15 +405,6 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     // A method with a callback that waits returns a task, and others return any awaitable.
     return awaited(std::move(called), takes_callbacks(function) ? task_type(made, "auto") : "auto",
                    AwaitNames::of_call(function.name), expression.type, wanted);
-}
-
-cpp::Expr Calls::blocking_call(std::string const& function, std::vector<cpp::Expr> arguments)
-{
-    cpp::Lambda call;
-    call.parameters.push_back({"auto&...", "given", false});
-    call.body.push_back(cpp::jump("return", cpp::call(function, {cpp::name("given...")})));
-    arguments.insert(arguments.begin(), cpp::lambda(std::move(call)));
-    return cpp::call("janus::spawn_blocking_with", std::move(arguments));
 }
 
 cpp::Expr Calls::call_value(Expr& expression)
@@ -455,7 +447,6 @@ cpp::Expr Calls::function_value(Expr& expression)
         lambda.parameters.push_back({module_.spell_parameter(parameter), name, false});
         arguments.push_back(cpp::name(name));
     }
-    names_.close();
     bool const method =
         function.owner && !function.is_static && function.kind == FunctionKind::builtin;
     bool const foreign = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
@@ -474,6 +465,10 @@ cpp::Expr Calls::function_value(Expr& expression)
                function.owner->structure->current == &function) {
         lambda.body.push_back(
             cpp::jump("return", cpp::call(module_.spell(function.owner) + "::" + name, {})));
+    } else if (function.foreign) {
+        auto const types = expression.type->arguments;
+        ForeignCall const call{function, name, std::move(arguments), {types.begin(), types.end()}};
+        lambda.body.push_back(cpp::jump("return", lower_foreign_call(module_, names_, call)));
     } else if (method) {
         cpp::Expr const receiver = arguments[0];
         arguments.erase(arguments.begin());
@@ -482,6 +477,7 @@ cpp::Expr Calls::function_value(Expr& expression)
         arguments = library_arguments(function, {}, std::move(arguments));
         lambda.body.push_back(cpp::jump("return", cpp::call(name, std::move(arguments))));
     }
+    names_.close();
     return cpp::lambda(std::move(lambda));
 }
 

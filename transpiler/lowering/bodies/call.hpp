@@ -71,8 +71,6 @@ private:
     /// Lowers a static function of a library type, such as `Channel[T].buffered(3)`.
     cpp::Expr static_builtin(semantics::Call const& made, std::string const& name,
                              std::vector<cpp::Expr> arguments) const;
-    /// Returns a call that runs a blocking C++ function on the blocking pool.
-    cpp::Expr blocking_call(std::string const& function, std::vector<cpp::Expr> arguments);
     semantics::TypeRef function_result(semantics::Call const& call) const;
     std::vector<Operand> arguments_of(semantics::Function const& function,
                                       std::span<semantics::Expr* const> arguments) const;

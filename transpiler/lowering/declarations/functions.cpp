@@ -147,46 +147,6 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     return made;
 }
 
-std::vector<cpp::Function> lower_c_function(ModuleContext& module, Function const& function)
-{
-    // The label names the symbol. Unlike `extern "C"`, it cannot conflict with a declaration of the
-    // same function in a system header.
-    cpp::Function symbol;
-    symbol.name = module.names.simple(&function);
-    symbol.result = module.spell_result(function.result);
-    cpp::Function wrapper = symbol;
-    wrapper.result = "inline " + symbol.result;
-    if (function.result->kind == TypeKind::never) {
-        for (cpp::Function* const made : {&symbol, &wrapper}) {
-            made->result.insert(0, "[[noreturn]] ");
-        }
-    }
-    symbol.suffix = fmt::format(" JANUS_C_SYMBOL({})", quoted(function.cpp_name));
-    LocalNames names = names_around(module);
-    names.open();
-    std::vector<cpp::Expr> arguments;
-    bool takes_text = false;
-    for (Local const* const parameter : function.parameters) {
-        bool const is_text = parameter->type->kind == TypeKind::structure;
-        std::string const type = parameter->reference ? module.spell(parameter->type) + "&"
-                                                      : module.spell_parameter(parameter->type);
-        std::string const name = names.take(parameter->name);
-        symbol.parameters.push_back({is_text ? "char const*" : type, name, false});
-        wrapper.parameters.push_back({type, name, false});
-        arguments.push_back(cpp::name(is_text ? name + ".to_std().c_str()" : name));
-        takes_text = takes_text || is_text;
-    }
-    if (!takes_text) {
-        return {symbol};
-    }
-    symbol.name = names.make(symbol.name + "_in_c");
-    wrapper.in_header = true;
-    cpp::Expr const call = cpp::call(symbol.name, std::move(arguments));
-    wrapper.body.push_back(is_void(function.result) ? cpp::expression(call)
-                                                    : cpp::jump("return", call));
-    return {symbol, wrapper};
-}
-
 static bool zero_runs_nothing(TypeRef type)
 {
     std::vector<Expr*> const defaults = defaults_in_zero(type);

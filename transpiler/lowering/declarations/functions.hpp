@@ -29,11 +29,6 @@ cpp::Function lower_function(ModuleContext& module, semantics::Function& functio
 std::string parameter_type(ModuleContext& module, semantics::Function const& function,
                            semantics::Local const& parameter);
 
-/// Declares a C function that no header declares, in the module's namespace. One that takes a
-/// `String` also gets a wrapper that passes the text with a terminating NUL.
-std::vector<cpp::Function> lower_c_function(ModuleContext& module,
-                                            semantics::Function const& function);
-
 /// Adds an `inline` variable to the header. An initialiser that runs code becomes a function in the
 /// source file.
 void lower_global(ModuleContext& module, semantics::Global& global, cpp::Unit& unit);

@@ -6,7 +6,8 @@
 
 namespace janus::semantics {
 
-/// Reports (S2032) each parameter and result of such a function whose type C does not have.
+/// Reports (S2032) each parameter and result of such a function whose type C does not have,
+/// and each annotation that does not fit its type.
 void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -4,6 +4,7 @@
 #include "semantics/analyse/task_sharing.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/zero_value.hpp"
+#include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -95,6 +96,7 @@ private:
     std::vector<Call*> servers_;
     std::vector<FunctionRef*> references_; // references to functions that may be stored
     std::unordered_set<Expr const*> borrowed_;
+    std::unordered_set<Expr const*> stand_ins_; // They run wherever their function is called.
     // Default values already visited, for each piece.
     std::set<std::pair<Piece, Expr const*>> defaults_;
     Piece here_ = nullptr;
@@ -120,6 +122,15 @@ void SharedVariables::record_call(Call& call)
     if (call.function->role == LibraryRole::serves_http) {
         servers_.push_back(&call);
     }
+    if (call.function->role == LibraryRole::installs_stand_in) {
+        // The callers of the foreign function use the variables that its stand-in uses.
+        Expr const* value = call.arguments[1];
+        while (value->kind == ExprKind::convert) {
+            value = as<Convert>(*value).operand;
+        }
+        stand_ins_.insert(value);
+        calls_.emplace_back(named_function(*value), named_function(*call.arguments[0]));
+    }
     for (std::size_t at = 0; at < call.arguments.size(); ++at) {
         if (is_borrowed(call, at)) {
             borrowed_.insert(call.arguments[at]);
@@ -144,7 +155,7 @@ void SharedVariables::visit(Expr*& slot)
         break;
     case ExprKind::function_reference:
         link(as<FunctionRef>(*slot).function);
-        if (!borrowed_.contains(slot)) {
+        if (!borrowed_.contains(slot) && !stand_ins_.contains(slot)) {
             references_.push_back(&as<FunctionRef>(*slot));
         }
         break;
@@ -298,7 +309,8 @@ void SharedVariables::decide()
     std::unordered_set<Expr const*> sharing;
     for (Closure* closure : closures_) {
         if (!tasks.contains(closure)) {
-            closure->confined = closure->kept && is_shared(*closure);
+            closure->confined =
+                closure->kept && !stand_ins_.contains(closure) && is_shared(*closure);
         } else if (!may_run_anywhere(*closure)) {
             sharing.insert(closure);
         }

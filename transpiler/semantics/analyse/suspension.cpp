@@ -420,6 +420,8 @@ void Solver::report(FunctionValue const& value)
     if (kept) {
         problem.suggest(
             "use an operation that does not wait: `try_send`, or a message to an actor");
+    } else if (value.passed_to && value.passed_to->role == LibraryRole::installs_stand_in) {
+        problem.suggest("only the stand-in of a `@blocking` or `@waits` function may wait");
     } else if (value.passed_to && !value.passed_to->body) {
         problem.suggest("write a `for` loop instead");
     } else if (value.passed_to) {

@@ -168,11 +168,12 @@ private:
         }
     }
 
-    /// Checks the function that `sim.on` runs on another node. Its captures are copied as they are,
-    /// so they must not refer to anything on the caller's node.
+    /// Checks a function that `sim.on` or `stand_in` may run on another node. Its captures are
+    /// copied as they are, so they must not refer to anything on the caller's node.
     void check_function_for_node(Call& call)
     {
-        if (call.function->role != LibraryRole::runs_on_node) {
+        bool const is_stand_in = call.function->role == LibraryRole::installs_stand_in;
+        if (call.function->role != LibraryRole::runs_on_node && !is_stand_in) {
             return;
         }
         Expr* action = call.arguments[1];
@@ -182,10 +183,12 @@ private:
         if (action->kind == ExprKind::closure) {
             refuse_shared(as<Closure>(*action), action->span);
             refuse_local_references(as<Closure>(*action));
-        } else if (action->kind != ExprKind::function_reference) {
+        } else if (action->kind != ExprKind::function_reference ||
+                   (is_stand_in && as<FunctionRef>(*action).function->actor)) {
             diagnostics_.add(
                 Diagnostic{Code::S3002, action->span,
-                           "`sim.on` cannot tell what this function value refers to"}
+                           fmt::format("`{}` cannot tell what this function value refers to",
+                                       is_stand_in ? "stand_in" : "sim.on")}
                     .suggest("write the closure in the call, or pass the name of a function"));
         }
     }

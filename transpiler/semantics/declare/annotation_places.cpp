@@ -108,13 +108,17 @@ private:
     void extern_(ast::Extern const& syntax)
     {
         if (syntax.extern_kind == ast::ExternKind::type) {
-            return check(syntax.annotations, {"serializable"});
+            bool const is_value = find_annotation(syntax.annotations, "serializable") != nullptr;
+            return check(syntax.annotations, is_value ? Names{"serializable"}
+                                                      : Names{"borrowed", "free", "serializable"});
         }
+        Names known{"blocking", "requires", "simulable"};
         if (syntax.function) {
-            parameters(syntax.function->parameters, {});
+            known.insert(known.end(), {"borrowed", "free", "independent", "length"});
+            parameters(syntax.function->parameters, {"borrowed", "consumed", "free", "independent",
+                                                     "invalidates", "kept", "length", "length_of"});
         }
         // A `janus::Task` comes only from a C++ function, and cannot run on the blocking pool.
-        Names known{"blocking", "requires", "simulable"};
         if (syntax.function && syntax.has_cpp_name &&
             !find_annotation(syntax.annotations, "blocking")) {
             known.push_back("waits");

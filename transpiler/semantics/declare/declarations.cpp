@@ -2,6 +2,7 @@
 
 #include "semantics/advice/misspelt_declaration.hpp"
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/c_marks.hpp"
 #include "semantics/declare/module_parts.hpp"
 #include "semantics/declare/script_names.hpp"
 #include "semantics/declare/test_name.hpp"
@@ -242,6 +243,7 @@ void Declarer::extern_type(ast::Extern const& syntax)
     ExternType& made = fill(environment_.program.extern_types.emplace_back(), syntax);
     made.cpp_name = cpp_name_of(syntax);
     made.serializable = find_annotation(syntax.annotations, "serializable") != nullptr;
+    made.marks = read_c_marks(environment_, syntax.annotations);
     Symbol symbol;
     symbol.kind = SymbolKind::extern_type;
     symbol.extern_type = &made;
@@ -296,6 +298,7 @@ void Declarer::extern_(ast::Extern const& syntax)
     made->property = prelude && find_annotation(syntax.annotations, "property") != nullptr;
     made->blocking = find_annotation(syntax.annotations, "blocking") != nullptr;
     made->simulable = prelude || find_annotation(syntax.annotations, "simulable") != nullptr;
+    made->foreign = prelude ? nullptr : read_foreign_function(environment_, syntax);
     std::string_view name = made->name;
     if (!signature.owner.empty()) {
         name = environment_.keep(fmt::format("{}.{}", signature.owner[0].text, made->name));

@@ -96,24 +96,15 @@ private:
         need_profile(environment_, scope_, wanted, span, feature);
     }
 
-    /// Reports imports of code in languages other than C++. Three Zig files are accepted, because
-    /// the standard library provides their functions.
+    /// Reports imports of code in languages other than C++ and Zig.
     void import(ast::Import const& import)
     {
-        constexpr std::array<std::string_view, 3> known{"std/core/string_ops.zig",
-                                                        "std/core/fs_ops.zig", "std/core/time.zig"};
         bool const foreign =
             import.kind == ast::Import::Kind::graft ||
-            (import.kind == ast::Import::Kind::use_foreign && import.language != "cpp" &&
-             std::find(known.begin(), known.end(), import.text) == known.end());
-        if (!foreign) {
-            return;
-        }
-        if (includes(scope_.profile, Profile::sovereign)) {
-            environment_.unsupported(import.span, "code in another language",
-                                     "call C++: `use cpp \"header.hpp\"` and `extern func`");
-        } else {
-            need(Profile::sovereign, import.span, "grafts");
+            (import.kind == ast::Import::Kind::use_foreign && import.language != "cpp");
+        if (foreign && import.language != "zig") {
+            environment_.unsupported(import.span, "code in this language",
+                                     "graft a Zig file, or call C or C++ with `extern func`");
         }
     }
 

@@ -84,6 +84,9 @@ Symbol ModuleScope::find(std::string_view name) const
         return parent->find(name);
     }
     for (ModuleScope const* imported : open_imports) {
+        if (name == "stand_in" && !imported->library.empty()) {
+            continue; // `http.stand_in` must not hide the `stand_in` for foreign functions.
+        }
         if (Symbol symbol = imported->find_own(name);
             symbol && !symbol.needs_module && (symbol.visible || !imported->uses_visibility)) {
             used_imports.insert(imported);

@@ -129,9 +129,10 @@ bool equal_values(Environment const& environment, TypeRef type, Seen& seen)
         return true;
     }
     switch (type->kind) {
+    case TypeKind::extern_type:
+        return type->extern_type->is_handle();
     case TypeKind::function:
     case TypeKind::supervisor_ref:
-    case TypeKind::extern_type:
     case TypeKind::dyn:
     case TypeKind::range:
         return false;

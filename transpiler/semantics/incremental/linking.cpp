@@ -63,6 +63,7 @@ void Linker::make_modules()
         module.syntax = input.syntax;
         module.to_emit = input.to_emit;
         module.entry = input.entry;
+        module.graft = input.graft;
         ModuleScope& scope = environment_.scopes.emplace_back();
         scope.module = &module;
         scope.prelude = &environment_.prelude;
@@ -123,7 +124,7 @@ void Linker::link(ModuleScope& scope, ModuleInput const& input)
         }
         ModuleScope* const target = imported_scope(environment_, import);
         if (!target) {
-            scope.lacks_import = scope.lacks_import || !is_foreign(syntax);
+            scope.lacks_import = scope.lacks_import || !is_foreign(syntax) || is_graft(syntax);
             continue;
         }
         if (target->module) {
@@ -139,8 +140,12 @@ void Linker::link(ModuleScope& scope, ModuleInput const& input)
         symbol.kind = SymbolKind::module;
         symbol.module = target;
         symbol.span = syntax.span;
-        scope.names.emplace(syntax.alias ? syntax.alias.text : last.text, symbol);
-        scope.open_imports.push_back(target);
+        if (syntax.kind != ast::Import::Kind::use_foreign) {
+            scope.names.emplace(syntax.alias ? syntax.alias.text : last.text, symbol);
+        }
+        if (syntax.kind != ast::Import::Kind::graft) {
+            scope.open_imports.push_back(target);
+        }
     }
 }
 

@@ -30,6 +30,7 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"wraps_handler", LibraryRole::wraps_handler},
     {"checks_password", LibraryRole::checks_password},
     {"runs_on_node", LibraryRole::runs_on_node},
+    {"installs_stand_in", LibraryRole::installs_stand_in},
     {"makes_zero_values", LibraryRole::makes_zero_values},
     {"decodes_json", LibraryRole::decodes_json},
     {"encodes_json", LibraryRole::encodes_json},

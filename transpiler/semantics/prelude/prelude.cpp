@@ -49,7 +49,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
          {"types",   "values",    "collections", "functions", "characters",      "actors",
           "numbers", "durations", "arithmetic",  "c_style",   "c_style_handles", "files",
           "metrics", "net",       "http_types",  "http",      "encodings",       "regex",
-          "sign_in", "sql"}) {
+          "sign_in", "sql",       "foreign"}) {
         declare_module(environment, declarations, environment.prelude,
                        parse_part(environment, part), false, false);
     }

@@ -12,6 +12,7 @@ enum class LibraryRole : std::uint8_t {
     wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
     checks_password,   ///< Its `bool` must be used, even though the call has effects.
     runs_on_node,      ///< Its function argument runs on another node.
+    installs_stand_in, ///< Its second argument replaces its first, a foreign function.
     makes_zero_values, ///< Its first type argument needs a zero value.
     decodes_json,      ///< Its first type argument must be readable from JSON.
     encodes_json,      ///< Its first type argument must be writable as JSON.

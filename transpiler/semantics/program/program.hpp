@@ -7,6 +7,7 @@
 #include "semantics/program/access.hpp"
 #include "semantics/program/actor_policies.hpp"
 #include "semantics/program/expression.hpp"
+#include "semantics/program/foreign.hpp"
 #include "semantics/program/library_role.hpp"
 #include "semantics/program/pattern.hpp"
 #include "semantics/program/recursion.hpp"
@@ -123,6 +124,8 @@ struct Impl {
 };
 struct ExternType : Entity {
     bool serializable = false; ///< Has `@serializable`, so it is a value that is stored and sent.
+    CMarks marks;
+    bool is_handle() const { return !marks.written.empty(); }
 };
 
 enum class FunctionKind : std::uint8_t { free, method, actor_method, extern_, builtin, closure };
@@ -180,6 +183,7 @@ struct Function : Entity {
     LibraryRole role = LibraryRole::none;
     /// The parameters that a built-in takes in a struct of options; see `@options` in prelude.hpp.
     std::string_view cpp_options;
+    std::shared_ptr<ForeignFunction> foreign; ///< Null unless `kind` is `extern_`.
 };
 
 /// Returns whether C++ code implements the function.
@@ -436,6 +440,7 @@ struct Module {
     std::vector<Module*> const* siblings = nullptr;
     std::vector<Module const*> impl_modules; // modules with impls that its generic instances call
     std::vector<std::string_view> cpp_includes; // use cpp "…"
+    GraftFacts const* graft = nullptr;          // null unless the module stands for a Zig file
     std::vector<Declaration> declarations;
     std::vector<Test> tests;
     Function* main = nullptr; // only in the entry module; may be made from file-level statements
@@ -449,13 +454,6 @@ std::vector<Module*> imports_and_siblings(Module const& module);
 /// Returns whether `other` is `module` itself, or a module that it imports directly or indirectly.
 /// Siblings count as importing each other.
 bool sees(Module const& module, Module const& other);
-
-/// Returns whether the function is an `extern func` that no header declares, so that janusc must.
-inline bool is_undeclared_c_function(Function const& function)
-{
-    return function.kind == FunctionKind::extern_ && function.c_abi &&
-           function.module->cpp_includes.empty();
-}
 
 struct Program {
     std::unique_ptr<syntax::Arena> arena; // owns expressions, statements, patterns

@@ -73,7 +73,9 @@ Reason Check::of(TypeRef type)
         if (type->extern_type->serializable) {
             return std::nullopt;
         }
-        return rejection(type, "is a C++ type that is not declared `@serializable`");
+        return rejection(type, type->extern_type->is_handle()
+                                   ? "is a handle of a C object, which exists only in this process"
+                                   : "is a C++ type that is not declared `@serializable`");
     case TypeKind::supervisor_ref:
         return rejection(type, "is a supervisor; send its children instead");
     default:

@@ -14,6 +14,9 @@ Expr* FunctionCalls::call_overloads(std::vector<Function*> const& overloads,
                                     std::vector<TypeRef> const& type_arguments,
                                     std::string_view name)
 {
+    if (Expr* const refused = refuse_graft(*overloads.front(), arguments.span)) {
+        return refused;
+    }
     Function* function = parts_.overloads.choose(overloads, arguments, name);
     return function ? call_function(*function, arguments, expected, type_arguments)
                     : error_node(arguments.span);
@@ -49,6 +52,9 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
 {
     if (parameter.reference) {
         return parts_.places.reference_argument(written, type, parameter.name);
+    }
+    if (function.role == LibraryRole::installs_stand_in && &parameter == function.parameters[0]) {
+        return replaced_function(written, type);
     }
     if (parameter.type->kind == TypeKind::dyn && function.kind != FunctionKind::builtin) {
         return as_argument(check_as(written, type));

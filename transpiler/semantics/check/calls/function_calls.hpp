@@ -35,8 +35,13 @@ public:
     /// Queues the call's trait bounds to be checked at the end of the body, when all types are
     /// known.
     void check_bounds(Function const& function, Substitution const& substitution, Span span);
+    /// Returns an error node if the function stands for a Zig declaration that Janus cannot use.
+    /// Otherwise returns null.
+    Expr* refuse_graft(Function const& function, Span span);
 
 private:
+    /// Checks the first argument of `stand_in`, and makes `type` the type of its stand-ins.
+    Expr* replaced_function(ast::Expr const* written, TypeRef type);
     Expr* argument(Function const&, Local const& parameter, ast::Expr const* written, TypeRef);
     Expr* function_argument(Function const& callee, ast::Expr const* written, TypeRef type);
     void check_receiver_mutation(Function& function, CallArguments const& arguments);

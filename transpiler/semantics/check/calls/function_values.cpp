@@ -25,6 +25,9 @@ Expr* FunctionValues::function_value(std::vector<Function*> const& overloads, Sp
                                      TypeRef expected)
 {
     Function* chosen = overloads.front();
+    if (Expr* const refused = parts_.function_calls.refuse_graft(*chosen, span)) {
+        return refused;
+    }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (overloads.size() > 1 && wanted && wanted->kind == TypeKind::function) {
         std::vector<TypeRef> parameters;

@@ -1,0 +1,19 @@
+//! Declares the symbols of C and Zig functions, and wraps them in functions with Janus's types.
+#pragma once
+
+#include "lowering/cpp_unit.hpp"
+#include "lowering/module_context.hpp"
+
+namespace janus::lowering {
+
+/// Adds what an `extern func` needs to the unit. A C++ function needs no code.
+void lower_foreign_function(ModuleContext& module, semantics::Function const& function,
+                            cpp::Unit& unit);
+
+/// Returns whether the program has tests, and gives a foreign function a stand-in.
+bool has_stand_ins(semantics::Program const& program);
+
+/// Returns the foreign functions for which the simulator refuses to start the module's program.
+std::vector<std::string> functions_not_simulable(ModuleContext const& module);
+
+} // namespace janus::lowering
