@@ -2,7 +2,7 @@
 #   -P EmbedTemplates.cmake
 #
 # Turns the files of a folder into string literals, so that janusc needs no data files and is
-# relocatable. HEADER declares the generated functions, in the namespace of its layer.
+# relocatable. HEADER declares the generated functions, and so chooses their namespace.
 
 cmake_minimum_required(VERSION 3.25)
 
@@ -29,7 +29,8 @@ function(spell_text result text)
   set(${result} "${literals}R\"JANUS(${text})JANUS\"" PARENT_SCOPE)
 endfunction()
 
-string(REGEX MATCH "^[^/]+" layer "${HEADER}")
+file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/../transpiler/${HEADER}" opening REGEX "^namespace janus::")
+string(REGEX REPLACE "^namespace janus::([a-z_:]+).*" "\\1" layer "${opening}")
 file(GLOB_RECURSE paths LIST_DIRECTORIES false "${TEMPLATES}/${PATTERN}")
 list(SORT paths)
 set(count 0)

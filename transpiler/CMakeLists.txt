@@ -54,6 +54,7 @@ janus_embed_templates(../docs/reference/library ide/library_pages.hpp *.md)
 janus_embed_templates(../transpiler/semantics/prelude semantics/prelude/embedded_prelude.hpp *.jan)
 janus_embed_templates(cpp emit/embedded_templates.hpp)
 janus_embed_templates(project driver/project_templates.hpp)
+janus_embed_templates(zig driver/graft/zig_templates.hpp)
 janus_embed_templates(documentation documentation/embedded_style.hpp)
 
 # janusc learns the runtime's components from their declarations.

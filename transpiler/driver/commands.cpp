@@ -6,6 +6,7 @@
 #include "driver/building/output_file.hpp"
 #include "driver/building/side_by_side.hpp"
 #include "driver/disk.hpp"
+#include "driver/graft/graft_outputs.hpp"
 #include "driver/packages/package_graph.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/dump.hpp"
@@ -65,15 +66,33 @@ int fail(std::string const& problem)
     return 2;
 }
 
+/// Returns the Janus files and the files of their grafts.
+static std::vector<std::string> existing_inputs(Loaded const& loaded)
+{
+    std::vector<std::string> files = loaded.read_files;
+    for (Graft const& graft : loaded.grafts) {
+        for (auto const& [file, content] : graft.sources.files) {
+            if (content) {
+                files.push_back(file);
+            }
+        }
+    }
+    return files;
+}
+
 /// Compiles the files if an importer needs one of them, and otherwise generates empty files. A
-/// build system can thus have a rule for every module of a package.
-static std::unique_ptr<Result> compile_if_imported(Options const& options,
+/// build system can thus have a rule for every module of a package, and for every graft.
+static std::unique_ptr<Result> compile_if_imported(Options options,
                                                    std::vector<std::string> const& importers)
 {
     LoadOptions program = options.load;
     program.files = importers;
     Result whole{options.policy}; // The importers' own rules report their errors.
     load(Disk{}, program, whole.loaded, whole.diagnostics);
+    if (options.load.files.size() == 1 && options.load.files.front().ends_with(".zig")) {
+        options.load.named_graft =
+            &find_graft(whole.loaded, absolute_path(options.load, options.load.files.front()));
+    }
     Result named{options.policy};
     load(Disk{}, options.load, named.loaded, named.diagnostics);
     auto result = std::make_unique<Result>(options.policy);
@@ -94,7 +113,10 @@ static std::unique_ptr<Result> compile_if_imported(Options const& options,
     if (is_needed) {
         result = compile(Disk{}, options);
     }
-    result->loaded.read_files = whole.loaded.read_files;
+    if (options.load.named_graft) {
+        add_graft_object(*result, *options.load.named_graft, whole.loaded);
+    }
+    result->loaded.read_files = existing_inputs(whole.loaded);
     return result;
 }
 
@@ -107,6 +129,7 @@ int compile_command(CommandLine const& line)
     }
     auto const result = line.importers.empty() ? compile(Disk{}, options)
                                                : compile_if_imported(options, line.importers);
+    report_unknown_grafts(*result, line.out_folder);
     if (int const code = report(*result, line.json)) {
         return code;
     }
@@ -124,7 +147,7 @@ int compile_command(CommandLine const& line)
     for (Package const& package : options.load.packages) {
         sources.push_back(absolute_path(options.load, fs::path{package.folder} / project_file));
     }
-    for (std::string const& file : result->loaded.read_files) {
+    for (std::string const& file : existing_inputs(result->loaded)) {
         sources.push_back(fs::absolute(file).lexically_normal().string());
     }
     if (auto const problem =

@@ -22,6 +22,7 @@ std::string package_json(Package const& package)
         text += fmt::format(R"(, "{}": [{}])", key, fmt::join(items, ", "));
         items.clear();
     };
+    text += fmt::format(R"(, "source_root": {})", json_string(package.module_root()));
     for (std::string const& name : package.dependencies) {
         items.push_back(json_string(name));
     }

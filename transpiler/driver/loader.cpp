@@ -72,7 +72,7 @@ private:
             loaded_.modules[static_cast<std::size_t>(*known)].to_emit |= to_emit;
             return;
         }
-        if (!file.ends_with(".jan")) {
+        if (!file.ends_with(".jan") && !options_.named_graft) {
             loaded_.unreadable.push_back(fmt::format(
                 "'{}' is not a Janus source, because its name does not end in .jan", file));
             return;
@@ -80,18 +80,20 @@ private:
         std::string root = options_.module_root;
         if (root.empty() || package_of(file)) {
             root = source_folder(file);
-        } else if (!is_below(absolute(root), absolute(file))) {
+        } else if (!is_below(absolute(root), absolute(file)) && !options_.named_graft) {
             loaded_.unreadable.push_back(fmt::format(
                 "'{}' is not below the module root '{}'; name a folder above it with --module-root",
                 file, root));
             return;
         }
-        std::optional<std::string> text = files_.read(normal(file));
-        if (!text) {
+        if (options_.named_graft) {
+            add_graft(file, root, *options_.named_graft);
+        } else if (std::optional<std::string> text = files_.read(normal(file))) {
+            add(file, root, std::move(*text));
+        } else {
             loaded_.unreadable.push_back(why_unreadable(file));
             return;
         }
-        add(file, root, std::move(*text));
         loaded_.modules.back().to_emit = to_emit;
     }
 
@@ -140,11 +142,50 @@ private:
         }
     }
 
+    [[nodiscard]] std::string module_path_of(std::string const& file, std::string const& root) const
+    {
+        Package const* const package = package_of(file);
+        return package ? module_path_in(*package, file, options_.working_folder)
+                       : path_below(absolute(root), absolute(file));
+    }
+
+    /// The generated module has a path of its own, so that no tool edits the Zig file in its place.
+    void add_graft(std::string const& file, std::string const& root, Graft const& graft)
+    {
+        add(file + ".jan", root, graft.interface.text);
+        loaded_.modules.back().graft = &graft.interface.facts;
+        loaded_.read_files.back() = file;
+        auto const id = static_cast<std::uint32_t>(loaded_.modules.size() - 1);
+        diagnostics_.mute_warnings(id);
+        loaded_.fetched_files.push_back(id);
+    }
+
+    /// Returns the index of the module for a Zig file, or reports a problem and returns -1.
+    int resolve_graft(std::size_t importer, ast::Import const& import)
+    {
+        Place const place = places(importer).front();
+        std::string const file = normal((fs::path{place.folder} / import.text).string());
+        std::optional<Diagnostic> problem = check_graft_path(import.text, import.span);
+        if (!problem && !find(file + ".jan")) {
+            Graft& graft = loaded_.grafts.emplace_back();
+            graft.module_path = module_path_of(file, place.root);
+            graft.span = import.span;
+            problem = load_graft(files_, absolute(file), graft);
+            if (!problem) {
+                add_graft(file, place.root, graft);
+            }
+        }
+        if (problem) {
+            diagnostics_.add(std::move(*problem));
+            return -1;
+        }
+        return *find(file + ".jan");
+    }
+
     void add(std::string const& file, std::string const& root, std::string text)
     {
         Package const* const package = package_of(file);
-        std::string const path = package ? module_path_in(*package, file, options_.working_folder)
-                                         : path_below(absolute(root), absolute(file));
+        std::string const path = module_path_of(file, root);
         std::string dotted = path;
         std::replace(dotted.begin(), dotted.end(), '/', '.');
         source::SourceFile const& source = loaded_.sources.add(file, dotted, std::move(text));
@@ -245,6 +286,7 @@ private:
         semantics::ResolvedImport found{&import, -1, {}, find_header(importer, import)};
         if (import.kind == ast::Import::Kind::use_foreign ||
             import.kind == ast::Import::Kind::graft) {
+            found.module = semantics::is_graft(import) ? resolve_graft(importer, import) : -1;
             return found;
         }
         std::string const wanted = import_text(import);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
+#include "driver/graft/graft.hpp"
 #include "driver/packages/package.hpp"
 #include "semantics/analyze.hpp"
 #include "source/file_system.hpp"
@@ -31,6 +32,7 @@ struct LoadOptions {
     bool no_main = false;
     bool emit_imports = false; // also translate the imported modules
     std::optional<ProjectTests> project_tests;
+    Graft const* named_graft = nullptr; // if set, `files` has just the Zig file of this graft
     Packages packages;
 };
 
@@ -40,6 +42,7 @@ struct Loaded {
     std::deque<ast::Module> syntax;
     std::vector<semantics::ModuleInput> modules; // same order as `sources`
     std::vector<std::string> read_files;
+    std::deque<Graft> grafts;                 // also those that have failed
     std::vector<std::string> absent_files;    // searched for; creating one would change the program
     std::vector<std::string> unreadable;      // error messages about files on the command line
     std::vector<std::uint32_t> fetched_files; // the user cannot act on their warnings

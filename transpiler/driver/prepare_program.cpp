@@ -5,6 +5,7 @@
 #include "driver/commands.hpp"
 #include "driver/component_uses.hpp"
 #include "driver/disk.hpp"
+#include "driver/graft/graft_outputs.hpp"
 #include "driver/native/libraries.hpp"
 #include "driver/native/link_errors.hpp"
 #include "driver/native/units.hpp"
@@ -33,7 +34,8 @@ std::string packages_key(Packages const& packages, PkgConfigResults const& pkg_c
             hash.add(word);
         }
     };
-    for (char const* name : {"CPATH", "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "LIBRARY_PATH"}) {
+    for (char const* name : {"CPATH", "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "LIBRARY_PATH",
+                             "JANUS_ZIG", "JANUS_ZIG_TARGET"}) {
         char const* const value = std::getenv(name);
         hash.add(value ? value : "");
     }
@@ -114,6 +116,12 @@ std::string missing_entry_point(CommandLine const& line, semantics::Program cons
 Inputs inputs_of(Loaded const& loaded, LoadOptions const& load)
 {
     Inputs inputs;
+    // The grafts come first, because the text of their modules is not that of their files.
+    for (Graft const& graft : loaded.grafts) {
+        for (auto const& [file, content] : graft.sources.files) {
+            inputs.add(file, content);
+        }
+    }
     for (source::SourceFile const& source : loaded.sources) {
         inputs.add(loaded.read_files[source.id()], source.text());
     }
@@ -196,6 +204,7 @@ PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Input
 
     auto const result = compile(Disk{}, line.options);
     inputs.add(inputs_of(result->loaded, line.options.load));
+    GraftObjects const grafts{*result, cache};
     if (int const code = report(*result, line.json)) {
         return {std::nullopt, code, inputs};
     }
@@ -209,6 +218,7 @@ PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Input
     }
     parts.units = plan_units(*result, line.options.load, pkg_config, inputs);
     parts.link_flags = find_libraries(packages, pkg_config, toolchain, parts.libraries);
+    parts.objects = grafts.files();
     parts.generated = result->generated;
     BuiltProgram const built = build_program(toolchain, cache, parts);
     std::cerr << build_messages(built, *result, line.json) << std::flush;

@@ -273,9 +273,8 @@ void add_package_options(CLI::App& app, CommandLine& line, std::string& format)
         ->type_name("DIR");
     compile
         .add_option("--if-imported-by", line.importers,
-                    "Write empty files unless one of these files needs the package's module")
+                    "Write empty files unless one of these files needs the module")
         ->allow_extra_args(false)
-        ->needs("--project")
         ->group("Files")
         ->type_name("FILE");
 }

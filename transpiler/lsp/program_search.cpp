@@ -126,7 +126,8 @@ std::string import_lines(std::string_view text)
         std::string_view line = text.substr(0, text.find('\n'));
         text.remove_prefix(std::min(line.size() + 1, text.size()));
         line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
-        if (line.starts_with("import ") || line.starts_with("use ")) {
+        if (line.starts_with("import ") ||
+            (line.starts_with("use ") && !line.starts_with("use zig \""))) {
             // The list of `use a.{b, c}` may continue on the next line, and names no file.
             lines.append(line.substr(0, line.find(".{"))).push_back('\n');
         }

@@ -76,7 +76,7 @@ private:
     void check_everything(UpdateCounts& counts);
     void collect_diagnostics();
 
-    std::set<std::string> absent_paths_;
+    std::set<std::string> other_inputs_; // absent modules, and the files of grafts
     std::vector<diagnostics::Diagnostic> import_problems_;
     std::size_t replaceable_bytes_ = 0; // until the next full check
 };
@@ -115,7 +115,7 @@ bool Workspace::State::check_edits(UpdateCounts& counts)
     for (std::string const& path : changed_paths) {
         auto const known = file_indexes.find(path);
         if (known == file_indexes.end()) {
-            if (absent_paths_.contains(path)) {
+            if (other_inputs_.contains(path)) {
                 return false;
             }
             continue;
@@ -182,9 +182,14 @@ void Workspace::State::check_everything(UpdateCounts& counts)
     import_problems_ = recorder.take();
     replaceable_bytes_ = std::max(program_bytes, min_replaced_bytes);
     std::erase_if(versions, [&](auto const& entry) { return !file_indexes.contains(entry.first); });
-    absent_paths_.clear();
+    other_inputs_.clear();
     for (std::string const& path : loaded->absent_files) {
-        absent_paths_.insert(absolute_path(options.load, path));
+        other_inputs_.insert(absolute_path(options.load, path));
+    }
+    for (Graft const& graft : loaded->grafts) {
+        for (auto const& [path, content] : graft.sources.files) {
+            other_inputs_.insert(path);
+        }
     }
     // Modules that import each other have no order in which they could be checked.
     if (loaded->unreadable.empty() && loaded->acyclic) {
