@@ -12,6 +12,7 @@
 #   write the same file.
 
 include_guard(GLOBAL)
+include("${CMAKE_CURRENT_LIST_DIR}/JanusAddGrafts.cmake")
 include("${CMAKE_CURRENT_LIST_DIR}/JanusAddProject.cmake")
 
 # A function uses the policies that are set where it is defined. This policy allows CODEGEN.
@@ -153,7 +154,6 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     janus_source_path(path "${source}" "${arg_MODULE_ROOT}")
     list(APPEND own_files "${path}")
   endforeach()
-  list(GET own_files 0 entry)
 
   janus_find_project(project "${arg_PROJECT}")
   set(packages "[]")
@@ -169,11 +169,25 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   endif()
   janus_package_modules(package_files package_modules "${packages}")
   set(files ${own_files} ${package_files})
+  janus_find_grafts(grafts ${files})
+  list(APPEND files ${grafts})
   list(REMOVE_DUPLICATES files)
+  list(FILTER own_files EXCLUDE REGEX "[.]zig$")
+  list(GET own_files 0 entry)
+  janus_pass_zig_settings(janusc)
+  # janusc reports a graft that is not in this list, because its rule is missing.
+  file(CONFIGURE OUTPUT "${out_dir}/.grafts" CONTENT "@files@" @ONLY)
 
   foreach(path IN LISTS files)
     list(FIND package_files "${path}" position)
-    if(position EQUAL -1)
+    set(inputs "${path}")
+    set(object "")
+    if(path MATCHES "[.]zig$")
+      janus_graft_module(module "${path}" "${arg_MODULE_ROOT}" "${packages}")
+      string(REGEX REPLACE "jan$" o object "${out_dir}/${module}")
+      target_sources("${target}" PRIVATE "${object}")
+      set(inputs ${own_files}) # The depfile has the Zig file, which may be removed with its graft.
+    elseif(position EQUAL -1)
       cmake_path(RELATIVE_PATH path BASE_DIRECTORY "${arg_MODULE_ROOT}" OUTPUT_VARIABLE module)
     else()
       list(GET package_modules ${position} module)
@@ -195,14 +209,14 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     endif()
     add_custom_command(
       OUTPUT "${stem}.stamp"
-      BYPRODUCTS "${stem}.hpp" "${stem}.cpp"
+      BYPRODUCTS "${stem}.hpp" "${stem}.cpp" ${object}
       COMMAND ${janusc} compile --module-root "${arg_MODULE_ROOT}" --out-dir "${out_dir}"
               --depfile "${stem}.d" --depfile-target "${stem}.stamp"
               "-I$<JOIN:$<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>,;-I>"
               ${options} "${path}"
       COMMAND ${CMAKE_COMMAND} -E touch "${stem}.stamp"
       ${forget}
-      DEPENDS "${path}" janus::janusc
+      DEPENDS ${inputs} janus::janusc
       DEPFILE "${stem}.d"
       COMMENT "Transpiling ${module}"
       COMMAND_EXPAND_LISTS VERBATIM ${codegen})

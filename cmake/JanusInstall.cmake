@@ -80,6 +80,7 @@ write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfi
 install(FILES
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfig.cmake"
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfigVersion.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/JanusAddGrafts.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddProject.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddSources.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusCompilers.cmake"
