@@ -45,14 +45,9 @@ jobs:
           key: ccache-${{ matrix.build }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.build }}-
       - uses: mamba-org/setup-micromamba@v2
-        if: contains(fromJSON('["full", "newest", "macos", "editors"]'), matrix.build)
+        if: matrix.build != 'ci'
         with:
           init-shell: none
-      - name: Install zig
-        if: matrix.build == 'macos'
-        run: |
-          micromamba create --yes --prefix /opt/zig --channel conda-forge zig=0.15.2
-          echo JANUS_ZIG=/opt/zig/bin/zig >>"$GITHUB_ENV"
       - name: Run the steps of .ci/run with the compiler cache
         if: matrix.build == 'ci'
         run: ./dev test --ci

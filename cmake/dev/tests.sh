@@ -18,6 +18,14 @@ require_test_tools() {
     skip_policy=(--allowed-skips "$root/tests/allowed_skips.txt")
 }
 
+# Provides Zig for the tests of grafts and for the macOS build.
+require_zig() {
+    [[ -z "${JANUS_ZIG:-}" && "$(zig version 2>/dev/null)" != 0.15.* ]] || return 0
+    mkdir -p "$root/build"
+    create_environment "$root/build/zig" zig=0.15.2 || return 1
+    export JANUS_ZIG="$root/build/zig/bin/zig"
+}
+
 # Builds the programs of a preset, except those that the lists name.
 build_tests() { # PRESET [--without LIST]...
     local targets
@@ -132,6 +140,7 @@ command_test() {
         [[ -z "$all" ]] ||
             presets+=" address gcc thread clang full" others="newest arm macos editors"
     fi
+    [[ -z "$all" ]] || require_zig || status=1
     for name in $others; do
         (set_up && "test_$name" "$@") || status=1
     done

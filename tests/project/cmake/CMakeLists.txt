@@ -33,6 +33,7 @@ janus_add_cmake_test("symbols of the components" symbols.sh Ninja)
 janus_add_cmake_test("rebuild" rebuild.sh Ninja)
 janus_add_cmake_test("headers" headers.sh Ninja)
 janus_add_cmake_test("compilers" compilers.sh Ninja)
+janus_add_cmake_test("graft" graft.sh Ninja)
 janus_add_cmake_test("coverage" coverage.sh Ninja)
 # A sanitizer build is never packaged, and its package would be several times as large.
 if(NOT JANUS_SANITIZE)

@@ -16,6 +16,7 @@ printf '%s\n' '(.*/)?a/rare' 'program .*/rare' 'program (address|thread)/janusc'
     'in long: thread/.*' >tests/not_in_ci.txt
 echo '(.*/)?a/needs a tool' >tests/allowed_skips.txt
 unset JANUS_TOOLCHAIN
+export JANUS_ZIG=zig # so that --all downloads nothing
 
 fail() {
     printf '%s\n' "line ${BASH_LINENO[-2]}: $1; the output was:" "$output"

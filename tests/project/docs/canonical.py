@@ -46,6 +46,8 @@ def update(path, text):
 
 def fix_page(page):
     text = page.read_text()
+    if "\n```zig\n" in text:
+        return  # Its blocks need Zig. fences.sh checks them for old forms too.
     programs = []  # Each is a block with the blocks that continue it.
     for block in FENCE.finditer(text):
         if block[1] == "more":

@@ -7,6 +7,7 @@
 #   ```output        the expected output of `janusc run` (both streams) for the previous block,
 #                    or the diagnostics for a wrong one, whose file is called example.jan
 #   ```output stdout the expected standard output alone
+#   ```zig           the file text.zig, which the later blocks can graft
 # Any warning fails the check, including the one for old forms.
 # If the page has nothing to run, JANUSC may be a program that supports only `check`.
 set -uo pipefail
@@ -15,6 +16,10 @@ janusc=$(realpath "$1")
 page=$2
 work=$(mktemp -d) || exit 2
 trap 'rm -rf "$work"' EXIT
+if grep -qx '```zig' "$page" && ! command -v "${JANUS_ZIG:-zig}" >/dev/null; then
+    echo "skipped: Zig is missing"
+    exit 77
+fi
 
 # Each fence becomes a folder NUMBER with example.jan, kind, line, and wanted if there is output.
 awk -v work="$work" '
@@ -47,7 +52,7 @@ awk -v work="$work" '
         next
     }
     !inside && /^```./ {
-        file = "/dev/null"
+        file = $0 == "```zig" ? work "/text.zig" : "/dev/null"
         inside = 1
         next
     }
@@ -75,6 +80,7 @@ for folder in "$work"/*/; do
     checked=$((checked + 1))
     kind=$(cat "$folder/kind")
     cd "$folder" || exit 2
+    [ ! -f ../text.zig ] || cp ../text.zig .
     "$janusc" check -WW0060 example.jan >said 2>&1
     code=$?
     sed -i '/^[^ ]* needs a node with --offers /d' said # this is information, and not a warning
