@@ -59,6 +59,9 @@ wrong units 'add `units` to [dependencies]'
 wrong '"../libs/units/src/lib"' S4001
 wrong $'geo.store\nimport maps.store' 'two imported modules are called `store`'
 wrong $'geo.store\nimport maps.store as other\nStore(1).send(.Ping)' ambiguous
+write left.jan 'const limit = 1'
+write right.jan 'const limit = 2'
+wrong $'left\nimport right\nprintln(limit)' ambiguous
 write ../libs/geo/src/ones.jan 'func size(n: i64) do end' 'func value() do end'
 write ../libs/maps/src/twos.jan 'func size(s: String) do end' 'func value() do end'
 wrong $'geo.ones\nimport maps.twos\nvalue()' ambiguous

@@ -14,19 +14,15 @@ namespace {
 struct Contender {
     Symbol symbol;
     ast::Import const* import;
-    std::string package; // empty for the project or package that is being built
 };
 
 using Contests = std::map<std::string_view, std::vector<Contender>>;
 
-void add_contenders(Contests& contests, ModuleScope const& from, ModuleInput const& input,
-                    ast::Import const& import)
+void add_contenders(Contests& contests, ModuleScope const& from, ast::Import const& import)
 {
-    std::string const package =
-        input.is_dependency ? input.path.substr(0, input.path.find('/')) : "";
     auto const add = [&](std::string_view name) {
         if (Symbol const symbol = from.find_own(name); symbol.visible || !from.uses_visibility) {
-            contests[name].push_back({symbol, &import, package});
+            contests[name].push_back({symbol, &import});
         }
     };
     for (auto const& [name, symbol] : from.names) {
@@ -43,11 +39,8 @@ Contests find_contests(Environment const& environment, std::vector<ModuleInput> 
                        std::size_t module)
 {
     Contests contests;
-    auto const is_from_package = [&](ResolvedImport const& import) {
-        return import.module >= 0 && inputs[static_cast<std::size_t>(import.module)].is_dependency;
-    };
     std::vector<ResolvedImport> const& imports = inputs[module].imports;
-    if (std::ranges::none_of(imports, is_from_package)) {
+    if (imports.size() < 2) {
         return contests;
     }
     std::vector<ModuleScope*> const& open = environment.scopes[module].open_imports;
@@ -57,7 +50,7 @@ Contests find_contests(Environment const& environment, std::vector<ModuleInput> 
         auto const target = static_cast<std::size_t>(import.module);
         if (import.module >= 0 && std::ranges::count(open, &environment.scopes[target]) != 0 &&
             seen.insert(target).second) {
-            add_contenders(contests, environment.scopes[target], inputs[target], *import.syntax);
+            add_contenders(contests, environment.scopes[target], *import.syntax);
         }
         for (ast::Name const& name : import.syntax->names) {
             chosen.insert(name.text);
@@ -67,7 +60,7 @@ Contests find_contests(Environment const& environment, std::vector<ModuleInput> 
         Contender const& first = entry.second.front();
         return chosen.contains(entry.first) ||
                std::ranges::all_of(entry.second, [&](Contender const& other) {
-                   return other.package == first.package ||
+                   return other.import == first.import ||
                           (first.symbol.module && other.symbol.module == first.symbol.module);
                });
     });

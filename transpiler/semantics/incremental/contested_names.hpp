@@ -1,5 +1,5 @@
-//! Names that a module imports from several packages. The first import must not simply win, because
-//! a new version of a package could then redirect a name, even that of a grain.
+//! Names that a module imports from several modules. The first import must not simply win, because
+//! a change of that module could then redirect a name, even that of a grain.
 #pragma once
 
 #include "semantics/analyze.hpp"
