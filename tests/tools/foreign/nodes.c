@@ -41,6 +41,11 @@ void node_free(Node* node)
 
 void node_make(Node* parent, Node** made) { *made = node_new(parent); }
 Node* node_copy(Node* node) { return node ? node_new(NULL) : NULL; }
+Node* node_default(void)
+{
+    static Node node;
+    return &node;
+}
 Node* node_parent(Node* node) { return node->parent; }
 void node_link(Node* node, Node* parent) { ++(node->parent = parent)->users; }
 void node_attach(Node* node, Node* other) { node->attached = other; }

@@ -132,6 +132,9 @@ public:
     /// Records what the function has done to its arguments. Call it before taking the results.
     void returned()
     {
+        if (std::any_of(handles_.begin(), handles_.end(), &is_holder_without_owner)) {
+            keep_forever();
+        }
         for (CArgument const& handle : handles_) {
             if (handle.use == CArgument::consumed && handle.object->is_owned()) {
                 handle.object->end_ownership();
@@ -239,6 +242,34 @@ private:
             owners.push_back(need.first);
         }
         return owners;
+    }
+
+    // Such a handle names an object of the library itself, whose end Janus never sees.
+    static bool is_holder_without_owner(CArgument const& handle)
+    {
+        return handle.use != CArgument::kept && handle.object->release == nullptr &&
+               handle.object->needs.empty();
+    }
+
+    // Keeps the `@kept` arguments until the process ends. So far, `kept_` has only the copies.
+    void keep_forever() const
+    {
+        std::vector<Object> objects = kept_;
+        for (CArgument const& handle : handles_) {
+            if (handle.use == CArgument::kept) {
+                for (Object const& owner : owners_of(handle.object)) {
+                    objects.push_back(owner);
+                }
+            }
+        }
+        static detail::Lock lock;
+        static auto* const forever = new detail::CObject::Needs;
+        for (Object const& object : objects) {
+            detail::LockGuard const guard(lock);
+            if (forever->emplace(object, object->generation).second) {
+                ++object->dependents;
+            }
+        }
     }
 
     // Finds an argument, or an object that one needs, so that no object gets a second owner.
