@@ -41,6 +41,8 @@ public:
 
     /// Is set from the moment at which the user of the connection has gone until `reset` is called.
     std::atomic<bool> is_abandoned{false};
+    /// Is set before `start`. Readers and writers share the connection of a database in memory.
+    bool is_user_read_only = false;
 };
 
 /// Makes a connection that is not open yet.

@@ -156,12 +156,15 @@ Failure<SqlError> SqlDatabase::located(SqlError error, std::source_location wher
 
 SqlDatabase sql_database(String const& address, SqlOptions options)
 {
+    // An overflow of a deadline on a connection's thread would end the process.
+    options.timeout = clamped_milliseconds(options.timeout.millis());
     return SqlDatabase(
         std::make_shared<detail::SqlTarget>(detail::SqlTarget{address.to_std(), options}));
 }
 
 SqlDatabase sql_views(SqlOptions options)
 {
+    options.timeout = clamped_milliseconds(options.timeout.millis());
     options.connections = 2; // leaves the server's other connections and cores to the store
     options.read_only = true;
     return SqlDatabase(

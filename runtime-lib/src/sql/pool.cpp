@@ -123,6 +123,7 @@ public:
         if (state_ == State::busy) {
             throw lost_sql_reply(false, "the database has not responded to an earlier statement");
         }
+        slot.load()->connection().is_user_read_only = options_.read_only;
         for (;;) {
             Completion<SqlOutcome> const running;
             state_ = State::busy;

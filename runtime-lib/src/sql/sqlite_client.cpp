@@ -206,6 +206,12 @@ private:
             sqlite3_reset(ended);
             return sqlite3_clear_bindings(ended);
         });
+        if (is_user_read_only && !file_->options.read_only &&
+            sqlite3_stmt_readonly(running.get()) == 0 &&
+            sqlite3_stmt_isexplain(running.get()) == 0) {
+            throw sql_error<SqlError::Rejected>(
+                "the database is read-only, so it cannot run a statement that writes");
+        }
         bind_sqlite_parameters(running.get(), statement_.values);
         return read_rows(running.get());
     } catch (SqlError const& error) {

@@ -1,7 +1,9 @@
 // Reads the values and rows that a database has returned.
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <vector>
 
 #include <janus/encoding.hpp>
 #include <janus/sql.hpp>
@@ -40,15 +42,17 @@ std::string_view kind_of_sql_value(SqlValue const& value)
     return kinds[value.content.index()];
 }
 
-void hide_sql_parameter(String& message, SqlValue const& value, std::int64_t number)
+using NumberedTexts = std::vector<std::pair<String, std::int64_t>>;
+
+void collect_sql_texts(NumberedTexts& texts, SqlValue const& value, std::int64_t number)
 {
     constexpr std::int64_t min_length = 6; // shorter values would match the message's own words
     if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
         for (SqlValue const& element : *elements) {
-            hide_sql_parameter(message, element, number);
+            collect_sql_texts(texts, element, number);
         }
     } else if (String text; try_copy_sql(value, text) && text.len() >= min_length) {
-        message = message.replace(text, fmt::format("${}", number));
+        texts.emplace_back(text, number);
     }
 }
 
@@ -56,8 +60,14 @@ void hide_sql_parameter(String& message, SqlValue const& value, std::int64_t num
 
 String without_sql_parameters(String message, List<SqlValue> const& parameters)
 {
+    NumberedTexts texts;
     for (std::int64_t number = 0; SqlValue const& value : parameters) {
-        hide_sql_parameter(message, value, ++number);
+        collect_sql_texts(texts, value, ++number);
+    }
+    // The longest comes first, because a password may contain a user's name.
+    std::ranges::stable_sort(texts, {}, [](auto const& entry) { return -entry.first.len(); });
+    for (auto const& [text, number] : texts) {
+        message = message.replace(text, fmt::format("${}", number));
     }
     return message;
 }
