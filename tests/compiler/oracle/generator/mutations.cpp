@@ -113,7 +113,8 @@ std::string assignment(Writer& writer, Path const& path, int depth)
                     {place, spell(writer, *other, depth), expression(writer, path.type(), depth),
                      expression(writer, other->type(), depth)});
     }
-    if (path.type()->shape == Shape::list && writer.dice.chance(50)) {
+    // The interpreter copies the trait objects in an argument, which the language shares.
+    if (path.type()->shape == Shape::list && writer.dice.chance(50) && is_plain(path.type())) {
         return fill(
             writer.dice.one_of({"@ = @ ++ [@]", "@ = with_item(@, @)"}),
             {place, spell(writer, path, 0), expression(writer, path.type()->parts[0], depth)});
