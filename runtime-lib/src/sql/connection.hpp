@@ -16,8 +16,6 @@ class Poller;
 struct SqlOutcome {
     Result<SqlRows, SqlError> result;
     bool is_in_transaction = false; ///< The state of the connection after the statement.
-    /// The statement has failed only because it was prepared before a change of the schema.
-    bool was_stale = false;
 };
 
 /// One connection of a pool. It runs one statement at a time. The methods that block are called on

@@ -124,29 +124,24 @@ public:
             throw lost_sql_reply(false, "the database has not responded to an earlier statement");
         }
         slot.load()->connection().is_user_read_only = options_.read_only;
-        for (;;) {
-            Completion<SqlOutcome> const running;
-            state_ = State::busy;
-            if (Slot* const own = slot; own->connection().start(statement, running.callback())) {
-                own->post([own] { own->connection().finish(); });
-            }
-            Task<bool> waiting = running.wait(reply_deadline(), WaitsFor::work);
-            bool const has_ended = co_await waiting;
-            if (!has_ended) {
-                throw lost_sql_reply(may_commit(statement, options_),
-                                     fmt::format("the database has not responded within {} ms",
-                                                 options_.timeout.millis()));
-            }
-            SqlOutcome& outcome = running.result();
-            state_ = outcome.is_in_transaction ? State::in_transaction : State::idle;
-            if (outcome.result.is_ok()) {
-                co_return *std::move(outcome.result);
-            }
-            // The connection has forgotten its prepared statements, so this repeats only once.
-            if (!outcome.was_stale || statement.transaction_number != 0) {
-                throw outcome.result.error();
-            }
+        Completion<SqlOutcome> const running;
+        state_ = State::busy;
+        if (Slot* const own = slot; own->connection().start(statement, running.callback())) {
+            own->post([own] { own->connection().finish(); });
         }
+        Task<bool> waiting = running.wait(reply_deadline(), WaitsFor::work);
+        bool const has_ended = co_await waiting;
+        if (!has_ended) {
+            throw lost_sql_reply(may_commit(statement, options_),
+                                 fmt::format("the database has not responded within {} ms",
+                                             options_.timeout.millis()));
+        }
+        SqlOutcome& outcome = running.result();
+        state_ = outcome.is_in_transaction ? State::in_transaction : State::idle;
+        if (outcome.result.is_ok()) {
+            co_return *std::move(outcome.result);
+        }
+        throw outcome.result.error();
     }
 
     // The pool changes these under its lock.

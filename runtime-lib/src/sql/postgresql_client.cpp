@@ -1,7 +1,7 @@
 // A connection to PostgreSQL. The worker that runs the actor sends the statement, and the worker
 // that polls the node's sockets reads the reply, so a statement normally involves no other thread.
 
-#include <unordered_map>
+#include <vector>
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -128,7 +128,6 @@ private:
     struct Call {
         SqlStatement statement;
         Done done;
-        bool was_prepared = false; // by an earlier call
     };
 
     // The poller must not keep the connection alive.
@@ -143,28 +142,29 @@ private:
         std::weak_ptr<PostgresqlClient> client;
     };
 
-    void configure(Pipeline& fresh) const
+    void configure(Pipeline& fresh)
     {
+        settings_.assign(client_settings.begin(), client_settings.end());
+        settings_.push_back(
+            fmt::format("SET statement_timeout = {}",
+                        std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX)));
         if (server_->is_store) {
             SearchPath(fresh).queue_restriction(fresh);
         }
-        for (char const* const setting : client_settings) {
-            fresh.queue(setting);
+        for (std::string const& setting : settings_) {
+            fresh.queue(setting.c_str());
         }
         fresh.run();
         try { // The server then ends the statement of a connection that `reset` has closed.
-            fresh.queue("SET client_connection_check_interval = 250");
+            char const* const setting = "SET client_connection_check_interval = 250";
+            fresh.queue(setting);
             fresh.run();
+            settings_.emplace_back(setting);
         } catch (PostgresError const& error) { // Some versions and systems lack the setting.
             if (error.may_have_committed()) {
                 throw;
             }
         }
-        fresh.queue(
-            fmt::format("SET statement_timeout = {}",
-                        std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX))
-                .c_str());
-        fresh.run();
     }
 
     // Waits briefly for the socket. Returns false if no statement is running.
@@ -221,35 +221,41 @@ private:
             ::close(std::exchange(polled_socket_, -1));
         }
         link_.reset();
-        prepared_.clear();
-        prepared_count_ = 0;
+        is_session_changed_ = false;
     }
 
     void send()
     {
         auto const parameters = postgresql_parameters(call_->statement.values);
-        if (prepared_count_ != prepared_.size() && !pipeline().is_in_transaction()) {
-            prepared_.clear();
-            prepared_count_ = 0;
-            pipeline().queue("DEALLOCATE ALL");
-            pipeline().send();
+        if (is_session_changed_ && !pipeline().is_in_transaction()) {
+            restore_session();
         }
         if (server_->options.read_only) {
             pipeline().queue("BEGIN READ ONLY");
+        } else {
+            is_session_changed_ |= may_change_sql_session(call_->statement.code.view());
         }
-        auto const [entry, is_new] = prepared_.try_emplace(call_->statement.code);
-        if (is_new) {
-            entry->second = fmt::format("s{}", ++prepared_count_);
-            pipeline().prepare(entry->second.c_str(), entry->first.to_std().c_str());
-        }
-        call_->was_prepared = !is_new;
-        pipeline().queue_prepared_as_text(entry->second.c_str(), parameters);
+        // A statement that stayed prepared would keep the types that its parameters once had, and
+        // would silently convert their values after an ALTER TABLE.
+        pipeline().prepare("", call_->statement.code.to_std().c_str());
+        pipeline().queue_prepared_as_text("", parameters);
         pipeline().send();
         if (server_->options.read_only) { // No setting and no lock outlasts the query.
             pipeline().queue("ROLLBACK");
             pipeline().queue("SELECT pg_advisory_unlock_all()");
             pipeline().send();
         }
+    }
+
+    void restore_session()
+    {
+        is_session_changed_ = false;
+        pipeline().queue("RESET ALL");
+        pipeline().queue("RESET ROLE");
+        for (std::string const& setting : settings_) {
+            pipeline().queue(setting.c_str());
+        }
+        pipeline().send();
     }
 
     void receive()
@@ -288,21 +294,10 @@ private:
             return;
         }
         SqlError const refusal = postgresql_refusal(error, call_->statement.values);
-        // A prepared statement keeps the types that its columns and parameters once had.
-        bool const may_be_stale =
-            call_->was_prepared && !is_sql_procedure(call_->statement.code.view()) &&
-            (code == "0A000" || code == "26000" || code == "42804" || code == "42883");
-        if (may_be_stale) {
-            prepared_.clear();
-        } else if (!call_->was_prepared || holds<SqlError::Rejected>(refusal)) {
-            prepared_.erase(call_->statement.code);
-        }
         if (error.kind() == PostgresError::Kind::read_only && !server_->options.read_only) {
             close(); // The next connection looks for the new primary.
         }
-        complete(
-            {.result = may_be_stale ? SqlError{SqlError::Conflict{refusal.message()}} : refusal,
-             .was_stale = may_be_stale});
+        complete({refusal});
     }
 
     void complete(SqlOutcome outcome)
@@ -316,9 +311,8 @@ private:
     std::optional<Primary> link_;
     int polled_socket_ = -1;
     std::optional<Call> call_;
-    // The names of the statements by their texts, of which a program has a fixed number.
-    std::unordered_map<String, std::string> prepared_;
-    std::size_t prepared_count_ = 0; // includes the statements that `prepared_` has forgotten
+    std::vector<std::string> settings_; // the statements that have configured the session
+    bool is_session_changed_ = false;
 };
 
 } // namespace

@@ -142,7 +142,7 @@ std::vector<std::optional<std::string>> postgresql_parameters(List<SqlValue> con
         if (text && text->find('\0') != text->npos) { // libpq would cut the text off there
             throw sql_error<SqlError::Rejected>(
                 "the parameter ${} contains a NUL character, which PostgreSQL cannot store as "
-                "text; pass `Bytes`",
+                "text; use `Bytes` and a column of the type bytea",
                 texts.size());
         }
     }

@@ -40,9 +40,10 @@ std::string_view skip_sql_spaces(std::string_view text)
     }
 }
 
-bool is_sql_procedure(std::string_view text)
+bool may_change_sql_session(std::string_view text)
 {
-    return is_keyword_among(take_sql_keyword(text), {"CALL", "DO"});
+    String const lower = String(text).to_ascii_lowercase();
+    return lower.contains("set_config") || is_keyword_among(take_sql_keyword(text), {"CALL", "DO"});
 }
 
 void check_sql_statement(std::string_view text, bool is_read_only)
