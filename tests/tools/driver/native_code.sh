@@ -83,4 +83,10 @@ PKG_CONFIG=no-such-tool missing 'pkg_config = ["thing"]' "cannot run 'no-such-to
 missing 'sources = ["absent.c"]' 'there is no file'
 missing 'include = ["absent"]' 'there is no folder'
 
+package other 'link = ["./libother.a"]'
+library other/libother.a 'int from_archive(void) { return 8; }'
+project 'link = ["lib/libarchive.a"]' '[dependencies]' 'other = { path = "other" }'
+run run
+expect_code 2 libother.a 'both define `from_archive`'
+
 finish
