@@ -1,10 +1,10 @@
-#include <janus/regex.hpp>
-
 #include <variant>
 #include <vector>
 
 #include <fmt/format.h>
 #include <re2/re2.h>
+
+#include <janus/regex.hpp>
 
 #include "values/utf8.hpp"
 
@@ -226,6 +226,12 @@ Result<Regex, DecodeError> regex_compile(String const& pattern)
     auto const compiled = std::make_shared<Regex::Compiled>(piece_of(pattern), re2::RE2::Quiet);
     if (!compiled->ok()) {
         return pattern_error(*compiled);
+    }
+    for (auto const& [number, name] : compiled->CapturingGroupNames()) {
+        if (compiled->NamedCapturingGroups().at(name) != number) {
+            return DecodeError{DecodeError::Invalid{
+                "the pattern", fmt::format("two groups have the name '{}'", name)}};
+        }
     }
     return Regex(compiled);
 }
