@@ -110,7 +110,9 @@ private:
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_ok()) {
-                check(response = *std::move(result));
+                response = *std::move(result);
+                drop_replaced_stream(response);
+                check(response);
             } else {
                 response =
                     respond_to_error(method_, path_, EscapedError(result.error(), result.where()));
@@ -147,6 +149,18 @@ private:
         if (connection_ != nullptr && connection_->stream().unsent() != 0) {
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
+        }
+    }
+
+    // A wrapper may have given the response a body, or have turned a file or a socket into an
+    // error. Only `http.stream` can have the status of an error from the start.
+    static void drop_replaced_stream(HttpResponse& response)
+    {
+        StreamedBody const* const stream = response.streamed_body.get();
+        if (stream != nullptr &&
+            (!response.body.is_empty() ||
+             (response.status >= 400 && (stream->length || stream->framing)))) {
+            response.streamed_body = nullptr;
         }
     }
 
