@@ -1,8 +1,11 @@
 #include "http/message_reader.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 #include <fmt/format.h>
+
+#include <janus/encoding.hpp>
 
 #include "http/authority.hpp"
 
@@ -46,6 +49,37 @@ void resolve_target(HttpRequest& request)
     request.path = String(host.size() == rest.size() ? "/" : rest.substr(host.size()));
 }
 
+// Merges slashes, and decodes the unreserved characters of RFC 3986, section 6.2.2.2. A check of
+// `path` then sees what a route on `segments` sees.
+void normalise_path(String& path)
+{
+    std::string_view const raw = path;
+    if (raw.find('%') == raw.npos && raw.find("//") == raw.npos) {
+        return;
+    }
+    constexpr std::string_view unreserved =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+    std::string normal;
+    for (std::size_t at = 0; at < raw.size(); ++at) {
+        if (raw[at] == '%') {
+            String const decoded = url_decode(raw.substr(at, 3));
+            if (at + 2 >= raw.size() ||
+                !std::ranges::all_of(raw.substr(at + 1, 2),
+                                     [](unsigned char c) { return std::isxdigit(c) != 0; })) {
+                normal += "%25"; // It must not form an escape with the characters that follow.
+            } else if (unreserved.find(decoded.view()) != unreserved.npos) {
+                normal += decoded.view();
+                at += 2;
+            } else {
+                normal += '%';
+            }
+        } else if (raw[at] != '/' || !normal.ends_with('/')) {
+            normal += raw[at];
+        }
+    }
+    path = String(normal);
+}
+
 } // namespace
 
 template <bool is_request>
@@ -76,6 +110,7 @@ template <bool is_request> std::size_t MessageReader<is_request>::read(std::stri
         if (is_in_head && has_head_) {
             check_host(message, version);
             resolve_target(message);
+            normalise_path(message.path);
         }
     }
     return used;
