@@ -3,6 +3,7 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
+#include "http/error_stream.hpp"
 #include "http/message_writer.hpp"
 
 namespace janus {
@@ -96,8 +97,12 @@ HttpResponse http_redirect(String const& location, std::int64_t status)
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status)
 {
     HttpResponse made = http_response(status, {}, content_type);
-    made.streamed_body =
-        std::make_shared<detail::StreamedBody>(detail::StreamedBody{std::move(produce)});
+    auto stream = std::make_unique<detail::StreamedBody>(detail::StreamedBody{std::move(produce)});
+    if (status >= 400) {
+        made.streamed_body.reset(stream.release(), detail::ErrorStreamDeleter{});
+    } else {
+        made.streamed_body = std::move(stream);
+    }
     return unbuffered(made);
 }
 

@@ -6,6 +6,7 @@
 #include <janus/encoding.hpp>
 
 #include "actor/cold_state.hpp"
+#include "http/error_stream.hpp"
 #include "http/handler_failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
@@ -152,15 +153,24 @@ private:
         }
     }
 
-    // A wrapper may have given the response a body, or have turned a file or a socket into an
-    // error. Only `http.stream` can have the status of an error from the start.
+    // A wrapper may have given a streamed response a body, or have turned it into an error.
     static void drop_replaced_stream(HttpResponse& response)
     {
-        StreamedBody const* const stream = response.streamed_body.get();
-        if (stream != nullptr &&
-            (!response.body.is_empty() ||
-             (response.status >= 400 && (stream->length || stream->framing)))) {
-            response.streamed_body = nullptr;
+        if (response.streamed_body == nullptr ||
+            (response.body.is_empty() && (response.status < 400 || has_error_stream(response)))) {
+            return;
+        }
+        response.streamed_body = nullptr;
+        for (char const* const name :
+             {"content-range", "content-encoding", "accept-ranges", "etag", "upgrade",
+              "sec-websocket-accept", "sec-websocket-protocol", "sec-websocket-extensions"}) {
+            response.headers.remove(String(name));
+        }
+        if (has_token(response.headers.get("connection"), "upgrade")) {
+            response.headers.remove("connection");
+        }
+        if (response.status == 101 || response.status == 206) {
+            response.status = 200;
         }
     }
 
