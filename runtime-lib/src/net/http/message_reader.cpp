@@ -71,7 +71,8 @@ void normalise_path(String& path)
                 normal += decoded.view();
                 at += 2;
             } else {
-                normal += '%';
+                normal += String(raw.substr(at, 3)).to_ascii_uppercase().view();
+                at += 2;
             }
         } else if (raw[at] != '/' || !normal.ends_with('/')) {
             normal += raw[at];
