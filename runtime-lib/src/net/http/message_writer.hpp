@@ -11,6 +11,7 @@ namespace janus::detail {
 struct StreamedBody {
     HttpProducer produce = {};
     std::optional<std::uint64_t> length = {}; // length of the stream, if it is known
+    bool is_error = false;                    // it was made as the body of an error
 
     // These members describe a socket. `framing` is empty for a stream.
     std::function<std::unique_ptr<Framing>(bool is_chunked)> framing = {};

@@ -3,7 +3,6 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
-#include "http/error_stream.hpp"
 #include "http/message_writer.hpp"
 
 namespace janus {
@@ -97,12 +96,8 @@ HttpResponse http_redirect(String const& location, std::int64_t status)
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status)
 {
     HttpResponse made = http_response(status, {}, content_type);
-    auto stream = std::make_unique<detail::StreamedBody>(detail::StreamedBody{std::move(produce)});
-    if (status >= 400) {
-        made.streamed_body.reset(stream.release(), detail::ErrorStreamDeleter{});
-    } else {
-        made.streamed_body = std::move(stream);
-    }
+    made.streamed_body = std::make_shared<detail::StreamedBody>(
+        detail::StreamedBody{.produce = std::move(produce), .is_error = status >= 400});
     return unbuffered(made);
 }
 

@@ -6,7 +6,6 @@
 #include <janus/encoding.hpp>
 
 #include "actor/cold_state.hpp"
-#include "http/error_stream.hpp"
 #include "http/handler_failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
@@ -157,7 +156,8 @@ private:
     static void drop_replaced_stream(HttpResponse& response)
     {
         if (response.streamed_body == nullptr ||
-            (response.body.is_empty() && (response.status < 400 || has_error_stream(response)))) {
+            (response.body.is_empty() &&
+             (response.status < 400 || response.streamed_body->is_error))) {
             return;
         }
         response.streamed_body = nullptr;
