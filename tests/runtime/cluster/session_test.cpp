@@ -385,7 +385,7 @@ TEST_CASE("planted bugs of sessions are found", "[cluster]")
     // Each first seed is known to find its bug, which saves the search.
     for (auto const& [bug, complaint, first_seed] :
          {std::tuple{bugs::replies_before_backup, "before both copies had its session", 1U},
-          std::tuple{bugs::drops_session_copy_early, "a member should have a copy", 87U}}) {
+          std::tuple{bugs::drops_session_copy_early, "a member should have a copy", 208U}}) {
         CAPTURE(complaint);
         std::uint64_t seed = first_seed;
         while (run_sessions(seed, bug).find(complaint) == std::string::npos) {
