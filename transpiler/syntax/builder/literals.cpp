@@ -202,10 +202,9 @@ ast::Expr* Builder::string(std::uint32_t token)
         break;
     case T::string_regex:
         result->form = ast::StringForm::regex;
-        diagnostics_.add(
-            diagnostics::Diagnostic(Code::C0001, result->span,
-                                    "regular expression literals are not supported")
-                .suggest("pass the pattern as a string to `regex.compile`"));
+        diagnostics_.add(diagnostics::Diagnostic(Code::C0001, result->span,
+                                                 "regular expression literals are not supported")
+                             .suggest("pass the pattern as a string to `regex.compile`"));
         break;
     default:
         break;
