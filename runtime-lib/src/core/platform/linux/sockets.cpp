@@ -1,11 +1,12 @@
 // TCP sockets on Linux.
 
-#include "platform/platform.hpp"
-
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/ioctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
+#include "platform/platform.hpp"
 #include "platform/socket_option.hpp"
 
 namespace janus::detail::platform {
@@ -31,11 +32,12 @@ std::size_t unacknowledged_bytes(int socket) noexcept
     return static_cast<std::size_t>(bytes);
 }
 
-// Connecting to no address dissolves the connection.
+// Connecting to no address dissolves the connection, which is safe while another thread reads.
+// ThreadSanitizer would take the C library's `connect` for the creation of the descriptor.
 void reset_connection(int socket) noexcept
 {
     sockaddr const nothing{AF_UNSPEC, {}};
-    static_cast<void>(::connect(socket, &nothing, sizeof nothing));
+    static_cast<void>(::syscall(SYS_connect, socket, &nothing, sizeof nothing));
 }
 
 void stop_listening(int socket) noexcept
