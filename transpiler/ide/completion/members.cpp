@@ -207,14 +207,15 @@ private:
         if (library == "cluster" || library == "log") {
             add_builtins(library == "log" ? After::log : After::cluster, found_);
         }
-        if (library != "net" && library != "http" && library != "cluster") {
+        if (library != "net" && library != "http" && library != "cluster" && library != "jwt" &&
+            library != "regex" && library != "sql") {
             return;
         }
         // Programs write `http.Request` for the prelude's `HttpRequest`.
         std::string prefix{library};
         prefix[0] = static_cast<char>(std::toupper(prefix[0]));
         for (auto const& [name, symbol] : environment_.prelude.names) {
-            if (name.starts_with(prefix) && symbol.is_type()) {
+            if (name.starts_with(prefix) && name != prefix && symbol.is_type()) {
                 add_symbol(name.substr(prefix.size()), symbol, found_);
             }
         }
