@@ -22,7 +22,7 @@ StoreAddress parse_sql_address(std::string const& address)
         if (!address.empty()) {
             return parse_store_address(address);
         }
-    } catch (StoreError const&) { // Its message is about the option --store.
+    } catch (StoreError const&) { // The error would name the option --store.
     }
     throw sql_error<SqlError::Rejected>(
         "the address of the database is {}; write postgresql://USER@HOST:PORT/DATABASE, ./NAME for "

@@ -57,7 +57,7 @@ public:
 private:
     struct Choice {
         PackageSource source;
-        std::string request; // who has asked for the package first, and where
+        std::string request; // names the first dependent, and its place
     };
 
     [[noreturn]] static void refuse(std::string const& place, std::string const& problem)
