@@ -64,7 +64,8 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
         bool const discards_first = grain_.parts.any(&GrainPart::discards_state) &&
                                     grain_.is_in_use() &&
                                     idle_.reason() != DeactivationReason::migrating;
-        if (may_leave() && !discards_first && route->try_begin_migration()) {
+        if (may_leave() && !discards_first && !grain_.parts.any(&GrainPart::prevents_leaving) &&
+            route->try_begin_migration()) {
             idle_.set_reason(DeactivationReason::migrating);
             return is_committing ? Step::wait : Step::sleep;
         }
@@ -89,6 +90,10 @@ TurnScheduler::Step TurnScheduler::between_messages()
         is_between_handlers() && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
     if (!grain_.parts.empty()) [[unlikely]] {
         poll_parts(moment);
+        if (GrainPart* const part = grain_.parts.first(&GrainPart::extends_commit)) {
+            turn_owner_ = part;
+            return Step::begin_turn;
+        }
     }
     if (Step const step = commit_and_consult(moment); step != Step::proceed) {
         return step;
@@ -247,11 +252,13 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     // Grains with pending work could activate each other without end, and without any turn.
     if (!idle_.is_deactivation_requested() &&
         grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
-        (has_had_turn_ || !grain_.parts.any(&GrainPart::keeps_active))) {
+        (has_had_turn_ || !grain_.parts.any(&GrainPart::keeps_active)) &&
+        !grain_.parts.any(&GrainPart::prevents_leaving)) {
         idle_.set_reason(DeactivationReason::memory);
         return Step::sleep;
     }
-    if (Step const step = idle_.step_for_deactivation(); step != Step::proceed) {
+    if (Step const step = idle_.step_for_deactivation();
+        step != Step::proceed && !grain_.parts.any(&GrainPart::prevents_leaving)) {
         return step;
     }
     Step const step =

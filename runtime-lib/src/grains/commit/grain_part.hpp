@@ -16,6 +16,8 @@
 
 namespace janus::detail {
 
+struct StoredMessage;
+
 /// Describes how an incarnation has ended.
 struct IncarnationEnd {
     enum class State : std::uint8_t {
@@ -59,6 +61,9 @@ public:
     // -- Whenever the grain waits for a message outside an atomic turn, in this order
     /// Continues the part's protocol. The commit that follows releases what it sends.
     virtual void before_commit(Moment) {}
+    /// Returns true to get a turn at once, which shares the next commit with what has just
+    /// happened.
+    virtual bool extends_commit() { return false; }
     /// Returns a step other than `proceed` to take precedence over all messages.
     virtual Step next_step(bool /*is_committing*/) { return Step::proceed; }
     /// Returns true to offer an atomic turn, which is committed as a whole or not at all.
@@ -67,7 +72,7 @@ public:
     virtual bool hold_messages() { return false; }
 
     // -- Turns and requests
-    /// Follows `has_turn` or the step `begin_turn`; see `Activation::begin_turn`.
+    /// Follows `extends_commit`, `has_turn` or the step `begin_turn`; see `Activation::begin_turn`.
     virtual Behaviour begin_turn() { return {}; }
     /// Called when the handler of the part's atomic turn has returned, before its commit.
     virtual void end_turn() {}
@@ -78,6 +83,10 @@ public:
     /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
     /// may return false instead, and take the request from the mailbox in `before_commit`.
     virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }
+    /// These two return true if the part has taken what the next commit removes from an outbox or
+    /// acknowledges. They are called between two handlers; see delivery/durable_call.hpp.
+    virtual bool accept_reply(std::int64_t /*call*/, AskError const& /*outcome*/) { return false; }
+    virtual bool accept_notice(StoredMessage const&) { return false; }
     /// Returns true if an ask with this message must fail with `MailboxFull`.
     virtual bool refuses(Envelope& /*message*/, ReplySlot const& /*request*/) const
     {
@@ -101,6 +110,8 @@ public:
     virtual bool has_requests() const { return false; }
     /// Returns true while the grain does not count as idle.
     virtual bool keeps_active() const { return false; }
+    /// Returns true while a migration or a deactivation must wait. The part wakes the cell later.
+    virtual bool prevents_leaving() const { return false; }
     /// Returns true if the part has work that runs the grain's code, and so needs its hooks first.
     virtual bool needs_code() const { return false; }
     /// Returns true if the part will need that code as soon as the others have finished their work.
