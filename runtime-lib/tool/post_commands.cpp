@@ -10,6 +10,7 @@
 #include <janus/detail/codec/old_state.hpp>
 
 #include "activation/schemas.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
@@ -50,7 +51,7 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
     json::value const from = parts_of(sender.type, sender.key);
     json::value const to = parts_of(receiver, std::string(post.receiver.key.view()));
     std::string const message = detail::text_of_message(post.message);
-    std::string const error = post.error.is_some() ? post.error->name().to_std() : "";
+    std::string const error = detail::shown_error_of(post);
     if (command.as_json) {
         std::cout << text_of({{"type", sender.type},
                               {"key", from},
@@ -129,7 +130,11 @@ int manage_outbox(Command const& command)
         return list_posts(command, &StoredPosts::outbox);
     }
     if (is_action(command, "drop")) {
-        return change_post(command, &StoredPosts::outbox, [](auto&, auto, auto) {});
+        return change_post(command, &StoredPosts::outbox, [](auto&, auto, StoredPost post) {
+            if (detail::is_durable_call(post.message)) {
+                throw Problem("a workflow would wait for this call forever; use `return` instead");
+            }
+        });
     }
     if (!is_action(command, "return")) {
         throw Problem(

@@ -2,6 +2,7 @@
 
 #include "admin/grain_json.hpp"
 #include "admin/stored_rows.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
 
@@ -22,7 +23,7 @@ schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& se
                        {"receiver", grain_json(host, receiver)},
                        {"message", text_of_message(post.message)},
                        {"crashes", post.crashes},
-                       {"error", post.error.is_some() ? post.error->name().to_std() : ""}});
+                       {"error", shown_error_of(post)}});
     }
     return all;
 }

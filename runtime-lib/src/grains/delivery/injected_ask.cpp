@@ -3,6 +3,7 @@
 #include <janus/detail/message/timer.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 
+#include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/inbox_level.hpp"
 #include "message/receiving.hpp"
@@ -32,11 +33,11 @@ struct ReplyFieldFinder final : PartVisitor {
 
 // The grain itself is the waiter, so that the reply is not held back for the commit. The deadline
 // of a post is never reached, so that the handler's own asks get their whole timeout.
-InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller)
+InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, bool is_call)
 {
     Envelope* const envelope = message.release();
     OwnedTrace trace = caller != nullptr ? continue_trace(*caller) : remove_trace_mark(*envelope);
-    open_slot_for(*envelope, caller != nullptr);
+    open_slot_for(*envelope, is_call);
     slot_->trace = std::move(trace);
     wait_with(*slot_, cell);
     if (caller != nullptr) {
@@ -84,6 +85,21 @@ Option<AskError> InjectedAsk::refusal() const
         return *error;
     }
     return none;
+}
+
+AskError InjectedAsk::outcome_of_call() const
+{
+    if (!slot_->has_reply()) {
+        panic("P004", "the handler of a `step.ask` must reply before it returns, because the reply "
+                      "is stored with its changes; do not keep or forward the `Reply`");
+    }
+    AskError const* error = nullptr;
+    void const* const value = type_->inspect(*slot_, error);
+    if (value == nullptr) {
+        return *error;
+    }
+    Option<Bytes> const reply = try_store_reply(value, *type_->content);
+    return reply.is_some() ? pack_reply(*reply) : message_too_large();
 }
 
 KeyedReply InjectedAsk::stored_reply() const

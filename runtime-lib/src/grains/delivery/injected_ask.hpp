@@ -15,7 +15,8 @@ class InjectedAsk {
 public:
     /// `caller` is the request of a keyed call, whose deadline and call chain the handler gets, or
     /// null for a post. The grain must take the message before anything else looks at its mailbox.
-    InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller = nullptr);
+    /// A post gets a `Reply` only if it `is_call`.
+    InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, bool is_call = true);
     InjectedAsk(InjectedAsk const&) = delete;
     InjectedAsk& operator=(InjectedAsk const&) = delete;
     ~InjectedAsk() { drop_owner(*slot_); }
@@ -26,6 +27,8 @@ public:
     /// Returns the reply of a handler that has returned. Panics if it has not replied, or if the
     /// reply cannot be stored.
     KeyedReply stored_reply() const;
+    /// Returns the packed reply or the refusal of a durable call. Panics if there is neither.
+    AskError outcome_of_call() const;
 
 private:
     void open_slot_for(Envelope& message, bool fills_reply_field);

@@ -6,6 +6,7 @@
 #include <janus/keyed_ask.hpp>
 #include <janus/values/panic.hpp>
 
+#include "delivery/durable_call.hpp"
 #include "message/runtime.hpp"
 #include "wire/fields.hpp"
 #include "wire/message_codec.hpp"
@@ -33,7 +34,8 @@ std::string why_not_stored(std::string const& encoding_error, NoReferences const
     return encoding_error;
 }
 
-std::string encode_stored_reply(void const* value, WireType const& type)
+// With `may_fail`, the result is empty for a value that is too large or too deep.
+std::string encode_stored_reply(void const* value, WireType const& type, bool may_fail = false)
 {
     NoReferences references;
     ValueWriter writer(references);
@@ -44,7 +46,11 @@ std::string encode_stored_reply(void const* value, WireType const& type)
     if (std::string const problem =
             why_not_stored(reason, references, bytes, max_stored_message_bytes);
         !problem.empty()) {
-        panic("P004", fmt::format("the reply to a call with a key cannot be stored: {}", problem));
+        if (may_fail && !references.was_used) {
+            return {};
+        }
+        panic("P004", fmt::format("the {} cannot be stored: {}",
+                                  may_fail ? "value" : "reply to a call with a key", problem));
     }
     append_value_layout(bytes, value, type);
     return bytes;
@@ -86,9 +92,9 @@ StoredMessage store_message(Envelope& message, std::size_t max_bytes)
     return with_names_of(message, encode_stored_message(message, max_bytes));
 }
 
-StoredMessage store_post(Envelope& message, SpanContext const* span)
+StoredMessage store_post(Envelope& message, SpanContext const* span, std::size_t max_bytes)
 {
-    std::string bytes = encode_stored_message(message, max_stored_message_bytes);
+    std::string bytes = encode_stored_message(message, max_bytes);
     append_value_layout(bytes, message.payload(), message.operations->wire->type);
     if (span != nullptr) {
         append_sender_span(bytes, *span);
@@ -99,8 +105,8 @@ StoredMessage store_post(Envelope& message, SpanContext const* span)
 LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
                            Protocols const& protocols)
 {
-    WireMessage const* const type =
-        find_message_type(message.type_names.view(), message.revision, runtime.types);
+    WireMessage const* const type = find_message_type(
+        message.type_names.view(), message.revision & ~durable_call_flag, runtime.types);
     if (type == nullptr || !takes_all(protocols, {&type->payload})) {
         return {nullptr, fmt::format("it does not accept {}", text_of_message(message))};
     }
@@ -122,6 +128,12 @@ Bytes store_reply(void const* value, WireType const& type)
 {
     return &type == &wire_type<Unit> ? Bytes(encoded_acknowledgement())
                                      : Bytes(std::string_view(encode_stored_reply(value, type)));
+}
+
+Option<Bytes> try_store_reply(void const* value, WireType const& type)
+{
+    std::string const bytes = encode_stored_reply(value, type, true);
+    return bytes.empty() ? none : Option<Bytes>(Bytes(std::string_view(bytes)));
 }
 
 bool load_reply(std::string_view bytes, void* value, WireType const& type)

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "activation/grain_activation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_message.hpp"
@@ -113,7 +114,11 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     // The mark remembers only one returned post. The sequence therefore stops there until a
     // delivery begins after it, which proves that the sender has stored the error.
     if (mark->error.is_some() && next != delivery.posts.begin()) {
-        return PostReceipt{PostReceipt::returned, mark->number, mark->error};
+        PostReceipt receipt{PostReceipt::returned, mark->number, mark->error};
+        if (busy_since_ && next == delivery.posts.end() && is_packed_reply(*mark->error)) {
+            receipt.report = request_report();
+        }
+        return receipt;
     }
     ReplySlot const* const request = delivery.reply.reply_slot();
     if (next == delivery.posts.end() || request == nullptr || request->is_abandoned() ||
@@ -164,6 +169,9 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
          grain_.runtime().should_inject(bugs::blocks_oldest_post))) {
         return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
     }
+    if (is_notice(post.message)) {
+        return pass_notice_on(mark);
+    }
     LoadedMessage loaded =
         load_message(grain_.runtime(), post.message, protocols_of(*grain_.type().kind));
     if (loaded.envelope == nullptr) {
@@ -175,6 +183,17 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     message_ = std::move(loaded.envelope);
     busy_since_ = busy_since_.value_or(grain_.now());
     return std::nullopt;
+}
+
+std::optional<PostReceipt> PostReceiver::pass_notice_on(PostNumber mark)
+{
+    auto const takes_it = [this](GrainPart& part) { return part.accept_notice(chosen_->message); };
+    if (!activation_of(grain_.cell()).parts.any(takes_it)) {
+        return PostReceipt{PostReceipt::blocked, mark, {}, String("it does not accept that post")};
+    }
+    finish_turn(none);
+    busy_since_ = busy_since_.value_or(grain_.now());
+    return examine(deliveries_.front());
 }
 
 AttemptVerdict PostReceiver::request_attempt()
@@ -236,13 +255,13 @@ String PostReceiver::id_of_turn() const
     return String(fmt::format("{:x}-{}", hash, chosen_->number));
 }
 
-void PostReceiver::finish_turn(Option<AskError> refusal)
+void PostReceiver::finish_turn(Option<AskError> outcome)
 {
-    grain_.runtime().get<GrainMetrics>().posts.increment(refusal.is_some() ? "returned"
-                                                                           : "handled");
+    bool const is_refused = outcome.is_some() && !is_packed_reply(*outcome);
+    grain_.runtime().get<GrainMetrics>().posts.increment(is_refused ? "returned" : "handled");
     Accepted& delivery = deliveries_.front();
     std::int64_t const marks_before = state_.stored().marks.len();
-    state_.set_mark(delivery.origin, {chosen_->number, std::move(refusal)});
+    state_.set_mark(delivery.origin, {chosen_->number, std::move(outcome)});
     delivery.has_added_mark |= state_.stored().marks.len() > marks_before;
     crashed_.remove(delivery.origin);
 }

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "commit/grain_context.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "message/owned_envelope.hpp"
 #include "parts/posts/post_messages.hpp"
@@ -42,8 +43,10 @@ public:
     String id_of_turn() const;
     /// Returns `PostDelivery::is_sender_stalled` for that post.
     bool is_sender_stalled() const { return deliveries_.front().is_sender_stalled; }
-    /// Records that the post was handled, or that it is returned with `refusal`.
-    void finish_turn(Option<AskError> refusal);
+    /// Returns whether the sender of that post wants the reply.
+    bool is_call() const { return is_durable_call(chosen_->message); }
+    /// Records that the post was handled. `outcome` is its refusal or its packed reply, if any.
+    void finish_turn(Option<AskError> outcome);
     /// Notifies the sender that the handler of the post has crashed.
     void report_crash();
 
@@ -60,6 +63,7 @@ private:
 
     std::optional<PostReceipt> examine(PostDelivery const& delivery);
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
+    std::optional<PostReceipt> pass_notice_on(PostNumber mark);
     AttemptVerdict request_attempt();
     PostReceipt give_up();
     void examine_deliveries();

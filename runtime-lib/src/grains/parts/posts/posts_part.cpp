@@ -56,7 +56,7 @@ public:
 
     explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
 
-    void add(GrainId const& receiver, Envelope& message);
+    PostNumber add(StoredPost post);
     Option<String> id_of_turn() const
     {
         return is_in_post() ? Option<String>(active_->receiver.id_of_turn()) : none;
@@ -128,6 +128,7 @@ private:
     }
     bool may_send(Moment moment) const;
     bool counts_as_crash(IncarnationEnd const& end) const;
+    bool try_end_call(PostNumber number);
     void repair_dead_letter(DeadLetterCommand& command);
 
     GrainActivation& grain_;
@@ -144,7 +145,7 @@ PostProtocol& PostsPart::protocol()
     return *active_;
 }
 
-void PostsPart::add(GrainId const& receiver, Envelope& message)
+PostNumber PostsPart::add(StoredPost post)
 {
     GrainType const& type = grain_.type();
     if (!type.posts || type.persist != Persist::turn) {
@@ -152,16 +153,15 @@ void PostsPart::add(GrainId const& receiver, Envelope& message)
                                   "true` in its `actor_traits`",
                                   grain_.text()));
     }
-    if (receiver.type.is_empty()) {
+    if (post.receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
-    std::optional<SpanContext> const span = trace_post(message, receiver.type);
-    StoredMessage stored = store_post(message, span ? &*span : nullptr);
-    protocol().state.add({receiver, std::move(stored)}, type.name, wall_time(grain_));
+    protocol().state.add(std::move(post), type.name, wall_time(grain_));
     active_->sender.on_post();
     active_->backpressure.on_post();
     // The post may have its cause in the fields, so the row must have them from now on.
     grain_.incarnation().state().unstored_fields.reset();
+    return active_->state.stored().clock;
 }
 
 bool PostsPart::accept(Envelope& request, bool)
@@ -221,7 +221,9 @@ void PostsPart::before_commit(Moment moment)
         repair_dead_letter(command);
     }
     for (PostNumber const number : posts.sender.take_returned()) {
-        posts.returned.add(number);
+        if (!try_end_call(number)) {
+            posts.returned.add(number);
+        }
     }
     if (grain_.is_in_use() || !posts.returned.needs_hook()) {
         posts.returned.prepare_turn();
@@ -233,6 +235,19 @@ void PostsPart::before_commit(Moment moment)
     if (sends && grain_.type().persist != Persist::turn && posts.state.is_changed()) {
         committer().request_save();
     }
+}
+
+// Returns true if a part has taken the outcome of a durable call, which then leaves the outbox.
+bool PostsPart::try_end_call(PostNumber number)
+{
+    StoredPost const& post = active_->state.stored().outbox.at(number);
+    auto const takes_it = [&](GrainPart& part) { return part.accept_reply(number, *post.error); };
+    if (!is_durable_call(post.message) || !grain_.parts.any(takes_it)) {
+        return false;
+    }
+    active_->state.remove(number);
+    active_->sender.clean_up();
+    return true;
 }
 
 // The post gets a new number, because the receiver takes the old one for a duplicate. The reply and
@@ -257,7 +272,8 @@ Behaviour PostsPart::begin_turn()
         active_->turn.emplace<PostProtocol::ReturnHook>();
         return active_->returned.begin_turn(*grain_.incarnation().state().object);
     }
-    auto& ask = active_->turn.emplace<InjectedAsk>(grain_.cell(), active_->receiver.begin_turn());
+    auto& ask = active_->turn.emplace<InjectedAsk>(grain_.cell(), active_->receiver.begin_turn(),
+                                                   nullptr, active_->receiver.is_call());
     ask.slot().is_sender_stalled = active_->receiver.is_sender_stalled();
     return {};
 }
@@ -266,11 +282,14 @@ Behaviour PostsPart::begin_turn()
 void PostsPart::end_turn()
 {
     if (is_in_post()) {
-        Option<AskError> refusal = std::get<InjectedAsk>(active_->turn).refusal();
-        if (refusal.is_some() && !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
-            committer().undo_turn(*refusal);
+        auto const& ask = std::get<InjectedAsk>(active_->turn);
+        Option<AskError> outcome =
+            active_->receiver.is_call() ? Option<AskError>(ask.outcome_of_call()) : ask.refusal();
+        if (outcome.is_some() && !is_packed_reply(*outcome) &&
+            !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
+            committer().undo_turn(*outcome);
         }
-        active_->receiver.finish_turn(std::move(refusal));
+        active_->receiver.finish_turn(std::move(outcome));
     } else {
         active_->returned.finish_turn();
     }
@@ -373,11 +392,17 @@ PartKind const& posts_kind()
     return kind;
 }
 
+PostNumber add_stored_post(GrainActivation& grain, StoredPost post)
+{
+    return grain.parts.ensure<PostsPart>(grain).add(std::move(post));
+}
+
 void add_to_outbox(GrainId const& receiver, Envelope* message)
 {
     OwnedEnvelope const owned(message);
     GrainActivation& grain = own_activation();
-    grain.parts.ensure<PostsPart>(grain).add(receiver, *message);
+    std::optional<SpanContext> const span = trace_post(*message, receiver.type);
+    add_stored_post(grain, {receiver, store_post(*message, span ? &*span : nullptr)});
 }
 
 } // namespace janus::detail

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "commit/grain_metrics.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/history_event.hpp"
 #include "message/request_trace.hpp"
@@ -20,7 +21,7 @@ DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, 
             number,
             text_of_id(host, post.receiver),
             text_of_message(post.message),
-            post.error.is_some() ? post.error->name().to_std() : ""};
+            shown_error_of(post)};
 }
 
 void ReturnedPosts::prepare_turn()
@@ -67,6 +68,8 @@ void ReturnedPosts::try_to_choose(PostNumber number)
     LoadedMessage loaded;
     if (type.returned_protocols == nullptr) {
         loaded.reason = "the grain has no such hook";
+    } else if (is_durable_call(post.message)) {
+        loaded.reason = "it is the call of a workflow, which this version lacks";
     } else if (attempt_.verdict() != AttemptVerdict::run) {
         loaded.reason = "it is quarantined";
     } else if (post.crashes >= type.max_post_attempts) {
@@ -80,7 +83,7 @@ void ReturnedPosts::try_to_choose(PostNumber number)
             "dead letter: {} has returned the post {} to {} with {}, and `on_returned` cannot take "
             "it, because {}. The post stays stored; see `janusc state dead ls`",
             text_of_id(grain_.host(), post.receiver), text_of_message(post.message), grain_.text(),
-            post.error->name().view(), loaded.reason));
+            shown_error_of(post), loaded.reason));
         if (RecentEvents* const events = grain_.runtime().recent_events.load()) {
             StoreKey const sender{std::string(type.name), grain_.key()};
             events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
