@@ -94,6 +94,8 @@ public:
         }
     }
 
+    /// Returns the identity without its protocols. Used by the runtime.
+    detail::GrainId const& untyped() const { return id_; }
     /// Returns the name of the grain, such as `Account("ann")`.
     String to_text() const { return detail::text_of_grain(id_); }
     /// Returns whether both references have the same stored type name and the same key.

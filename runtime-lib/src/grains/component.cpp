@@ -20,6 +20,8 @@
 #include "parts/queries/columns_part.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "parts/session/grain_session.hpp"
+#include "parts/workflows/effect_gate.hpp"
+#include "parts/workflows/workflows.hpp"
 #include "quarantine/quarantine.hpp"
 #include "quarantine/quarantine_part.hpp"
 #include "store/purge_period.hpp"
@@ -66,7 +68,22 @@ public:
         }
     }
 
+    // The time for stopping the actors counts towards --drain.
+    Duration begin_draining() override
+    {
+        effects().close();
+        Duration const left = has_drained() ? Duration() : node_.drain_time_left();
+        return std::max(left - node_.options().shutdown, milliseconds(left.millis() / 2));
+    }
+    bool has_drained() override { return effects().running_count() == 0; }
+    std::vector<std::string> drain_problems() override
+    {
+        return {"--drain is over, and effects of workflows are still running; their attempts count "
+                "as failed. Increase --drain"};
+    }
+
 private:
+    EffectGate& effects() const { return node_.runtime().get<EffectGate>(); }
     Quarantine* quarantine() const { return node_.runtime().find<Quarantine>(); }
 
     void attach_host()
@@ -75,6 +92,7 @@ private:
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
         runtime.slots.emplace<LayoutInference>(runtime.clock());
         attach_column_encoders(runtime);
+        attach_workflows(runtime);
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         runtime.slots.emplace<Renames>(*host_);
@@ -199,6 +217,7 @@ JANUS_COMPONENT(grains)
     add_part_kind(reminders_kind());
     add_part_kind(keys_kind());
     add_part_kind(posts_kind());
+    add_part_kind(workflows_kind());
     add_part_kind(columns_kind());
     add_component({.name = "grains",
                    .level = 2,

@@ -14,7 +14,14 @@
 namespace janus::detail {
 
 /// The kinds of work that the runtime repeats by itself. The values are stored.
-enum class WorkKind : std::uint8_t { post, returned_post, reminder, keyed_call, activation };
+enum class WorkKind : std::uint8_t {
+    post,
+    returned_post,
+    reminder,
+    keyed_call,
+    activation,
+    segment
+};
 
 struct LedgerEntry {
     /// If several entries cover the same work, the highest state counts.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include <janus/detail/codec/state_writer.hpp>
@@ -132,6 +133,9 @@ public:
 
     template <class T> void show(std::uint32_t tag, T const& value)
     {
+        if (static_cast<void const*>(std::addressof(value)) == constant_) {
+            return;
+        }
         path_.push_back(tag);
         if constexpr (Record<T> && std::is_aggregate_v<T>) {
             const_cast<T&>(value).serialize(*this, 0u);
@@ -143,6 +147,10 @@ public:
         }
         path_.pop_back();
     }
+
+    // Leaves out a field that can no longer change, so that no commit has to encode it. The first
+    // time, that changes the set of parts, and so causes a snapshot which includes the field.
+    void skip_constant(void const* field) { constant_ = field; }
 
     // Visits the value as one part that is compared by its encoding, even if it is a collection.
     template <class T> void show_whole(std::uint32_t tag, T const& value)
@@ -180,6 +188,7 @@ private:
     }
 
     Path path_;
+    void const* constant_ = nullptr;
     char const* outermost_name_ = "";
 };
 

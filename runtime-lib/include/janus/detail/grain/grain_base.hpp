@@ -43,6 +43,7 @@ class GrainActivation;
 struct GrainId;
 class PartVisitor;
 class StateParts;
+struct WorkflowType;
 
 // A grain's object outside any activation, into which a row is decoded to compute its columns. The
 // methods do what those of `Grain` do.
@@ -100,7 +101,8 @@ struct GrainType {
     bool initial_state_varies = false;  // if the grain has no stored state
     bool upgraded_state_varies = false; // if that state lacks a field or has an older revision
     bool has_migration_hook = false;
-    bool has_deactivation_hook = false; // `on_deactivate` or `on_stop`
+    bool has_deactivation_hook = false;     // `on_deactivate` or `on_stop`
+    WorkflowType const* workflow = nullptr; // null unless the type has `on_run`
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

@@ -44,6 +44,7 @@ public:
         : Grain(activation), inbox_(cell), key_(std::move(key))
     {}
 
+    T& object() { return *actor_; }
     std::string_view name() const noexcept override { return actor_traits<T>::name; }
     Behaviour run() override { return skips_code() ? run_without_code() : actor_->run(inbox_); }
     Behaviour run_interleaved() override { return interleaved_.begin(inbox_.cell(), *actor_); }
@@ -78,6 +79,10 @@ public:
     }
     void show([[maybe_unused]] StateParts& parts) override
     {
+        if constexpr (requires { actor_->janus_workflow(); }) {
+            auto const& input = std::get<3>(actor_->janus_workflow());
+            parts.skip_constant(input.is_some() ? &input : nullptr);
+        }
         if constexpr (is_durable<T>() && Record<T>) {
             actor_->serialize(parts, 0u);
         }
@@ -314,6 +319,17 @@ template <class Key> void show_default_key(PartVisitor& visitor)
     visitor.element(&key, wire_type<Key>);
 }
 
+template <class T> struct WorkflowTable; // see workflow_type.hpp
+
+template <class T> constexpr WorkflowType const* workflow_type_of()
+{
+    if constexpr (requires { typename actor_traits<T>::workflow; }) {
+        return &WorkflowTable<T>::type;
+    } else {
+        return nullptr;
+    }
+}
+
 template <class T>
 inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          revision_of<T>(),
@@ -345,7 +361,8 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          InitialStateVaries<T>,
                                          UpgradedStateVaries<T>,
                                          HasMigrationHook<T>,
-                                         HasDeactivationHook<T>};
+                                         HasDeactivationHook<T>,
+                                         workflow_type_of<T>()};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

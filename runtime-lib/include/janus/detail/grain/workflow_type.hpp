@@ -1,0 +1,173 @@
+#pragma once
+// What a grain class with `on_run` and the runtime's part for workflows know of each other.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+#include <janus/detail/codec/stored_field.hpp>
+#include <janus/grain.hpp>
+#include <janus/keyed_ask.hpp>
+
+namespace janus {
+enum class WorkflowStatus : std::int32_t;
+}
+
+namespace janus::detail {
+
+/// The values are stored. `start` is the position before the first step.
+enum class StepKind : std::uint8_t { start, run, ask, sleep, until, join };
+
+/// The result of a step, in a form that another version of the program can read.
+struct StepOutcome {
+    Option<Error> error;
+    Bytes value = {}; ///< For `load_reply`. It is empty if the step yields nothing.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("error", error, "#1");
+        archive& stored_field("value", value, "#2");
+    }
+};
+
+/// Encodes a value. The outcome is the error `MessageTooLarge` if that takes more than 4 MiB.
+StepOutcome encode_outcome(void const* value, WireType const& type);
+
+template <class T> StepOutcome outcome_of(T const& value)
+{
+    if constexpr (ResultShape<T>) {
+        return value.is_ok() ? encode_outcome(&*value, wire_type<typename T::value_type>)
+                             : StepOutcome{Error(value.error())};
+    } else {
+        return encode_outcome(&value, wire_type<T>);
+    }
+}
+
+template <class T> Task<StepOutcome> outcome_of_task(Task<T> task)
+{
+    if constexpr (std::is_void_v<T>) {
+        co_await task;
+        co_return StepOutcome{};
+    } else {
+        T const value = co_await task;
+        co_return outcome_of(value);
+    }
+}
+
+Task<StepOutcome> ready_outcome(StepOutcome outcome);
+
+/// The closure of one attempt at `step.run`. It must outlive the task that `run` returns.
+class StepEffect : public Pooled {
+public:
+    virtual ~StepEffect() = default;
+    virtual Task<StepOutcome> run() = 0;
+};
+
+template <class F> class StepEffectOf final : public StepEffect {
+public:
+    explicit StepEffectOf(F function) : function_(std::move(function)) {}
+
+    Task<StepOutcome> run() override
+    {
+        using Returned = std::invoke_result_t<F&>;
+        if constexpr (is_task<Returned>) {
+            return outcome_of_task(function_());
+        } else if constexpr (std::is_void_v<Returned>) {
+            function_();
+            return ready_outcome({});
+        } else {
+            return ready_outcome(outcome_of(function_()));
+        }
+    }
+
+private:
+    F function_;
+};
+
+/// The fields of the grain's object that the runtime writes.
+struct WorkflowFields {
+    WorkflowStatus& status;
+    String& step;
+    String& error;
+    void* input;        ///< An `Option<In>`.
+    void* output;       ///< An `Option<Out>`.
+    void const* result; ///< The value in `output`, or null.
+};
+
+struct WorkflowType {
+    WireType const& input;
+    WireType const& output;
+    WorkflowFields (*fields)(Grain& body);
+    Task<> (*resume)(Grain& body);
+    // These two take over a sending reference to the slot of a request for the result.
+    void (*send_result)(ReplySlot* request, void const* result);
+    void (*ask_again)(Address grain, ReplySlot* request);
+};
+
+template <class T> struct WorkflowTable {
+    template <std::size_t index>
+    using Content = typename std::remove_cvref_t<
+        std::tuple_element_t<index, decltype(std::declval<T&>().janus_workflow())>>::value_type;
+    using In = Content<3>;
+    using Out = Content<4>;
+    using Protocol = typename actor_traits<T>::workflow;
+
+    static_assert(persist_of<T>() == Persist::turn, "a workflow is stored after every turn");
+
+    static T& object(Grain& body) { return static_cast<GrainBody<T>&>(body).object(); }
+    static WorkflowFields fields(Grain& body)
+    {
+        auto [status, step, error, input, output] = object(body).janus_workflow();
+        return {status, step, error, &input, &output, output.is_some() ? &*output : nullptr};
+    }
+    static Task<> resume(Grain& body)
+    {
+        if constexpr (std::is_void_v<decltype(object(body).janus_resume())>) {
+            object(body).janus_resume();
+            return {};
+        } else {
+            return object(body).janus_resume();
+        }
+    }
+    static void send_result(ReplySlot* request, void const* result)
+    {
+        Reply<Out>::adopt(request).send(*static_cast<Out const*>(result));
+    }
+    static void ask_again(Address grain, ReplySlot* request)
+    {
+        ActorRef<Protocol>(grain).send(typename Protocol::Result{Reply<Out>::adopt(request)});
+    }
+
+    static constexpr WorkflowType type{wire_type<In>, wire_type<Out>, &fields,
+                                       &resume,       &send_result,   &ask_again};
+};
+
+// These return the `Option` in the running grain, and panic unless its content has that type.
+void* workflow_input_field(WireType const& type);
+void* workflow_output_field(WireType const& type);
+// `assign` copies the input into its field. It is called again if the first segment is undone.
+void start_workflow(void const* input, std::function<void()> assign);
+void refuse_second_start();
+void await_workflow_result(ReplySlot* request);
+// Frees the envelope.
+void enter_call(String name, bool is_deferred, GrainId const& receiver, Envelope* message);
+void enter_join(String name, bool is_deferred, GrainId const& child);
+bool has_step_outcome(StepKind kind);
+void offer_step_effect(std::unique_ptr<StepEffect> effect);
+// Returns the step's error, or else decodes its result into `value`.
+Option<Error> read_step_outcome(void* value, WireType const& type);
+void complete_workflow();
+
+template <class M> GrainId id_of_reference(ActorRef<M> const& grain)
+{
+    return id_of_grain(grain.address());
+}
+template <class M> GrainId id_of_reference(GrainRef<M> const& grain)
+{
+    return grain.untyped();
+}
+
+} // namespace janus::detail

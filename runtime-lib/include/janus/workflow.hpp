@@ -1,0 +1,145 @@
+#pragma once
+// A workflow is a grain whose hook `on_run` has been turned into a state machine. The generated
+// member `janus_resume` runs one segment: it takes the outcome of the step at which the workflow
+// is, and continues until it enters the next step or ends. The member `janus_workflow` ties the
+// stored fields for the status, the step, the error, the input and the output, and `actor_traits`
+// names the protocol as `workflow`. See docs/internals/workflows.md.
+//
+// These functions are used by generated code. They act on the running grain, and never wait.
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <source_location>
+#include <utility>
+
+#include <janus/detail/grain/workflow_type.hpp>
+
+namespace janus {
+
+/// Says how far a workflow is. The last three values are final.
+enum class WorkflowStatus : std::int32_t { New, Running, Stuck, Done, Failed, Cancelled };
+
+/// Describes `WorkflowStatus` for printing and encoding.
+template <> struct type_info<WorkflowStatus> {
+    /// The name of the type.
+    static constexpr std::string_view name = "WorkflowStatus";
+    /// The values and their names.
+    static constexpr std::array<EnumCase<WorkflowStatus>, 6> cases{
+        {{WorkflowStatus::New, "New"},
+         {WorkflowStatus::Running, "Running"},
+         {WorkflowStatus::Stuck, "Stuck"},
+         {WorkflowStatus::Done, "Done"},
+         {WorkflowStatus::Failed, "Failed"},
+         {WorkflowStatus::Cancelled, "Cancelled"}}};
+};
+
+// -- The arms of the protocol
+
+/// Handles `Start`. Refuses the message with `AlreadyStarted` if the workflow has another input,
+/// and with `MessageTooLarge` if the input has more than 4 MiB.
+template <class In> void workflow_start(In input)
+{
+    auto& field = *static_cast<Option<In>*>(detail::workflow_input_field(detail::wire_type<In>));
+    if (field.is_none()) {
+        detail::start_workflow(&input, [&field, input] { field.emplace(input); });
+        return;
+    }
+    if constexpr (requires { bool{input == input}; }) {
+        if (*field == input) {
+            return;
+        }
+    }
+    if (encode(*field) != encode(input)) { // an input with a NaN does not equal itself
+        detail::refuse_second_start();
+    }
+}
+/// Handles `Result`. The reply is sent once the workflow has ended.
+template <class Out> void workflow_result(Reply<Out> const& reply)
+{
+    detail::await_workflow_result(reply.reply_slot());
+}
+/// Handles `Cancel`. Does nothing if the workflow has ended.
+void workflow_cancel();
+
+// -- Entering a step. One that `is_deferred` belongs to deferred code, and is never cancelled.
+
+/// Returns the name of the step at which the workflow is, or an empty string before the first.
+String workflow_position();
+/// Enters `step.run`. `timeout` applies to each attempt. Panics unless both limits are positive.
+void workflow_run(String name, bool is_deferred, std::int64_t attempts = 10,
+                  Duration timeout = minutes(1));
+/// Enters `step.ask`. `grain` is a `GrainRef` or an `ActorRef`, and `message` is as for `ask`.
+template <class Ref, class P>
+void workflow_ask(String name, bool is_deferred, Ref const& grain, P message)
+{
+    using Protocol = typename detail::ProtocolFor<typename Ref::message, P>::type;
+    detail::GrainId const receiver = detail::id_of_reference(grain);
+    detail::enter_call(std::move(name), is_deferred, receiver,
+                       detail::make_envelope<Protocol>(std::move(message)));
+}
+/// Enters `step.sleep` for a length of time.
+void workflow_sleep(String name, bool is_deferred, Duration time);
+/// Enters `step.sleep` until a point in time, which may have passed.
+void workflow_sleep(String name, bool is_deferred, Timestamp time);
+/// Enters `step.until`, which fails with `Timeout` after `timeout` if there is one.
+void workflow_until(String name, bool is_deferred, Option<Duration> timeout = none);
+/// Enters `step.join`. `child` is a `GrainRef` or an `ActorRef`.
+template <class Ref> void workflow_join(String name, bool is_deferred, Ref const& child)
+{
+    detail::enter_join(std::move(name), is_deferred, detail::id_of_reference(child));
+}
+
+// -- Being at a step. These return whether the segment may take the outcome, which is never so in
+// the segment that has entered the step. They panic if the stored step has another kind.
+
+/// Returns whether `step.run` has ended. Otherwise `effect` serves for the next attempt. It must
+/// own its captures, because it runs on any thread while the grain handles messages.
+template <class F> bool workflow_ran(F effect)
+{
+    if (detail::has_step_outcome(detail::StepKind::run)) {
+        return true;
+    }
+    detail::offer_step_effect(std::make_unique<detail::StepEffectOf<F>>(std::move(effect)));
+    return false;
+}
+/// Returns whether `step.ask` has ended.
+bool workflow_replied();
+/// Returns whether `step.sleep` has ended.
+bool workflow_slept();
+/// Returns whether `step.until` has ended, given the present value of its condition.
+bool workflow_reached(bool condition);
+/// Returns whether `step.join` has ended.
+bool workflow_joined();
+/// Returns the outcome of the step that has ended. Panics if the stored value is not a `T`.
+template <class T> Result<T, Error> workflow_outcome()
+{
+    using Value = typename Result<T, Error>::value_type;
+    Value value{};
+    if (Option<Error> error = detail::read_step_outcome(&value, detail::wire_type<Value>)) {
+        return failure(*std::move(error));
+    }
+    return Result<T, Error>(std::move(value));
+}
+/// Implements `step.id()`, which is the same in all attempts at one step and differs between all
+/// others. Panics unless the caller is the effect of `step.run`, or one of its tasks.
+String workflow_step_id();
+
+// -- Ending
+
+/// Ends the workflow with a result.
+template <class Out = Unit> void workflow_return(Out value = {})
+{
+    static_cast<Option<Out>*>(detail::workflow_output_field(detail::wire_type<Out>))
+        ->emplace(std::move(value));
+    detail::complete_workflow();
+}
+/// Ends the workflow with an error, after its deferred code has run.
+void workflow_fail(Error error);
+/// Undoes the segment like a panic. The workflow is `Stuck` until a later try succeeds.
+[[noreturn]] void workflow_stuck(String const& reason);
+/// Does the same for an error that leaves deferred code. If the segment has begun with the failure
+/// of a deferred step, the next try repeats that step.
+[[noreturn]] void workflow_deferred_failed(Error const& error);
+
+} // namespace janus

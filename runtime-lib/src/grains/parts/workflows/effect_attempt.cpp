@@ -1,0 +1,185 @@
+#include "parts/workflows/effect_attempt.hpp"
+
+#include <fmt/format.h>
+
+#include "actor/cold_state.hpp"
+#include "actor/failure.hpp"
+#include "actor/lifecycle.hpp"
+#include "message/actor_name.hpp"
+#include "message/after_commit.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "spans/span_recorder.hpp"
+
+namespace janus::detail {
+
+// What the grain shares with its commit and with the cell of the effect.
+struct EffectProgress {
+    std::atomic<bool> is_committed{false};
+    std::atomic<bool> has_ended{false};
+    std::optional<StepOutcome> outcome; // the grain reads it after `has_ended`; empty after a crash
+};
+
+namespace {
+
+// The root of an effect's call chain, through which its tasks also find the id.
+struct StepMark final : ReplySlot {
+    explicit StepMark(String step_id) : ReplySlot(own_operations), id(std::move(step_id)) {}
+
+    static void destroy(ReplySlot* slot) noexcept { delete static_cast<StepMark*>(slot); }
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
+
+    String const id;
+};
+
+class EffectBody final : public Body {
+public:
+    EffectBody(Cell& grain, std::unique_ptr<StepEffect> effect,
+               std::shared_ptr<EffectProgress> progress, std::optional<SpanContext> span)
+        : grain_(grain), effect_(std::move(effect)), progress_(std::move(progress)),
+          span_(std::move(span))
+    {}
+    // Waking is safe even if the grain has left, because cells are never freed.
+    ~EffectBody() override
+    {
+        progress_->has_ended = true;
+        wake(grain_);
+    }
+
+    std::string_view name() const noexcept override { return "task"; }
+    Behaviour run() override
+    {
+        std::optional<TraceScope> scope;
+        if (span_) {
+            scope.emplace(*span_);
+        }
+        Task<StepOutcome> running = effect_->run();
+        StepOutcome outcome = co_await running;
+        progress_->outcome = std::move(outcome);
+    }
+
+private:
+    Cell& grain_;
+    std::unique_ptr<StepEffect> const effect_;
+    std::shared_ptr<EffectProgress> const progress_;
+    std::optional<SpanContext> const span_;
+};
+
+} // namespace
+
+EffectAttempt::EffectAttempt(GrainContext const& grain, StoredWorkflow const& workflow,
+                             std::unique_ptr<StepEffect> effect)
+    : grain_(grain), run_(workflow.run), counter_(workflow.counter),
+      number_(workflow.step.attempts + 1), permit_(grain.runtime().get<EffectGate>(), grain.cell()),
+      effect_(std::move(effect))
+{}
+
+EffectAttempt::~EffectAttempt()
+{
+    if (runner_.cell != nullptr && !progress_->has_ended) {
+        span_.fail("Cancelled");
+        request_kill(runner_);
+    }
+}
+
+bool EffectAttempt::belongs_to(StoredWorkflow const& workflow) const
+{
+    return workflow.run == run_ && workflow.counter == counter_ &&
+           workflow.is_at(StepKind::run,
+                          is_counted() ? StepPhase::in_flight : StepPhase::waiting) &&
+           workflow.step.attempts == (is_counted() ? number_ : number_ - 1);
+}
+
+void EffectAttempt::count_with(EffectBuffer& effects)
+{
+    JANUS_ASSERT(has_permit() && !is_counted());
+    progress_ = std::make_shared<EffectProgress>();
+    effects.hold_reply(*new AfterCommit([progress = progress_, &cell = grain_.cell()] {
+        progress->is_committed = true;
+        wake(cell);
+    }));
+}
+
+void EffectAttempt::confirm()
+{
+    progress_->is_committed = true;
+}
+
+std::optional<StepOutcome> EffectAttempt::poll(StoredWorkflow const& workflow)
+{
+    if (effect_) {
+        if (progress_->is_committed) {
+            start(workflow);
+        }
+        return std::nullopt;
+    }
+    std::optional<StepOutcome> outcome;
+    if (progress_->has_ended) {
+        outcome = std::move(progress_->outcome);
+        if (!outcome) {
+            outcome = StepOutcome{Error(AskError{AskError::ActorCrashed{}})};
+        }
+    } else if (timeout_->has_ended()) {
+        outcome = StepOutcome{Error(AskError{AskError::Timeout{}})};
+    }
+    if (outcome && outcome->error.is_some()) {
+        span_.fail(outcome->error->name().view());
+        span_.end();
+    }
+    return outcome;
+}
+
+void EffectAttempt::start(StoredWorkflow const& workflow)
+{
+    Runtime& runtime = grain_.runtime();
+    std::optional<SpanContext> context = trace_of_workflow(grain_, workflow);
+    if (context) {
+        span_ = runtime.spans->begin(*context, SpanKind::internal);
+        describe_step(span_, grain_, workflow.step);
+        span_.set("janus.step.attempt", number_);
+    }
+    Duration const timeout = bounded_time(workflow.step.timeout_ms);
+    timeout_.emplace(grain_.cell(), timeout);
+    ReplySlot* const mark = new StepMark(workflow.step_id());
+    mark->deadline = runtime.instant_after(timeout);
+
+    Cell& cell = open_cell(runtime);
+    cell.idleness.store(in_background, std::memory_order_relaxed);
+    cell.owner.store(Owner::function, std::memory_order_relaxed);
+    cell.request = reinterpret_cast<std::uintptr_t>(mark);
+    cold_state_of(cell).acts_for = address_of(grain_.cell());
+    cell.cold_state->strand = grain_.cell().cold_state->strand; // for the variables of modules
+    cell.body = new EffectBody(grain_.cell(), std::move(effect_), progress_, std::move(context));
+    runner_ = address_of(cell);
+    runtime.ready(cell);
+}
+
+std::optional<SpanContext> trace_of_workflow(GrainContext const& grain,
+                                             StoredWorkflow const& workflow)
+{
+    return grain.runtime().spans != nullptr ? SpanContext::from_bytes(workflow.trace.view())
+                                            : std::nullopt;
+}
+
+void describe_step(Span& span, GrainContext const& grain, StoredStep const& step)
+{
+    if (span) {
+        span.set_name(fmt::format("step {}.{}", shown_name(grain.type().name), step.name.view()));
+        span.set("janus.grain", grain.text());
+        span.set("janus.step.kind", name_of_step_kind(step.kind));
+    }
+}
+
+} // namespace janus::detail
+
+janus::String janus::workflow_step_id()
+{
+    detail::ReplySlot const* link = detail::request_slot(detail::current_cell().request);
+    while (link != nullptr && link->operations != &detail::StepMark::own_operations) {
+        link = link->parent;
+    }
+    if (link == nullptr) {
+        panic("P004", "`step.id()` identifies an effect; call it inside the closure of `step.run`");
+    }
+    return static_cast<detail::StepMark const*>(link)->id;
+}

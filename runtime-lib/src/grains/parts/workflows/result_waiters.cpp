@@ -1,0 +1,72 @@
+#include "parts/workflows/result_waiters.hpp"
+
+#include <algorithm>
+
+namespace janus::detail {
+
+// Callers may poll for days, so those that have given up must not accumulate.
+void ResultWaiters::add(ReplySlot& request)
+{
+    if (requests_.size() == requests_.capacity()) {
+        remove_unwanted();
+        requests_.reserve(2 * requests_.size());
+    }
+    add_sender(request);
+    requests_.emplace_back(&request);
+}
+
+bool ResultWaiters::is_wanted(Request const& request) const
+{
+    return !request->is_abandoned() && (!request->is_asked || request->deadline == 0 ||
+                                        grain_.now().millis() <= request->deadline);
+}
+
+void ResultWaiters::remove_unwanted()
+{
+    std::erase_if(requests_, [this](Request const& request) {
+        if (is_wanted(request)) {
+            return false;
+        }
+        request->operations->fail(*request, AskError{AskError::Timeout{}});
+        return true;
+    });
+}
+
+bool ResultWaiters::has_callers() const
+{
+    return std::any_of(requests_.rbegin(), requests_.rend(),
+                       [this](Request const& request) { return is_wanted(request); });
+}
+
+// The workflow's own `Timeout` becomes `Failed`, so that a caller can tell it from that of its ask.
+void ResultWaiters::reply(WorkflowInstance const& workflow)
+{
+    if (requests_.empty()) {
+        return;
+    }
+    void const* const result = workflow.object_fields().result;
+    if (Option<Error> const& error = workflow.stored().error;
+        error.is_some() || result == nullptr) {
+        return fail(error.is_some() ? to_ask_error(*error) : AskError{AskError::NoReply{}});
+    }
+    for (Request& request : std::exchange(requests_, {})) {
+        grain_.type().workflow->send_result(request.release(), result);
+    }
+}
+
+void ResultWaiters::ask_again()
+{
+    remove_unwanted();
+    for (Request& request : std::exchange(requests_, {})) {
+        grain_.type().workflow->ask_again(address_of(grain_.cell()), request.release());
+    }
+}
+
+void ResultWaiters::fail(AskError const& error)
+{
+    for (Request const& request : std::exchange(requests_, {})) {
+        request->operations->fail(*request, error);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,95 @@
+#include "parts/workflows/segment.hpp"
+
+#include "activation/incarnation.hpp"
+#include "actor/failure.hpp"
+#include "actor/stop_grace.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "parts/workflows/effect_attempt.hpp"
+#include "parts/workflows/workflows.hpp"
+
+namespace janus::detail {
+
+Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
+                 std::function<void()> assign_input)
+    : grain_(grain), workflow_(workflow), before_(workflow.stored()),
+      resets_before_(workflow.field().resets), assign_input_(std::move(assign_input))
+{
+    if (is_probe()) {
+        return;
+    }
+    Incarnation& incarnation = grain.incarnation();
+    earlier_effects_.append(incarnation.committer().effects());
+    incarnation.state().is_untouched = false;
+    incarnation.idle().begin_message();
+    incarnation.committer().begin_message(false);
+    incarnation.committer().begin_atomic_turn();
+}
+
+bool Segment::has_outcome() const
+{
+    return !is_probe() && workflow_.stored().is_live() &&
+           workflow_.stored().counter == before_.counter;
+}
+
+Task<> Segment::run()
+{
+    std::exception_ptr failure;
+    try {
+        std::optional<TraceScope> scope;
+        if (std::optional<SpanContext> const span = trace_of_workflow(grain_, before_)) {
+            scope.emplace(*span);
+        }
+        Task<> code = grain_.type().workflow->resume(*grain_.incarnation().state().object);
+        co_await code;
+        check_result();
+    } catch (...) {
+        failure = std::current_exception();
+    }
+    if (failure) {
+        undo(failure);
+    } else if (auto const& stuck = workflow_.stored().stuck;
+               stuck.is_some() && !stuck->blames_step) {
+        workflow_.field().edit().stuck.reset();
+    }
+    EffectBuffer& effects = grain_.incarnation().committer().effects();
+    earlier_effects_.append(effects);
+    effects.append(earlier_effects_);
+}
+
+void Segment::check_result() const
+{
+    if (workflow_.field().resets != resets_before_) {
+        throw WorkflowStuck{"`on_run` cannot call `erase()` or `reload()`, which would reset its "
+                            "variables; use `@lifecycle(expiry: …)` to remove a workflow"};
+    }
+    if (has_outcome()) {
+        throw WorkflowStuck{"`janus_resume` has neither entered a step nor ended the workflow"};
+    }
+    // This throws if the commit would, because the code has changed a value of a newer version.
+    grain_.incarnation().state().unknown_fields();
+}
+
+void Segment::undo(std::exception_ptr const& failure)
+{
+    if (was_cancelled_by_stop(grain_.cell(), failure)) {
+        std::rethrow_exception(failure);
+    }
+    effect.reset();
+    if (!is_probe() && !grain_.runtime().should_inject(bugs::keeps_panicked_segment)) {
+        grain_.incarnation().committer().undo_turn(AskError{AskError::ActorCrashed{}});
+    }
+    workflow_.field().edit() = before_;
+    if (assign_input_) {
+        assign_input_();
+    }
+    try {
+        std::rethrow_exception(failure);
+    } catch (WorkflowStuck const& stuck) {
+        workflow_.get_stuck(stuck.reason, stuck.is_deferred_error);
+    } catch (...) {
+        workflow_.get_stuck(describe_failure(failure).text);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,49 @@
+#pragma once
+// A Segment is one call of the generated `janus_resume`. If the step has its outcome, the call is
+// an atomic turn that leads to the next step. Otherwise it is a probe, which changes no variable,
+// and only yields the step's closure or evaluates its condition. Only the grain's turns use it.
+
+#include <exception>
+#include <functional>
+
+#include "message/effect_buffer.hpp"
+#include "parts/workflows/workflow_instance.hpp"
+
+namespace janus::detail {
+
+/// Thrown by `workflow_stuck` and `workflow_deferred_failed`.
+struct WorkflowStuck {
+    std::string reason;
+    bool is_deferred_error = false;
+};
+
+class Segment : public Pooled {
+public:
+    /// Begins the turn. `assign_input` is set if `Start` has yet to be committed.
+    Segment(GrainActivation& grain, WorkflowInstance& workflow, std::function<void()> assign_input);
+
+    /// Runs the program's code. If that panics, the turn is undone and the workflow is stuck.
+    Task<> run();
+    /// Fails the replies that were waiting for the same commit, because the incarnation has ended.
+    void abort(AskError const& error) { earlier_effects_.drop(error); }
+
+    bool is_probe() const { return before_.step.phase != StepPhase::ended; }
+    /// Returns true until a segment that is not a probe has entered a step or ended the workflow.
+    bool has_outcome() const;
+    WorkflowInstance& workflow() const { return workflow_; }
+
+    std::unique_ptr<StepEffect> effect; ///< The closure that the code has offered, if any.
+
+private:
+    void check_result() const;
+    void undo(std::exception_ptr const& failure);
+
+    GrainActivation& grain_;
+    WorkflowInstance& workflow_;
+    StoredWorkflow const before_; // the row may not have it yet
+    std::uint32_t const resets_before_;
+    std::function<void()> const assign_input_;
+    EffectBuffer earlier_effects_; // undoing the turn must not drop them
+};
+
+} // namespace janus::detail

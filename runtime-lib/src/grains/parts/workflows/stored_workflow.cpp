@@ -1,0 +1,176 @@
+#include "parts/workflows/stored_workflow.hpp"
+
+#include <fmt/format.h>
+
+#include "values/error_text.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The history has a bound, so that a workflow can loop forever.
+constexpr std::int64_t max_past_steps = 32;
+constexpr std::size_t max_error_text_bytes = 1'000;
+
+// Reads the packed history. Missing bytes count as zeros.
+struct HistoryReader {
+    std::int64_t number()
+    {
+        std::uint64_t value = 0;
+        for (unsigned shift = 0; shift < 64 && !rest.empty(); shift += 7) {
+            auto const byte = static_cast<unsigned char>(rest.front());
+            rest.remove_prefix(1);
+            value |= std::uint64_t{byte & 0x7fU} << shift;
+            if (byte < 0x80) {
+                break;
+            }
+        }
+        return static_cast<std::int64_t>(value);
+    }
+    std::string_view text()
+    {
+        auto const size = static_cast<std::size_t>(number());
+        std::string_view const taken = rest.substr(0, size);
+        rest.remove_prefix(taken.size());
+        return taken;
+    }
+    PastStep step(std::int64_t started_at)
+    {
+        std::int64_t const flags = number();
+        return {text(),         static_cast<StepKind>(flags / 2),
+                flags % 2 != 0, started_at + number(),
+                number(),       number(),
+                text()};
+    }
+
+    std::string_view rest;
+};
+
+} // namespace
+
+WorkflowStatus StoredWorkflow::status() const
+{
+    if (is_live()) {
+        return stuck.is_some() ? WorkflowStatus::Stuck : WorkflowStatus::Running;
+    }
+    if (error.is_none()) {
+        return has_ended() ? WorkflowStatus::Done : WorkflowStatus::New;
+    }
+    return is_cancelled && error->name().view() == "Cancelled" ? WorkflowStatus::Cancelled
+                                                               : WorkflowStatus::Failed;
+}
+
+String StoredWorkflow::error_text() const
+{
+    if (stuck.is_some()) {
+        return stuck->reason;
+    }
+    Option<Error> const& last = has_ended() ? error : step.outcome.error;
+    return last.is_some() ? shorten_error_text(error_with_details(*last)) : String();
+}
+
+std::int64_t StoredWorkflow::due_time() const
+{
+    if (!is_live()) {
+        return joiners.is_empty() ? 0 : ended_at;
+    }
+    return is_paused() ? stuck->retry_at : step.due_at;
+}
+
+// After a failover that loses commits, another step can get the same counter.
+String StoredWorkflow::step_id() const
+{
+    return String(fmt::format("{:x}{:016x}-{}-{}", started_at, run, counter, step.name.view()));
+}
+
+void StoredWorkflow::leave_step(std::int64_t now)
+{
+    StoredStep const left = std::exchange(step, {});
+    stuck.reset();
+    if (left.kind == StepKind::start) {
+        return;
+    }
+    HistoryReader kept{history.view()};
+    if (counter > max_past_steps) {
+        kept.step(started_at);
+    }
+    std::string bytes(kept.rest);
+    auto const add_number = [&](std::int64_t number) { // the clocks of nodes may differ
+        append_varint(bytes, static_cast<std::uint64_t>(std::max<std::int64_t>(number, 0)));
+    };
+    auto const add_text = [&](String const& text) {
+        add_number(std::ssize(text.view()));
+        bytes += text.view();
+    };
+    add_number(static_cast<int>(left.kind) * 2 + (left.is_deferred ? 1 : 0));
+    add_text(left.name);
+    add_number(left.entered_at - started_at);
+    add_number(now - left.entered_at);
+    add_number(left.attempts);
+    add_text(left.outcome.error.is_some() ? shorten_error_text(left.outcome.error->name().view())
+                                          : String());
+    history = Bytes(std::string_view(bytes));
+}
+
+std::vector<PastStep> StoredWorkflow::past_steps() const
+{
+    std::vector<PastStep> steps;
+    for (HistoryReader reader{history.view()}; !reader.rest.empty();) {
+        steps.push_back(reader.step(started_at));
+    }
+    return steps;
+}
+
+std::string_view name_of_step_kind(StepKind kind)
+{
+    constexpr std::array<std::string_view, 6> names{"start", "run",   "ask",
+                                                    "sleep", "until", "join"};
+    auto const index = static_cast<std::size_t>(kind);
+    return index < names.size() ? names[index] : "unknown";
+}
+
+String shorten_error_text(std::string_view text)
+{
+    if (text.size() <= max_error_text_bytes) {
+        return String(text);
+    }
+    std::size_t size = max_error_text_bytes;
+    while (size > 0 && (text[size] & 0xc0) == 0x80) { // inside a character
+        --size;
+    }
+    return String(fmt::format("{}…", text.substr(0, size)));
+}
+
+void WorkflowField::write(StateWriter& writer) const
+{
+    if (!is_empty()) {
+        writer.write_field(StoredWorkflow::tag, stored_);
+    }
+}
+
+void WorkflowField::show(StateParts& parts) const
+{
+    if (!is_empty()) {
+        parts.show(StoredWorkflow::tag, stored_);
+    }
+}
+
+void WorkflowField::roll_back(StateReader& written)
+{
+    Option<StoredWorkflow> found;
+    written.read_field(StoredWorkflow::tag, found);
+    stored_ = std::move(found).unwrap_or(StoredWorkflow());
+    is_changed_ = false;
+    ++resets;
+}
+
+// The joiners go on waiting, as they would have before `Start`.
+void WorkflowField::erase()
+{
+    StoredWorkflow const erased = std::exchange(stored_, {});
+    stored_.joiners = erased.joiners;
+    is_changed_ = !is_empty();
+    ++resets;
+}
+
+} // namespace janus::detail

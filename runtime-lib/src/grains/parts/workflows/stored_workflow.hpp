@@ -1,0 +1,169 @@
+#pragma once
+// StoredWorkflow is the hidden field that says where a workflow is. The variables are ordinary
+// fields of the grain. All times are in milliseconds since 1970, and the enums' values are stored.
+
+#include <vector>
+
+#include <janus/workflow.hpp>
+
+#include "commit/hidden_field.hpp"
+#include "delivery/stored_posts.hpp"
+
+namespace janus::detail {
+
+enum class StepPhase : std::uint8_t {
+    waiting,   ///< For a time, a condition, a child or the next attempt. `Cancel` ends the wait.
+    in_flight, ///< An attempt or a call has been committed, and its outcome has not.
+    ended      ///< The step has its outcome, and the next segment is due.
+};
+
+struct StoredStep {
+    String name;
+    StepKind kind = StepKind::start;
+    bool is_deferred = false;
+    StepPhase phase = StepPhase::waiting;
+    std::int64_t entered_at = 0;
+    std::int64_t due_at = 0; ///< When the step needs its grain to be active, or 0 for never.
+    std::int64_t timeout_ms = 0;
+    std::int64_t attempts = 0;
+    std::int64_t max_attempts = 0;
+    PostNumber call = 0;
+    Option<StoredPost> request =
+        {};                   ///< The post of a deferred step, which may have to be repeated.
+    StepOutcome outcome = {}; ///< Before the step ends, the error of the last attempt.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("name", name, "#1");
+        archive& stored_field("kind", kind, "#2");
+        archive& stored_field("is_deferred", is_deferred, "#3");
+        archive& stored_field("phase", phase, "#4");
+        archive& stored_field("entered_at", entered_at, "#5");
+        archive& stored_field("due_at", due_at, "#6");
+        archive& stored_field("timeout_ms", timeout_ms, "#7");
+        archive& stored_field("attempts", attempts, "#8");
+        archive& stored_field("max_attempts", max_attempts, "#9");
+        archive& stored_field("call", call, "#10");
+        archive& stored_field("request", request, "#11");
+        archive& stored_field("outcome", outcome, "#12");
+    }
+};
+
+/// Says why a workflow is stuck.
+struct StoredFailure {
+    String reason;
+    std::int64_t count = 0;    ///< Of the consecutive failures.
+    std::int64_t retry_at = 0; ///< It is 0 once the next try has begun.
+    bool blames_step = false;  ///< A deferred step has failed, and not the segment after it.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("reason", reason, "#1");
+        archive& stored_field("count", count, "#2");
+        archive& stored_field("retry_at", retry_at, "#3");
+        archive& stored_field("blames_step", blames_step, "#4");
+    }
+};
+
+/// Describes a step that the workflow has left.
+struct PastStep {
+    std::string_view name;
+    StepKind kind = StepKind::start;
+    bool is_deferred = false;
+    std::int64_t entered_at = 0;
+    std::int64_t duration_ms = 0;
+    std::int64_t attempts = 0;
+    std::string_view error = {}; ///< The name of the error, or empty.
+};
+
+struct StoredWorkflow {
+    /// The tag of the hidden field. No field of a grain can have this name.
+    static constexpr std::uint32_t tag = field_tag("@workflow");
+
+    std::int64_t started_at = 0;
+    std::int64_t ended_at = 0;
+    std::uint64_t run = 0;    ///< A random number, which tells the runs of one key apart.
+    std::int64_t counter = 0; ///< Of the steps that have been entered.
+    bool is_cancelled = false;
+    StoredStep step;
+    Option<StoredFailure> stuck;
+    Option<Error> error;              ///< With which the workflow has ended.
+    HashMap<GrainId, String> joiners; ///< The ids of the steps that wait for the result.
+    Bytes history; ///< The latest PastSteps. They are packed, so that a commit merely copies them.
+    Bytes trace;   ///< The span of `Start`; see `SpanContext::to_bytes`.
+
+    bool has_ended() const { return ended_at != 0; }
+    bool is_live() const { return started_at != 0 && !has_ended(); }
+    /// Returns true while a stuck workflow waits for its next try.
+    bool is_paused() const { return stuck.is_some() && stuck->retry_at != 0; }
+    bool is_at(StepKind kind, StepPhase phase) const
+    {
+        return is_live() && step.kind == kind && step.phase == phase;
+    }
+    WorkflowStatus status() const;
+    /// Returns the text for the column `error`.
+    String error_text() const;
+    /// Returns when the workflow needs its grain to be active, or 0 for never.
+    std::int64_t due_time() const;
+    String step_id() const;
+    /// Moves the present step to the history.
+    void leave_step(std::int64_t now);
+    /// Returns the history, the oldest step first. The strings point into this object.
+    std::vector<PastStep> past_steps() const;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("started_at", started_at, "#1");
+        archive& stored_field("ended_at", ended_at, "#2");
+        archive& stored_field("run", run, "#3");
+        archive& stored_field("counter", counter, "#4");
+        archive& stored_field("is_cancelled", is_cancelled, "#5");
+        archive& stored_field("step", step, "#6");
+        archive& stored_field("stuck", stuck, "#7");
+        archive& stored_field("error", error, "#8");
+        archive& stored_field("joiners", joiners, "#9");
+        archive& stored_field("history", history, "#10");
+        archive& stored_field("trace", trace, "#11");
+    }
+};
+
+/// Returns the name of the function of `step`, such as `run`.
+std::string_view name_of_step_kind(StepKind kind);
+/// Cuts a text to the length that a column and the log can take.
+String shorten_error_text(std::string_view text);
+
+class WorkflowField final : public HiddenField, public Pooled {
+public:
+    static constexpr int rank = 30;
+
+    StoredWorkflow const& stored() const { return stored_; }
+    /// Returns the value for a change, which the next commit then stores.
+    StoredWorkflow& edit()
+    {
+        is_changed_ = true;
+        return stored_;
+    }
+
+    bool is_bookkeeping() const override { return false; }
+    bool is_empty() const override { return !stored_.has_ended() && !has_pending_work(); }
+    bool is_changed() const override { return is_changed_; }
+    bool has_pending_work() const override
+    {
+        return stored_.is_live() || !stored_.joiners.is_empty();
+    }
+    std::int64_t due_time() const override { return stored_.due_time(); }
+    void write(StateWriter& writer) const override;
+    void show(StateParts& parts) const override;
+    void note_written() override { is_changed_ = false; }
+    void roll_back(StateReader& written) override;
+    void erase() override;
+
+    /// Counts how often the grain's state has been erased or rolled back.
+    std::uint32_t resets = 0;
+
+private:
+    StoredWorkflow stored_;
+    bool is_changed_ = false;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,387 @@
+#include "parts/workflows/workflow_instance.hpp"
+
+#include <fmt/format.h>
+
+#include "activation/incarnation.hpp"
+#include "delivery/durable_call.hpp"
+#include "delivery/post_state.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/history_event.hpp"
+#include "parts/workflows/effect_attempt.hpp"
+#include "parts/workflows/workflows.hpp"
+#include "seams/backoff.hpp"
+#include "spans/span_recorder.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::string_view join_protocol = "@Workflow";
+
+// The content of the notices `Join`, which has the parent, and `Joined`, which has the outcome.
+struct JoinNotice {
+    String step_id;
+    GrainId parent;
+    StepOutcome outcome = {};
+
+    StoredMessage to_message(char const* case_name) const
+    {
+        std::string const bytes = encode(*this).unwrap();
+        return {String(join_protocol), 1, String(case_name), Bytes(std::string_view(bytes))};
+    }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("step_id", step_id, "#1");
+        archive& stored_field("parent", parent, "#2");
+        archive& stored_field("outcome", outcome, "#3");
+    }
+};
+
+// This is the backoff of posts, with which ten attempts take almost nine minutes.
+Duration delay_after_failures(std::int64_t failures)
+{
+    return exponential_delay(seconds(1), minutes(10), failures - 1);
+}
+
+Error cancellation()
+{
+    return AskError{AskError::Cancelled{}};
+}
+
+bool is_too_large(StepOutcome const& outcome)
+{
+    return outcome.error.is_some() && outcome.error->name() == message_too_large().name();
+}
+
+// An error that no commit can store would crash the grain again and again.
+void limit_size(Option<Error>& error)
+{
+    if (error.is_some() && try_store_reply(&*error, wire_type<Error>).is_none()) {
+        error = Error(message_too_large());
+    }
+}
+
+} // namespace
+
+WorkflowMetrics::WorkflowMetrics(MetricFamily::Registry& registry)
+    : events(registry, "janus_workflow_events_total", "What has happened to workflows.",
+             {grain_type_label(),
+              MetricLabel{"event", {"started", "done", "failed", "cancelled", "retried", "stuck"}}})
+{}
+
+WorkflowInstance::WorkflowInstance(GrainActivation& grain)
+    : grain_(grain), field_(grain.incarnation().state().ensure_field<WorkflowField>())
+{}
+
+void WorkflowInstance::count(std::string_view event) const
+{
+    grain_.runtime().get<WorkflowMetrics>().events.increment(grain_.type().name, event);
+}
+
+WorkflowFields WorkflowInstance::object_fields() const
+{
+    return grain_.type().workflow->fields(*grain_.incarnation().state().object);
+}
+
+void WorkflowInstance::update_columns() const
+{
+    WorkflowFields const fields = object_fields();
+    fields.status = stored().status();
+    fields.step = stored().step.name;
+    fields.error = stored().error_text();
+}
+
+bool WorkflowInstance::is_due() const
+{
+    return stored().due_time() != 0 && stored().due_time() <= now();
+}
+
+bool WorkflowInstance::has_full_outbox() const
+{
+    auto const* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    return posts != nullptr && posts->is_full(grain_.type());
+}
+
+void WorkflowInstance::start()
+{
+    if (stored().status() != WorkflowStatus::New) {
+        return;
+    }
+    StoredWorkflow& workflow = field_.edit();
+    workflow.started_at = workflow.step.entered_at = workflow.step.due_at = now();
+    workflow.run = grain_.runtime().random().next();
+    workflow.step.phase = StepPhase::ended;
+    if (grain_.runtime().spans != nullptr) {
+        SpanContext span = current_span().value_or(grain_.runtime().spans->new_trace());
+        if (span.span_id == 0) {
+            grain_.runtime()
+                .spans->begin(span, SpanKind::internal)
+                .set_name(fmt::format("start {}", shown_name(grain_.type().name)));
+        }
+        workflow.trace = Bytes(std::string_view(span.to_bytes()));
+    }
+    count("started");
+}
+
+void WorkflowInstance::cancel()
+{
+    if (stored().has_ended() || stored().is_cancelled) {
+        return;
+    }
+    StoredWorkflow& workflow = field_.edit();
+    workflow.is_cancelled = true;
+    if (workflow.step.kind == StepKind::start) {
+        return finish(cancellation());
+    }
+    StepPhase const phase = workflow.step.phase;
+    bool const is_interruptible =
+        phase == StepPhase::waiting || (phase == StepPhase::in_flight &&
+                                        grain_.runtime().should_inject(bugs::cancels_running_step));
+    if (is_interruptible && !workflow.step.is_deferred) {
+        end_step({cancellation()});
+        if (workflow.is_paused()) {
+            resume();
+        }
+    } else if (grain_.runtime().should_inject(bugs::forgets_cancellation)) {
+        workflow.is_cancelled = false;
+    }
+}
+
+bool WorkflowInstance::handle_command(std::uint8_t action)
+{
+    if (!stored().is_live()) {
+        return false;
+    }
+    if (action == WorkflowCommand::cancel) {
+        cancel();
+    } else if (action == WorkflowCommand::terminate) {
+        Error const error(String("Terminated"));
+        field_.edit().step.outcome = {error};
+        finish(error);
+    } else if (action == WorkflowCommand::retry && stored().is_paused()) {
+        resume(true);
+    } else if (action == WorkflowCommand::retry &&
+               stored().is_at(StepKind::run, StepPhase::waiting)) {
+        field_.edit().step.due_at = now();
+    } else {
+        return false;
+    }
+    return true;
+}
+
+void WorkflowInstance::on_reply(PostNumber call, AskError const& outcome)
+{
+    if (stored().is_at(StepKind::ask, StepPhase::in_flight) && stored().step.call == call) {
+        Option<Bytes> const reply = unpack_reply(outcome);
+        end_step(reply.is_some() ? StepOutcome{none, *reply} : StepOutcome{Error(outcome)});
+    }
+}
+
+void WorkflowInstance::recover_reply()
+{
+    auto* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    if (posts != nullptr && stored().is_at(StepKind::ask, StepPhase::in_flight)) {
+        if (Option<StoredPost> const call = posts->take_dead_letter(stored().step.call)) {
+            on_reply(stored().step.call, *call->error);
+        }
+    }
+}
+
+bool WorkflowInstance::on_notice(StoredMessage const& notice)
+{
+    Option<JoinNotice> const content = decode<JoinNotice>(notice.bytes.view());
+    if (notice.type_names.view() != join_protocol || content.is_none()) {
+        return false;
+    }
+    if (notice.case_name.view() == "Join") {
+        field_.edit().joiners.set(content->parent, content->step_id);
+    } else if (stored().is_at(StepKind::join, StepPhase::waiting) &&
+               stored().step_id() == content->step_id) {
+        end_step(content->outcome);
+    }
+    return true;
+}
+
+bool WorkflowInstance::enter(StoredStep step)
+{
+    StoredWorkflow& workflow = field_.edit();
+    step.entered_at = now();
+    workflow.leave_step(step.entered_at);
+    workflow.step = std::move(step);
+    ++workflow.counter;
+    add_to_history(grain_.cell(), [&] {
+        return fmt::format("enters the step \"{}\"", workflow.step.name.view());
+    });
+    if (workflow.is_cancelled && (!workflow.step.is_deferred ||
+                                  grain_.runtime().should_inject(bugs::cancels_deferred_step))) {
+        end_step({cancellation()});
+        return false;
+    }
+    return true;
+}
+
+// The outbox keeps the row due until the receiver has committed the post.
+void WorkflowInstance::call(StoredPost post)
+{
+    StoredStep& step = field_.edit().step;
+    if (step.is_deferred) {
+        step.request = post;
+    }
+    step.phase = step.kind == StepKind::ask ? StepPhase::in_flight : StepPhase::waiting;
+    step.due_at = 0;
+    ++step.attempts;
+    step.call = add_stored_post(grain_, std::move(post));
+}
+
+void WorkflowInstance::join(GrainId const& child)
+{
+    GrainId const self{String(grain_.type().name), Bytes(std::string_view(grain_.key()))};
+    if (child == self) {
+        panic("P004", "a workflow cannot join itself, because it would wait forever");
+    }
+    call({child, JoinNotice{stored().step_id(), self}.to_message("Join")});
+}
+
+// `due_at` becomes the earliest time at which a process can have tried the next segment, which is
+// what the quarantine needs to know.
+void WorkflowInstance::end_step(StepOutcome outcome)
+{
+    StoredStep& step = field_.edit().step;
+    bool const is_timed = step.kind == StepKind::sleep || step.kind == StepKind::until;
+    step.due_at =
+        is_timed ? earliest_due_time(step.due_at, now()) : std::min(step.entered_at, now());
+    step.phase = StepPhase::ended;
+    step.outcome = std::move(outcome);
+    if (step.kind != StepKind::run) {
+        trace_wait();
+    }
+}
+
+// The span is made in retrospect, because the step may have begun in another process.
+void WorkflowInstance::trace_wait() const
+{
+    std::optional<SpanContext> context = trace_of_workflow(grain_, stored());
+    if (!context || !context->is_sampled()) {
+        return;
+    }
+    StoredStep const& step = stored().step;
+    std::uint64_t const parent =
+        std::exchange(context->span_id, grain_.runtime().random().next() | 1);
+    Span span(grain_.runtime().spans->shared_from_this(),
+              {*context, parent, SpanKind::internal, milliseconds(step.entered_at)});
+    describe_step(span, grain_, step);
+    if (step.outcome.error.is_some()) {
+        span.fail(step.outcome.error->name().view());
+    }
+}
+
+void WorkflowInstance::finish(Option<Error> error)
+{
+    limit_size(error);
+    StoredWorkflow& workflow = field_.edit();
+    workflow.ended_at = now();
+    workflow.leave_step(workflow.ended_at);
+    workflow.error = std::move(error);
+    WorkflowStatus const status = workflow.status();
+    count(status == WorkflowStatus::Done     ? "done"
+          : status == WorkflowStatus::Failed ? "failed"
+                                             : "cancelled");
+}
+
+// Only an operator may repeat an effect that must run at most once, or that has in fact succeeded.
+bool WorkflowInstance::may_repeat_step() const
+{
+    StoredStep const& step = stored().step;
+    return step.kind != StepKind::run || (step.max_attempts > 1 && !is_too_large(step.outcome));
+}
+
+void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error)
+{
+    StoredWorkflow& workflow = field_.edit();
+    StoredStep const& step = workflow.step;
+    StoredFailure const earlier = workflow.stuck.unwrap_or(StoredFailure());
+    StoredFailure failure{shorten_error_text(reason), earlier.count + 1};
+    failure.retry_at = now() + delay_after_failures(failure.count).millis();
+    failure.blames_step = is_deferred_error && step.is_deferred && step.outcome.error.is_some();
+    workflow.stuck = failure;
+    count("stuck");
+    if (failure.reason != earlier.reason) {
+        grain_.runtime().log().write(
+            LogLevel::error,
+            fmt::format("the workflow {} is stuck at {}: {}. {}", grain_.text(),
+                        step.name.is_empty() ? "its start"
+                                             : fmt::format("the step '{}'", step.name.view()),
+                        failure.reason.view(),
+                        !failure.blames_step || may_repeat_step()
+                            ? "It tries again with backoff, and continues once the cause is fixed"
+                            : "That step is not repeated unless you retry it on the dashboard"));
+    }
+}
+
+// The due time changes only once a second, because a change also updates an index of the store.
+void WorkflowInstance::count_attempt()
+{
+    constexpr std::int64_t second_ms = 1'000;
+    StoredStep& step = field_.edit().step;
+    ++step.attempts;
+    step.phase = StepPhase::in_flight;
+    step.due_at = (now() / second_ms + 1) * second_ms;
+}
+
+void WorkflowInstance::end_attempt(StepOutcome outcome)
+{
+    limit_size(outcome.error);
+    StoredStep& step = field_.edit().step;
+    if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
+        return end_step(std::move(outcome));
+    }
+    if (stored().is_cancelled && !step.is_deferred) {
+        return end_step({cancellation()});
+    }
+    step.phase = StepPhase::waiting;
+    step.due_at = now() + delay_after_failures(step.attempts).millis();
+    step.outcome = std::move(outcome);
+    count("retried");
+}
+
+// An effect that has used up its attempts gets one more with each try.
+void WorkflowInstance::resume(bool is_by_operator)
+{
+    StoredWorkflow& workflow = field_.edit();
+    StoredStep& step = workflow.step;
+    workflow.stuck->retry_at = 0;
+    if (!workflow.stuck->blames_step || !(is_by_operator || may_repeat_step())) {
+        return;
+    }
+    if (grain_.runtime().should_inject(bugs::skips_failed_compensation)) {
+        step.outcome = {};
+    } else if (step.request.is_some()) {
+        call(*step.request);
+        wake(grain_.cell()); // the part for posts has already looked at the outbox
+    } else if (step.kind == StepKind::run || step.kind == StepKind::until) {
+        step.phase = StepPhase::waiting;
+        step.due_at = now() + (step.kind == StepKind::until ? step.timeout_ms : 0);
+    }
+}
+
+void WorkflowInstance::notify_joiners()
+{
+    if (!stored().has_ended() || stored().joiners.is_empty() || has_full_outbox()) {
+        return;
+    }
+    StepOutcome outcome{stored().error};
+    if (void const* const result = object_fields().result) {
+        outcome = encode_outcome(result, grain_.type().workflow->output);
+    }
+    auto const joiners = stored().joiners;
+    for (auto const& [parent, step_id] : joiners) {
+        if (has_full_outbox()) {
+            break;
+        }
+        add_stored_post(grain_, {parent, JoinNotice{step_id, {}, outcome}.to_message("Joined")});
+        field_.edit().joiners.remove(parent);
+    }
+    wake(grain_.cell()); // the part for posts has already looked at the outbox
+}
+
+} // namespace janus::detail

@@ -1,0 +1,68 @@
+#pragma once
+// WorkflowInstance has the transitions of a StoredWorkflow. It runs none of the program's code and
+// keeps nothing outside the row. Only the turns of an active grain use it.
+
+#include "activation/grain_activation.hpp"
+#include "observe/metrics.hpp"
+#include "parts/workflows/stored_workflow.hpp"
+
+namespace janus::detail {
+
+struct WorkflowMetrics {
+    explicit WorkflowMetrics(MetricFamily::Registry& registry);
+
+    CounterMetric<2> events; ///< by type and event
+};
+
+class WorkflowInstance {
+public:
+    explicit WorkflowInstance(GrainActivation& grain);
+
+    WorkflowField& field() const { return field_; }
+    StoredWorkflow const& stored() const { return field_.stored(); }
+    WorkflowFields object_fields() const;
+    /// Copies the status, the step and the error to the grain's object.
+    void update_columns() const;
+    std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
+    bool is_due() const;
+    bool has_full_outbox() const;
+
+    // -- Messages
+    void start();
+    void cancel();
+    /// Applies a `WorkflowCommand::Action`, and returns whether that was possible.
+    bool handle_command(std::uint8_t action);
+    void on_reply(PostNumber call, AskError const& outcome);
+    /// Returns false if the notice is not about a join.
+    bool on_notice(StoredMessage const& notice);
+
+    // -- Segments
+    /// Returns false if the step has failed at once, because the workflow is cancelled.
+    bool enter(StoredStep step);
+    void call(StoredPost post);
+    void join(GrainId const& child);
+    void end_step(StepOutcome outcome);
+    void finish(Option<Error> error);
+    /// Pauses the workflow after a segment has been undone.
+    void get_stuck(std::string_view reason, bool is_deferred_error = false);
+
+    // -- Between turns
+    /// Takes a reply that a version without `on_run` has set aside as a dead letter.
+    void recover_reply();
+    void count_attempt();
+    void end_attempt(StepOutcome outcome);
+    /// Begins the next try of a stuck workflow.
+    void resume(bool is_by_operator = false);
+    /// Posts the result of a workflow that has ended to as many joiners as the outbox can take.
+    void notify_joiners();
+
+private:
+    void count(std::string_view event) const;
+    void trace_wait() const;
+    bool may_repeat_step() const;
+
+    GrainActivation& grain_;
+    WorkflowField& field_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,92 @@
+#include "parts/workflows/workflow_json.hpp"
+
+#include <fmt/format.h>
+
+#include "parts/workflows/stored_workflow.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+schema::json::object step_json(PastStep const& step)
+{
+    return {{"name", step.name},
+            {"kind", name_of_step_kind(step.kind)},
+            {"is_deferred", step.is_deferred},
+            {"entered_at_ms", step.entered_at},
+            {"attempts", step.attempts},
+            {"error", step.error}};
+}
+
+schema::json::object present_step_json(StoredWorkflow const& workflow)
+{
+    StoredStep const& step = workflow.step;
+    String const error = step.outcome.error.is_some() ? step.outcome.error->name() : String();
+    schema::json::object described = step_json({step.name.view(), step.kind, step.is_deferred,
+                                                step.entered_at, 0, step.attempts, error.view()});
+    described["id"] = workflow.step_id().view();
+    described["max_attempts"] = step.max_attempts;
+    if ((workflow.is_paused() || step.phase == StepPhase::waiting) && workflow.due_time() != 0) {
+        described["due_at_ms"] = workflow.due_time();
+    }
+    return described;
+}
+
+// The frame's member `defined` has the stored names of the variables that have a value, and the
+// marks of the deferred blocks that are registered. Returns those marks.
+schema::json::array trim_frame(schema::Type const& type, schema::json::object& frame)
+{
+    if (!frame.contains("defined") || !frame.at("defined").is_array()) {
+        return {};
+    }
+    schema::json::array const defined = frame.at("defined").get_array();
+    schema::json::object variables;
+    for (schema::Member const& member : type.members()) {
+        std::string const& stored_name =
+            member.stored_name.empty() ? member.name : member.stored_name;
+        if (frame.contains(member.name) &&
+            std::ranges::count(defined, schema::json::value(stored_name)) != 0) {
+            variables[member.name] = frame.at(member.name);
+        }
+    }
+    frame = std::move(variables);
+    schema::json::array marks;
+    for (schema::json::value const& name : defined) {
+        auto const* const text = name.if_string();
+        if (text != nullptr && (text->starts_with("defer ") || text->starts_with("errdefer "))) {
+            marks.push_back(name);
+        }
+    }
+    return marks;
+}
+
+} // namespace
+
+schema::json::value extract_workflow_json(std::string_view bytes, schema::Type const& type,
+                                          schema::json::object& fields)
+{
+    Option<StoredWorkflow> workflow;
+    StateReader(bytes, Unknown::skip).read_field(StoredWorkflow::tag, workflow);
+    if (workflow.is_none()) {
+        return nullptr;
+    }
+    fields.erase(fmt::format("#{}", StoredWorkflow::tag));
+    schema::json::array steps;
+    for (PastStep const& step : workflow->past_steps()) {
+        steps.emplace_back(step_json(step)).get_object()["duration_ms"] = step.duration_ms;
+    }
+    if (workflow->is_live()) {
+        steps.emplace_back(present_step_json(*workflow));
+    }
+    schema::json::object described{
+        {"status", enum_name(workflow->status())}, {"error", workflow->error_text().view()},
+        {"is_cancelled", workflow->is_cancelled},  {"started_at_ms", workflow->started_at},
+        {"ended_at_ms", workflow->ended_at},       {"step_count", workflow->counter}};
+    described["steps"] = std::move(steps);
+    if (auto* const frame = fields.if_contains("frame"); frame != nullptr && frame->is_object()) {
+        described["deferred"] = trim_frame(member_named(type, "frame")->type, frame->get_object());
+    }
+    return described;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,395 @@
+#include "parts/workflows/workflow_part.hpp"
+
+#include <fmt/format.h>
+
+#include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
+#include "delivery/post_state.hpp"
+#include "message/runtime.hpp"
+#include "quarantine/quarantine_part.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A later due time is left to the scan, so that the workflow takes no memory until then.
+constexpr Duration max_workflow_alarm = minutes(1);
+// For a shorter wait, loading the row again would cost more than the memory is worth.
+constexpr Duration min_wait_outside_memory = seconds(5);
+// A `Result` that follows its `Start` should find the grain still in memory.
+constexpr Duration workflow_quiet_time = milliseconds(100);
+// This keeps a workflow whose commit always fails from using a whole core.
+constexpr Duration workflow_recovery_delay = milliseconds(500);
+
+// Returns true if the scan for due rows finds the grain's row.
+bool is_scanned(GrainContext const& grain)
+{
+    return grain.route() != nullptr ||
+           (grain.runtime().sim_observer() == nullptr && grain.host().store().is_shared());
+}
+
+} // namespace
+
+void WorkflowPart::on_restore(StoreRow const& row)
+{
+    if (grain_.type().workflow == nullptr) {
+        return; // a command has reached a version without `on_run`
+    }
+    active_.emplace(grain_);
+    GrainState const& state = grain_.incarnation().state();
+    active_->owes_probe = awaits_condition() && row.next_reminder != state.due_time();
+    if (attempt_ && attempt_->belongs_to(stored())) {
+        attempt_->confirm();
+    } else {
+        attempt_.reset();
+    }
+}
+
+std::optional<Duration> WorkflowPart::on_end(IncarnationEnd const& end)
+{
+    bool const is_stopping = grain_.host().is_stopping();
+    // Any other error means that the store has failed or that the node has lost the grain.
+    bool const continues = !is_stopping && which(end.error) == AskError::Case::ActorCrashed &&
+                           end.state != IncarnationEnd::State::activation_failed;
+    if (continues) {
+        waiters_.ask_again();
+    } else {
+        waiters_.fail(is_stopping ? AskError{AskError::ActorDead{}} : end.error);
+    }
+    if (attempt_ && !(continues && attempt_->is_counted())) {
+        attempt_.reset();
+    }
+    commands_.clear();
+    if (!active_) {
+        return std::nullopt;
+    }
+    if (active_->segment) {
+        active_->segment->abort(end.error);
+    }
+    WorkflowField const& field = active_->instance.field();
+    // Only the row knows what is due if the incarnation has ended in the middle of its work.
+    bool const is_unsure = end.state == IncarnationEnd::State::commit_unknown ||
+                           field.is_changed() || (end.reason.is_abnormal() && field.resets != 0);
+    std::int64_t const now = active_->instance.now();
+    std::int64_t const due = is_unsure || attempt_ || active_->owes_probe ? now : field.due_time();
+    active_.reset();
+    Duration const delay = bounded_time(due - now);
+    if (due == 0 || is_stopping || (delay > max_workflow_alarm && is_scanned(grain_))) {
+        return std::nullopt;
+    }
+    return std::max(delay,
+                    end.reason.is_abnormal() && !attempt_ ? workflow_recovery_delay : Duration());
+}
+
+bool WorkflowPart::is_between_turns() const
+{
+    return grain_.phase() == Phase::running && grain_.is_in_use() &&
+           grain_.incarnation().scheduler().is_between_handlers();
+}
+
+// A grain that is about to leave begins no new work, because it might otherwise never leave.
+bool WorkflowPart::may_progress() const
+{
+    bool const is_leaving = grain_.incarnation().idle().is_deactivation_requested() ||
+                            (grain_.route() != nullptr && !grain_.route()->is_settled());
+    return stored().is_live() && !stored().is_paused() && !grain_.host().is_stopping() &&
+           !(is_leaving && active_->has_progressed);
+}
+
+bool WorkflowPart::awaits_condition() const
+{
+    return stored().is_at(StepKind::until, StepPhase::waiting) && !stored().is_paused();
+}
+
+bool WorkflowPart::awaits_attempt() const
+{
+    return stored().is_at(StepKind::run, StepPhase::waiting) && may_progress() &&
+           active_->instance.is_due();
+}
+
+void WorkflowPart::before_commit(Moment)
+{
+    if (!active_) {
+        return;
+    }
+    WorkflowInstance& workflow = active_->instance;
+    if (is_between_turns()) {
+        for (WorkflowCommand& command : std::exchange(commands_, {})) {
+            command.reply.send(workflow.handle_command(command.action));
+        }
+        workflow.recover_reply();
+        if (stored().is_paused() && workflow.is_due()) {
+            workflow.resume();
+        }
+        if (attempt_ && !attempt_->belongs_to(stored())) {
+            attempt_.reset();
+        }
+        if (attempt_ && attempt_->has_permit() && awaits_attempt()) {
+            workflow.count_attempt();
+            attempt_->count_with(grain_.incarnation().committer().effects());
+            active_->has_progressed = true;
+        }
+        if (stored().has_ended()) {
+            workflow.notify_joiners();
+            waiters_.reply(workflow);
+        }
+    }
+    if (workflow.field().is_changed()) {
+        workflow.update_columns();
+    }
+}
+
+// Returns true if undoing a segment would lose nothing that waits for the next commit.
+bool WorkflowPart::has_only_own_changes() const
+{
+    Incarnation& incarnation = grain_.incarnation();
+    auto const* const posts = incarnation.state().hidden.find<PostState>();
+    bool const has_new_post =
+        posts != nullptr && posts->has_pending_work() &&
+        std::get<0>(*posts->stored().outbox.end().previous()) > posts->written_clock();
+    return !has_new_post && !incarnation.scheduler().has_tasks() &&
+           (active_->assign_input ||
+            (incarnation.state().is_untouched && !incarnation.committer().is_handling_message()));
+}
+
+// A condition is evaluated before the commit of each turn, so that a crash after that commit cannot
+// leave the workflow waiting for something that has already happened.
+bool WorkflowPart::extends_commit()
+{
+    if (!active_ || active_->has_just_run || !is_between_turns()) {
+        return false;
+    }
+    if (awaits_condition()) {
+        return !has_only_own_changes() || active_->owes_probe || stored().stuck.is_some() ||
+               active_->instance.is_due();
+    }
+    return active_->instance.field().is_changed() && has_only_own_changes() &&
+           try_prepare_segment();
+}
+
+bool WorkflowPart::has_waiting_message() const
+{
+    return has_message(grain_.cell()) || grain_.parts.any(&GrainPart::has_turn) ||
+           grain_.parts.any(&GrainPart::has_requests);
+}
+
+// Returns true if a segment can begin now. Otherwise the cell is woken when that may have changed.
+bool WorkflowPart::try_prepare_segment()
+{
+    if (stored().step.phase != StepPhase::ended || !may_progress() ||
+        active_->instance.has_full_outbox()) {
+        return false;
+    }
+    Committer const& committer = grain_.incarnation().committer();
+    if (committer.has_unstored_turns() && committer.queue()->is_full()) {
+        return false;
+    }
+    // A loop of steps that end at once must neither outrun the store nor keep `Cancel` out.
+    if (active_->yields_to_messages && (committer.has_unstored_turns() || has_waiting_message())) {
+        return false;
+    }
+    return try_get_permission();
+}
+
+bool WorkflowPart::try_get_permission()
+{
+    Attempt& permission = active_->permission;
+    StoredStep const& step = stored().step;
+    if (permission.is_empty() && !active_->assign_input &&
+        (is_recovered(grain_, milliseconds(step.due_at)) ||
+         listed_state(grain_, WorkKind::segment, step.name.view()))) {
+        permission =
+            Attempt(grain_, {WorkKind::segment, step.name.to_std(),
+                             step.name.is_empty() ? "the start of"
+                                                  : fmt::format("the code after the step '{}' of",
+                                                                step.name.view())});
+    }
+    AttemptVerdict const verdict = permission.verdict();
+    if (verdict > AttemptVerdict::run) {
+        permission = {};
+        active_->instance.get_stuck(
+            "its code has ended several processes; see `janusc state quarantine ls`");
+        active_->instance.update_columns();
+    }
+    return verdict == AttemptVerdict::run;
+}
+
+void WorkflowPart::collect_outcome()
+{
+    WorkflowInstance& workflow = active_->instance;
+    if (stored().is_at(StepKind::sleep, StepPhase::waiting) && workflow.is_due()) {
+        workflow.end_step({});
+    }
+    if (!stored().is_at(StepKind::run, StepPhase::in_flight)) {
+        return;
+    }
+    if (!attempt_) {
+        if (grain_.runtime().should_inject(bugs::repeats_lost_attempt)) {
+            --workflow.field().edit().step.attempts;
+        }
+        workflow.end_attempt({Error(AskError{AskError::NodeLost{}})});
+    } else if (std::optional<StepOutcome> outcome = attempt_->poll(stored())) {
+        attempt_.reset();
+        workflow.end_attempt(*std::move(outcome));
+    }
+}
+
+// All earlier changes are part of a commit by now, so an outcome and its segment share the next.
+GrainPart::Step WorkflowPart::next_step(bool is_committing)
+{
+    if (!active_ || !is_between_turns() ||
+        (is_committing && grain_.incarnation().scheduler().has_tasks())) {
+        return Step::proceed;
+    }
+    if (active_->yields_to_messages && !is_committing && !has_waiting_message()) {
+        active_->yields_to_messages = false;
+        if (stored().step.phase == StepPhase::ended) {
+            return Step::yield;
+        }
+    }
+    collect_outcome();
+    if (try_prepare_segment() || (!attempt_ && awaits_attempt())) {
+        return Step::begin_turn;
+    }
+    if (!stored().is_live()) {
+        active_->permission = {};
+    }
+    if (active_->instance.field().is_changed() ||
+        (attempt_ && attempt_->has_permit() && awaits_attempt())) {
+        return Step::yield; // to `before_commit`
+    }
+    set_timer();
+    if (!is_committing) {
+        leave_memory_if_quiet();
+    }
+    return Step::proceed;
+}
+
+// A time that has passed just now gets one more timer, because the checks above may have missed it.
+void WorkflowPart::set_timer()
+{
+    bool const is_timed =
+        stored().is_paused() ||
+        (stored().is_live() && stored().step.phase == StepPhase::waiting && !attempt_);
+    std::int64_t const due = is_timed ? stored().due_time() : 0;
+    std::optional<Countdown>& timer = active_->timer;
+    if (due == 0) {
+        timer.reset();
+    } else if (!timer || active_->timer_due_at != due ||
+               (timer->has_ended() && !grain_.host().is_stopping())) {
+        active_->timer_due_at = due;
+        timer.emplace(grain_.cell(),
+                      bounded_time(std::max<std::int64_t>(due - active_->instance.now(), 1)));
+    }
+}
+
+// Hibernation would keep the object, and workflows that wait or have ended come in millions.
+void WorkflowPart::leave_memory_if_quiet()
+{
+    std::int64_t const due = grain_.incarnation().state().due_time();
+    if (grain_.parts.any(&GrainPart::keeps_active) || grain_.type().has_transient_state ||
+        (due != 0 && due - active_->instance.now() < min_wait_outside_memory.millis()) ||
+        !is_unattached(*grain_.cell().cold_state) || !grain_.host().is_under_memory_pressure()) {
+        active_->quiet_time.reset();
+    } else if (!active_->quiet_time) {
+        active_->quiet_time.emplace(grain_.cell(), workflow_quiet_time);
+    } else if (active_->quiet_time->has_ended() && !has_waiting_message()) {
+        grain_.request_deactivation(DeactivationReason::memory);
+    }
+}
+
+Behaviour WorkflowPart::begin_turn()
+{
+    active_->segment = std::make_unique<Segment>(grain_, active_->instance,
+                                                 std::exchange(active_->assign_input, {}));
+    if (!active_->segment->is_probe()) {
+        active_->permission.begin();
+        active_->has_progressed = true;
+    }
+    return run_segment();
+}
+
+Behaviour WorkflowPart::run_segment()
+{
+    Task<> running = active_->segment->run();
+    co_await running;
+    std::unique_ptr<Segment> const segment = std::move(active_->segment);
+    if (segment->effect && stored().is_at(StepKind::run, StepPhase::waiting)) {
+        attempt_ = std::make_unique<EffectAttempt>(grain_, stored(), std::move(segment->effect));
+    }
+    if (segment->is_probe()) {
+        active_->yields_to_messages &= !grain_.incarnation().committer().is_handling_message();
+    } else {
+        active_->yields_to_messages = true;
+        end_with_turn(grain_, active_->permission);
+    }
+    active_->has_just_run = true;
+    grain_.incarnation().state().must_write |= std::exchange(active_->owes_probe, false);
+}
+
+void WorkflowPart::on_message_end()
+{
+    if (active_) {
+        active_->yields_to_messages &= active_->has_just_run;
+        active_->quiet_time.reset();
+    }
+}
+
+// A commit in the middle of a handler, or in `on_deactivate`, leaves no time for a probe.
+void WorkflowPart::add_to_commit(Commit& commit)
+{
+    if (!active_) {
+        return;
+    }
+    active_->assign_input = nullptr;
+    bool const is_probed = std::exchange(active_->has_just_run, false) || !grain_.is_in_use() ||
+                           grain_.incarnation().state().is_untouched;
+    if (commit.stores_fields() && awaits_condition() && (!is_probed || active_->owes_probe)) {
+        // `on_restore` recognises the time because it precedes that of any other part.
+        commit.row->next_reminder =
+            earliest_due_time(commit.row->next_reminder, active_->instance.now()) - 1;
+        commit.row->next_reminder = std::max<std::int64_t>(commit.row->next_reminder, 1);
+        active_->owes_probe = true;
+    }
+}
+
+bool WorkflowPart::accept(Envelope& request, bool)
+{
+    auto& command = *static_cast<WorkflowCommand*>(request.payload());
+    if (grain_.type().workflow != nullptr) {
+        commands_.push_back(std::move(command));
+    } else {
+        command.reply.send(false);
+    }
+    return true;
+}
+
+bool WorkflowPart::accept_reply(std::int64_t call, AskError const& outcome)
+{
+    if (active_) {
+        active_->instance.on_reply(call, outcome);
+    }
+    return active_.has_value();
+}
+
+bool WorkflowPart::accept_notice(StoredMessage const& notice)
+{
+    return active_ && active_->instance.on_notice(notice);
+}
+
+bool WorkflowPart::keeps_active() const
+{
+    return active_ && (attempt_ || active_->permission.is_waiting() || waiters_.has_callers());
+}
+
+bool WorkflowPart::prevents_leaving() const
+{
+    return attempt_ && attempt_->is_counted() && !grain_.host().is_stopping();
+}
+
+bool WorkflowPart::needs_code() const
+{
+    return active_ && (attempt_ || active_->owes_probe || active_->instance.is_due());
+}
+
+} // namespace janus::detail

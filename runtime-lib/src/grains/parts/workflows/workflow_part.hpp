@@ -1,0 +1,86 @@
+#pragma once
+// WorkflowPart decides when the segments and the effects of a workflow run, and when its grain may
+// leave memory. Only the turns of the grain's cell use it.
+
+#include <optional>
+
+#include "parts/workflows/effect_attempt.hpp"
+#include "parts/workflows/result_waiters.hpp"
+#include "parts/workflows/segment.hpp"
+#include "parts/workflows/workflows.hpp"
+#include "quarantine/attempt.hpp"
+
+namespace janus::detail {
+
+/// What the part knows from the restoring of the state until the end of the incarnation.
+struct ActiveWorkflow {
+    explicit ActiveWorkflow(GrainActivation& grain) : instance(grain) {}
+
+    WorkflowInstance instance;
+    std::unique_ptr<Segment> segment;   ///< While the program's code runs.
+    std::function<void()> assign_input; ///< From `Start` until the next commit.
+    Attempt permission;                 ///< For a segment that may have ended a process.
+    std::optional<Countdown> timer;
+    std::int64_t timer_due_at = 0;
+    std::optional<Countdown> quiet_time; ///< Until the grain leaves memory.
+    /// The workflow's code has been the last to run, and the commit has yet to follow.
+    bool has_just_run = false;
+    /// The row is due only because it has changes that the condition has not seen.
+    bool owes_probe = false;
+    bool yields_to_messages = false; ///< No message has had its chance since the last segment.
+    bool has_progressed = false;     ///< A segment or an attempt has begun in this incarnation.
+};
+
+class WorkflowPart final : public GrainPart, public Pooled {
+public:
+    // It follows the posts, so that it sees a reply before the commit that stores it.
+    static constexpr int rank = 55;
+
+    explicit WorkflowPart(GrainActivation& grain) : grain_(grain), waiters_(grain) {}
+
+    ActiveWorkflow& active() { return *active_; }
+    ResultWaiters& waiters() { return waiters_; }
+
+    void on_restore(StoreRow const& row) override;
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+    void on_leave() override { attempt_.reset(); }
+
+    void before_commit(Moment) override;
+    bool extends_commit() override;
+    Step next_step(bool is_committing) override;
+    Behaviour begin_turn() override;
+    void on_message_end() override;
+    void add_to_commit(Commit& commit) override;
+    bool accept(Envelope& request, bool) override;
+    bool accept_reply(std::int64_t call, AskError const& outcome) override;
+    bool accept_notice(StoredMessage const& notice) override;
+
+    bool has_requests() const override { return !commands_.empty(); }
+    bool keeps_active() const override;
+    bool prevents_leaving() const override;
+    bool needs_code() const override;
+    bool needs_cell() const override { return active_ || attempt_; }
+
+private:
+    StoredWorkflow const& stored() const { return active_->instance.stored(); }
+    bool is_between_turns() const;
+    bool may_progress() const;
+    bool awaits_condition() const;
+    bool awaits_attempt() const;
+    bool has_only_own_changes() const;
+    bool has_waiting_message() const;
+    bool try_prepare_segment();
+    bool try_get_permission();
+    void collect_outcome();
+    void set_timer();
+    void leave_memory_if_quiet();
+    Behaviour run_segment();
+
+    GrainActivation& grain_;
+    std::optional<ActiveWorkflow> active_;
+    std::unique_ptr<EffectAttempt> attempt_;
+    ResultWaiters waiters_;
+    std::vector<WorkflowCommand> commands_;
+};
+
+} // namespace janus::detail

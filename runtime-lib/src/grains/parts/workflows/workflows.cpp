@@ -1,0 +1,352 @@
+// Connects <janus/workflow.hpp> and the activation to the WorkflowPart.
+
+#include "parts/workflows/workflows.hpp"
+
+#include <fmt/format.h>
+
+#include "activation/incarnation.hpp"
+#include "delivery/durable_call.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "parts/workflows/workflow_part.hpp"
+#include "values/error_text.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Beyond so many workflows that wait for a permit, further due rows are better left in the store.
+constexpr std::size_t max_unpaced_effects = 16'384;
+
+class WorkflowsKind final : public PartKind {
+public:
+    WorkflowPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<WorkflowPart>(grain);
+    }
+    bool belongs_to(GrainType const& type) const override { return type.workflow != nullptr; }
+    void read_fields(StateReader& reader, GrainState& state) const override
+    {
+        Option<StoredWorkflow> stored;
+        reader.read_field(StoredWorkflow::tag, stored);
+        if (stored.is_some()) {
+            auto& field = state.ensure_field<WorkflowField>();
+            field.edit() = *std::move(stored);
+            field.note_written();
+        }
+    }
+    ScanNeed scan_need(GrainType const& type) const override
+    {
+        return belongs_to(type) ? ScanNeed::recovery : ScanNeed::none;
+    }
+    bool has_work_in(GrainType const& type, GrainState const& state) const override
+    {
+        auto const* const field = state.hidden.find<WorkflowField>();
+        return belongs_to(type) && field != nullptr && field->has_pending_work();
+    }
+    RequestRole role_of(Envelope const& request) const override
+    {
+        return request.operations == &payload_operations<WorkflowCommand> ? RequestRole::delivery
+                                                                          : RequestRole::none;
+    }
+    std::size_t queued_work(Runtime& runtime) const override
+    {
+        return std::max(runtime.get<EffectGate>().waiting_count(), max_unpaced_effects) -
+               max_unpaced_effects;
+    }
+};
+
+WorkflowPart& own_workflow_part()
+{
+    GrainActivation& grain = own_activation();
+    if (grain.type().workflow == nullptr) {
+        panic("P004",
+              fmt::format("{} is not a workflow, because it has no `on_run`", grain.text()));
+    }
+    return grain.parts.ensure<WorkflowPart>(grain);
+}
+
+Segment& own_segment()
+{
+    Segment* const segment = own_workflow_part().active().segment.get();
+    if (segment == nullptr) {
+        panic("P004", "only `on_run` can have steps");
+    }
+    return *segment;
+}
+
+// Returns the workflow for a segment that is about to leave its step.
+WorkflowInstance& advancing_workflow()
+{
+    Segment const& segment = own_segment();
+    if (!segment.has_outcome()) {
+        panic("P004", "the workflow cannot continue, because its step has not ended or its state "
+                      "has been erased");
+    }
+    return segment.workflow();
+}
+
+void refuse_start(AskError const& error)
+{
+    if (std::uintptr_t const request = current_cell().request; is_acknowledged(request)) {
+        request_slot(request)->operations->fail(*request_slot(request), error);
+    } else {
+        log_dead_letter(own_activation(), "Workflow.Start", error);
+    }
+}
+
+// A wait must not end early, so the time is rounded up.
+std::int64_t whole_milliseconds(Duration time)
+{
+    return time <= Duration() ? 0 : (time - nanoseconds(1)).millis() + 1;
+}
+
+} // namespace
+
+PartKind const& workflows_kind()
+{
+    static constexpr WorkflowsKind kind{};
+    return kind;
+}
+
+void attach_workflows(Runtime& runtime)
+{
+    runtime.slots.emplace<EffectGate>();
+    runtime.slots.emplace<WorkflowMetrics>(runtime.metrics.registry());
+}
+
+StepOutcome encode_outcome(void const* value, WireType const& type)
+{
+    if (&type == &wire_type<Unit>) {
+        return {};
+    }
+    Option<Bytes> bytes = try_store_reply(value, type);
+    return bytes.is_some() ? StepOutcome{none, *std::move(bytes)}
+                           : StepOutcome{Error(message_too_large())};
+}
+
+Task<StepOutcome> ready_outcome(StepOutcome outcome)
+{
+    co_return outcome;
+}
+
+void* workflow_input_field(WireType const& type)
+{
+    WorkflowInstance const& workflow = own_workflow_part().active().instance;
+    if (&type != &own_activation().type().workflow->input) {
+        panic("P004",
+              "the argument of `workflow_start` must have the type of the workflow's input");
+    }
+    return workflow.object_fields().input;
+}
+
+void* workflow_output_field(WireType const& type)
+{
+    WorkflowInstance const& workflow = advancing_workflow();
+    if (&type != &own_activation().type().workflow->output) {
+        panic("P004",
+              "the argument of `workflow_return` must have the type of the workflow's result");
+    }
+    return workflow.object_fields().output;
+}
+
+void start_workflow(void const* input, std::function<void()> assign)
+{
+    ActiveWorkflow& active = own_workflow_part().active();
+    if (encode_outcome(input, own_activation().type().workflow->input).error.is_some()) {
+        return refuse_start(message_too_large());
+    }
+    assign();
+    active.assign_input = std::move(assign);
+    active.instance.start();
+    active.instance.update_columns();
+}
+
+void refuse_second_start()
+{
+    refuse_start({AskError::Failed{String("AlreadyStarted")}});
+}
+
+// An atomic turn must reply at once. `Restarting` makes a caller with a key ask again.
+void await_workflow_result(ReplySlot* request)
+{
+    WorkflowPart& part = own_workflow_part();
+    state_unchanged();
+    if (request == nullptr) {
+        return;
+    }
+    WorkflowInstance const& workflow = part.active().instance;
+    if (!workflow.stored().has_ended() && own_activation().incarnation().committer().is_atomic()) {
+        return request->operations->fail(*request, AskError{AskError::Restarting{}});
+    }
+    part.waiters().add(*request);
+    if (workflow.stored().has_ended()) {
+        part.waiters().reply(workflow);
+    }
+}
+
+void enter_call(String name, bool is_deferred, GrainId const& receiver, Envelope* message)
+{
+    OwnedEnvelope const owned(message);
+    WorkflowInstance& workflow = advancing_workflow();
+    if (!workflow.enter({std::move(name), StepKind::ask, is_deferred})) {
+        return;
+    }
+    std::optional<SpanContext> const span = trace_post(*message, receiver.type);
+    StoredMessage stored = store_post(*message, span ? &*span : nullptr, SIZE_MAX);
+    if (stored.bytes.view().size() > max_stored_message_bytes) {
+        return workflow.end_step({Error(message_too_large())});
+    }
+    stored.revision |= durable_call_flag;
+    workflow.call({receiver, std::move(stored)});
+}
+
+void enter_join(String name, bool is_deferred, GrainId const& child)
+{
+    WorkflowInstance& workflow = advancing_workflow();
+    if (workflow.enter({std::move(name), StepKind::join, is_deferred})) {
+        workflow.join(child);
+    }
+}
+
+bool has_step_outcome(StepKind kind)
+{
+    Segment const& segment = own_segment();
+    if (StepKind const stored = segment.workflow().stored().step.kind; stored != kind) {
+        throw WorkflowStuck{
+            fmt::format("it has entered that step as `step.{}`, but this version has `step.{}`",
+                        name_of_step_kind(stored), name_of_step_kind(kind))};
+    }
+    return segment.has_outcome();
+}
+
+void offer_step_effect(std::unique_ptr<StepEffect> effect)
+{
+    own_segment().effect = std::move(effect);
+}
+
+Option<Error> read_step_outcome(void* value, WireType const& type)
+{
+    StepOutcome const& outcome = advancing_workflow().stored().step.outcome;
+    if (outcome.error.is_none() && &type != &wire_type<Unit> &&
+        (outcome.value.view().empty() || !load_reply(outcome.value.view(), value, type))) {
+        throw WorkflowStuck{"this version expects another type of result from that step"};
+    }
+    return outcome.error;
+}
+
+void complete_workflow()
+{
+    advancing_workflow().finish(none);
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+WireMessage const type_info<detail::WorkflowCommand>::wire =
+    wire_message<detail::WorkflowCommand>();
+
+void workflow_cancel()
+{
+    detail::WorkflowInstance& workflow = detail::own_workflow_part().active().instance;
+    workflow.cancel();
+    workflow.update_columns();
+}
+
+String workflow_position()
+{
+    return detail::own_segment().workflow().stored().step.name;
+}
+
+void workflow_run(String name, bool is_deferred, std::int64_t attempts, Duration timeout)
+{
+    if (attempts < 1 || timeout <= Duration()) {
+        panic("P004", fmt::format("the step '{}' needs at least one attempt and a positive timeout",
+                                  name.view()));
+    }
+    detail::WorkflowInstance& workflow = detail::advancing_workflow();
+    workflow.enter({.name = std::move(name),
+                    .kind = detail::StepKind::run,
+                    .is_deferred = is_deferred,
+                    .due_at = workflow.now(),
+                    .timeout_ms = detail::whole_milliseconds(timeout),
+                    .max_attempts = attempts});
+}
+
+void workflow_sleep(String name, bool is_deferred, Duration time)
+{
+    std::int64_t const end = detail::advancing_workflow().now() + detail::whole_milliseconds(time);
+    workflow_sleep(std::move(name), is_deferred, Timestamp::from_milliseconds(end));
+}
+
+void workflow_sleep(String name, bool is_deferred, Timestamp time)
+{
+    detail::WorkflowInstance& workflow = detail::advancing_workflow();
+    if (workflow.enter({.name = std::move(name),
+                        .kind = detail::StepKind::sleep,
+                        .is_deferred = is_deferred,
+                        .due_at = std::max(time.millis(), workflow.now())}) &&
+        workflow.is_due()) {
+        workflow.end_step({});
+    }
+}
+
+void workflow_until(String name, bool is_deferred, Option<Duration> timeout)
+{
+    detail::WorkflowInstance& workflow = detail::advancing_workflow();
+    detail::StoredStep step{std::move(name), detail::StepKind::until, is_deferred};
+    if (timeout.is_some()) {
+        step.timeout_ms = detail::whole_milliseconds(*timeout);
+        step.due_at = workflow.now() + step.timeout_ms;
+    }
+    workflow.enter(std::move(step));
+}
+
+bool workflow_replied()
+{
+    return detail::has_step_outcome(detail::StepKind::ask);
+}
+
+bool workflow_slept()
+{
+    return detail::has_step_outcome(detail::StepKind::sleep);
+}
+
+bool workflow_reached(bool condition)
+{
+    if (detail::has_step_outcome(detail::StepKind::until)) {
+        return true;
+    }
+    detail::WorkflowInstance& workflow = detail::own_segment().workflow();
+    if (workflow.stored().step.phase == detail::StepPhase::waiting &&
+        (condition || workflow.is_due())) {
+        workflow.end_step(
+            {condition ? Option<Error>() : Option<Error>(Error(AskError{AskError::Timeout{}}))});
+    }
+    return false;
+}
+
+bool workflow_joined()
+{
+    return detail::has_step_outcome(detail::StepKind::join);
+}
+
+void workflow_fail(Error error)
+{
+    detail::advancing_workflow().finish(std::move(error));
+}
+
+void workflow_stuck(String const& reason)
+{
+    throw detail::WorkflowStuck{reason.to_std()};
+}
+
+void workflow_deferred_failed(Error const& error)
+{
+    throw detail::WorkflowStuck{
+        "deferred code has failed with " + detail::error_with_details(error), true};
+}
+
+} // namespace janus

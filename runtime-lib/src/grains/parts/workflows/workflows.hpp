@@ -1,0 +1,55 @@
+#pragma once
+// The part of a grain that runs its workflow. See docs/internals/workflows.md.
+
+#include <janus/detail/codec/stored_field.hpp>
+#include <janus/detail/wire/wire_message.hpp>
+#include <janus/reply.hpp>
+
+#include "activation/part_kind.hpp"
+#include "seams/planted_bugs.hpp"
+
+namespace janus::detail {
+
+PartKind const& workflows_kind();
+/// Attaches what the workflows of one node share.
+void attach_workflows(Runtime& runtime);
+
+/// The request of an operator. It never reaches the grain's own code.
+struct WorkflowCommand {
+    enum Action : std::uint8_t {
+        retry,    ///< Ends the backoff of a stuck workflow or of an effect.
+        cancel,   ///< Does what the message `Cancel` does.
+        terminate ///< Ends the workflow at once, without its deferred code.
+    };
+
+    std::uint8_t action = retry;
+    Reply<bool> reply = {}; ///< Is false if the action does not apply to the workflow as it is now.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("action", action, "#1");
+        archive& stored_field("reply", reply, "#2");
+    }
+};
+
+namespace bugs {
+inline constexpr PlantedBug cancels_deferred_step{"cancels_deferred_step", PlantedBug::always};
+inline constexpr PlantedBug cancels_running_step{"cancels_running_step", PlantedBug::always};
+inline constexpr PlantedBug forgets_cancellation{"forgets_cancellation", PlantedBug::always};
+inline constexpr PlantedBug skips_failed_compensation{"skips_failed_compensation",
+                                                      PlantedBug::always};
+inline constexpr PlantedBug repeats_lost_attempt{"repeats_lost_attempt", PlantedBug::always};
+inline constexpr PlantedBug keeps_panicked_segment{"keeps_panicked_segment", PlantedBug::always};
+} // namespace bugs
+
+} // namespace janus::detail
+
+template <> struct janus::reply_field<janus::detail::WorkflowCommand> {
+    static constexpr auto pointer = &janus::detail::WorkflowCommand::reply;
+};
+
+template <> struct janus::type_info<janus::detail::WorkflowCommand> {
+    static constexpr std::string_view name = "@WorkflowCommand";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
