@@ -13,6 +13,7 @@
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"
+#include "parts/workflows/workflow_json.hpp"
 #include "renamed_types.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
@@ -158,6 +159,11 @@ int get(Command const& command)
     json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
     state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));
+    json::value const workflow =
+        detail::extract_workflow_json(row.bytes, schema.state(), state.as_object());
+    if (!workflow.is_null()) {
+        state.as_object()["@workflow"] = workflow;
+    }
     if (masks_everything(command, command.words[0])) {
         for (auto& field : state.as_object()) {
             field.value() = json::value(secret_mask);

@@ -6,16 +6,19 @@ import { act } from "../dialogs.js";
 import { ago, badge, card, empty, nodeName } from "../parts.js";
 import { deadLetterTable } from "./dead_letters.js";
 import { postTable } from "./posts.js";
+import { timeLine, workflowButtons, workflowFacts } from "./workflow.js";
 
 const maxShownElements = 200;
 let loaded = {}; // the `query` of the last request, and its `grain` or its `error`
 
+const isWorkflowStale = () => loaded.grain.workflow && Date.now() - loaded.at > 10000;
+
 // A state that is too large to show is not requested again, because the grain must encode it.
 export async function loadGrain(parameters) {
   const query = String(parameters);
-  if (loaded.query === query && loaded.grain?.source && !loaded.grain.state) return;
+  if (loaded.query === query && loaded.grain?.source && !loaded.grain.state && !isWorkflowStale()) return;
   try {
-    loaded = { query, grain: await api.get("grain", parameters) };
+    loaded = { query, at: Date.now(), grain: await api.get("grain", parameters) };
   } catch (error) {
     loaded = { query, error: error.status ? format.sentence(error.message) : "The node has not responded." };
   }
@@ -69,15 +72,22 @@ export function grain(cluster, parameters) {
     : shown.all_nodes_replied ? ["plain", "inactive"] : ["warning", "no reply"];
   const source = shown.source === "memory" ? "From the grain's memory, including changes that are not committed yet."
     : shown.source && ["From the store, written ", ago(cluster, shown.stored_at_ms), "."];
+  const { workflow } = shown;
+  const { status: _status, step: _step, error: _error, frame = {}, ...ownFields } = shown.state ?? {};
   return [
     h("section", { class: "card summary" },
-      h("div", { class: "row" }, h("h1", { class: "name grow" }, shown.grain.name), migrateButton(cluster, parameters, shown)),
+      h("div", { class: "row" }, h("h1", { class: "name grow" }, shown.grain.name),
+        workflow && workflowButtons(parameters, shown), migrateButton(cluster, parameters, shown)),
       h("dl", { class: "facts" },
+        workflow && workflowFacts(cluster, workflow).map((one) => fact(...one)),
         fact("Status", badge(...status)),
         fact("Node", shown.node === undefined ? "–" : nodeName(shown.node)),
         fact("Mailbox", format.count(shown.mailbox)),
         fact("Pending posts", format.count(shown.outbox ?? (shown.source && 0))))),
-    card("State", source, shown.state ? h("div", { class: "state" }, fields(shown.state)) : empty(shown.note)),
+    Boolean(workflow?.error) && h("p", { class: "banner name", key: "error" }, workflow.error),
+    workflow && timeLine(cluster, workflow),
+    workflow && Object.keys(frame).length > 0 && card("Variables", null, h("div", { class: "state" }, fields(frame))),
+    card("State", source, shown.state ? h("div", { class: "state" }, fields(workflow ? ownFields : shown.state)) : empty(shown.note)),
     shown.pending_posts?.length > 0 && card("Pending posts", null, postTable(cluster, shown.pending_posts)),
     shown.dead_letters?.length > 0 && card("Dead letters", null, deadLetterTable(shown.dead_letters, parameters)),
   ];

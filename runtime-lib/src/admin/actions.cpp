@@ -9,6 +9,7 @@
 #include "admin/api_error.hpp"
 #include "admin/grain_json.hpp"
 #include "parts/posts/dead_letter_command.hpp"
+#include "parts/workflows/workflows.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -50,9 +51,9 @@ Behaviour run_migration(Address grain, String node, ReportOutcome report)
     report(result.is_ok() ? "" : result.error().name().to_std());
 }
 
-Behaviour run_repair(Address sender, DeadLetterCommand command, ReportOutcome report)
+template <class Command> Behaviour run_repair(Address target, Command command, ReportOutcome report)
 {
-    ActorRef<DeadLetterCommand> const grain(sender);
+    ActorRef<Command> const grain(target);
     auto asking = grain.ask(std::move(command), action_timeout);
     Result<bool> const found = co_await asking;
     report(found.is_error() ? found.error().name().to_std() : *found ? "" : "not_found");
@@ -114,11 +115,12 @@ Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t nu
     if (find_grain_type(here.grains, sender.type)->persist != Persist::turn) {
         throw ApiError(ApiError::not_found, "grains of this type cannot have dead letters");
     }
-    start_function(here.runtime,
-                   run_repair(address_for_action(here, sender),
-                              {.number = number, .retries = repair == Repair::retry},
-                              outcome.callback()),
-                   true);
+    start_function(
+        here.runtime,
+        run_repair(address_for_action(here, sender),
+                   DeadLetterCommand{.number = number, .retries = repair == Repair::retry},
+                   outcome.callback()),
+        true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;
     if (!error.empty() && error != "not_found") {
@@ -135,6 +137,37 @@ Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t nu
                        fmt::format("the grain has no dead letter {}; it may have been retried or "
                                    "dropped already",
                                    number));
+    }
+}
+
+Task<> command_workflow(Inspector& inspector, StoreKey workflow, std::string action)
+{
+    ObservedNode const& here = inspector.node();
+    WorkflowCommand command;
+    if (action == "cancel") {
+        command.action = WorkflowCommand::cancel;
+    } else if (action == "terminate") {
+        command.action = WorkflowCommand::terminate;
+    } else if (action != "retry") {
+        throw ApiError(ApiError::bad_request, "the action must be retry, cancel or terminate");
+    }
+    if (find_grain_type(here.grains, workflow.type)->workflow == nullptr) {
+        throw ApiError(ApiError::not_found, "grains of this type are not workflows");
+    }
+    ActionOutcome const outcome;
+    start_function(here.runtime,
+                   run_repair(address_for_action(here, workflow), command, outcome.callback()),
+                   true);
+    auto waiting = await_outcome(outcome);
+    std::string const error = co_await waiting;
+    if (error == "not_found") {
+        throw ApiError(ApiError::conflict, action == "retry"
+                                               ? "the workflow is not waiting for another try"
+                                               : "the workflow is not running");
+    }
+    if (!error.empty()) {
+        throw ApiError(ApiError::unavailable,
+                       fmt::format("the workflow's grain has failed with {}; try again", error));
     }
 }
 

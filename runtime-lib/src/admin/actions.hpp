@@ -21,4 +21,7 @@ enum class Repair : std::uint8_t { retry, drop };
 Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t number,
                           Repair repair);
 
+/// Applies `action`, which is `retry`, `cancel` or `terminate`. This activates the workflow.
+Task<> command_workflow(Inspector& inspector, StoreKey workflow, std::string action);
+
 } // namespace janus::detail

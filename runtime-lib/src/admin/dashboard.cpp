@@ -62,11 +62,12 @@ std::string_view method_of_endpoint(std::string_view path)
         return "GET";
     }
     if (path == "/api/drain" || path == "/api/migrate" || path == "/api/retry" ||
-        path == "/api/drop") {
+        path == "/api/drop" || path == "/api/workflow") {
         return "POST";
     }
-    throw ApiError(ApiError::not_found, "the endpoints below /api/ are cluster, grain, grains, "
-                                        "posts, dead-letters, drain, migrate, retry and drop");
+    throw ApiError(ApiError::not_found,
+                   "the endpoints below /api/ are cluster, grain, grains, "
+                   "posts, dead-letters, drain, migrate, retry, drop and workflow");
 }
 
 } // namespace
@@ -171,6 +172,11 @@ Task<> Dashboard::begin_action(HttpRequest const& request)
         std::string const node = parameters.text("node");
         log_request(fmt::format("migrate {} to the node {}", name, json_quoted(node)));
         return migrate_to_member(inspector_, grain, node);
+    }
+    if (request.path == "/api/workflow") {
+        std::string const action = parameters.text("action");
+        log_request(fmt::format("{} the workflow {}", json_quoted(action), name));
+        return command_workflow(inspector_, grain, action);
     }
     bool const retries = request.path == "/api/retry";
     std::int64_t const number = parameters.number("number");

@@ -12,6 +12,8 @@
 #include "delivery/post_state.hpp"
 #include "message/inbox_level.hpp"
 #include "message/signal.hpp"
+#include "parts/workflows/stored_workflow.hpp"
+#include "parts/workflows/workflow_json.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 
@@ -29,6 +31,8 @@ void add_state(json::object& described, GrainHost const& host, GrainType const& 
                std::string_view bytes, std::string_view layout = {})
 try {
     if (bytes.size() > max_shown_state_bytes) {
+        json::object no_fields;
+        described["workflow"] = extract_workflow_json(bytes, {}, no_fields);
         described["note"] = fmt::format("The state has {} bytes, which is too much to show here. "
                                         "`janusc state get` prints it.",
                                         bytes.size());
@@ -40,6 +44,7 @@ try {
     for (char const* const hidden : {"@posts", "@reminders", "@schedules", "@delays"}) {
         state.as_object().erase(fmt::format("#{}", field_tag(hidden)));
     }
+    described["workflow"] = extract_workflow_json(bytes, known.state(), state.as_object());
     described["state"] = std::move(state);
 } catch (std::exception const&) {
     described["note"] = "The state does not fit the schema that this program has for its type.";
@@ -68,6 +73,9 @@ json::value describe_activation(Cell& cell, StoreKey const& grain)
     GrainState const& state = activation.incarnation().state();
     StateWriter writer;
     state.object->encode(writer);
+    if (auto const* const workflow = state.hidden.find<WorkflowField>()) {
+        workflow->write(writer);
+    }
     described["source"] = "memory";
     add_state(described, activation.host(), activation.type(), writer.take());
     if (auto const* const posts = state.hidden.find<PostState>()) {
