@@ -39,6 +39,11 @@ set(mixed "${JANUS_TEST_PREFIX}simulations/random combinations of grain features
 add_test(NAME "${pairs}" COMMAND sim_grains --pairs)
 add_test(NAME "${mixed}" COMMAND sim_grains --seeds 36)
 set_tests_properties("${pairs}" "${mixed}" PROPERTIES LABELS simulations TIMEOUT 300)
+if(JANUS_PLANTED_BUGS)
+  set(bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of workflows are found")
+  add_test(NAME "${bugs}" COMMAND sim_grains --bugs --seeds 2000)
+  set_tests_properties("${bugs}" PROPERTIES LABELS simulations TIMEOUT 300)
+endif()
 
 set(model "${JANUS_TEST_PREFIX}simulations/the model of posts")
 add_test(NAME "${model}" COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/posts_model.py")

@@ -131,6 +131,7 @@ void Ledger::expect(bool holds, Rule rule, std::string_view problem, std::string
                                "bookkeeping is not use",
                                "what is erased goes away",
                                "stored work takes effect once",
+                               "a workflow does what its function would do",
                                "every pair of parts meets every event",
                                "the simulator's invariants hold"};
     if (!holds) {

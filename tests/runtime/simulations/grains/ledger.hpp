@@ -24,6 +24,7 @@ enum class Rule : std::uint8_t {
     bookkeeping,
     erasure,
     delivery,
+    workflows,
     coverage,
     invariants,
 };

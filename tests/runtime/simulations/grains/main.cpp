@@ -6,14 +6,16 @@
 
 #include <fmt/format.h>
 
+#include "parts/workflows/workflows.hpp"
 #include "seams/forked.hpp"
 #include "workload.hpp"
 
 namespace {
 
 constexpr char const* usage =
-    R"(usage: sim_grains [--pairs] [--first SEED] [--seeds COUNT] [--seed SEED]
+    R"(usage: sim_grains [--pairs] [--bugs] [--first SEED] [--seeds COUNT] [--seed SEED]
   --pairs   only take each pair of parts through each event, without other features or faults
+  --bugs    plant each bug of workflows, and fail unless one of the seeds finds it
   --first   the first seed (default: 1)
   --seeds   the number of seeds (default: one for each pair and event)
   --seed    run only this seed, and show its events
@@ -23,6 +25,7 @@ struct Arguments {
     std::uint64_t first = 1;
     std::uint64_t seeds = grain_workload::crossing_count;
     bool is_pair_only = false;
+    bool plants_bugs = false;
     bool is_verbose = false;
 };
 
@@ -31,8 +34,8 @@ std::optional<Arguments> parse(std::span<char*> words)
     Arguments parsed;
     for (std::size_t i = 1; i < words.size(); ++i) {
         std::string_view const option = words[i];
-        if (option == "--pairs") {
-            parsed.is_pair_only = true;
+        if (option == "--pairs" || option == "--bugs") {
+            (option == "--bugs" ? parsed.plants_bugs : parsed.is_pair_only) = true;
             continue;
         }
         if ((option != "--first" && option != "--seeds" && option != "--seed") ||
@@ -51,6 +54,49 @@ std::optional<Arguments> parse(std::span<char*> words)
     return parsed;
 }
 
+// Each seed has its own process, so that a failed assertion ends only that seed.
+std::string report_of(grain_workload::Plan const& plan, bool is_verbose)
+{
+    janus::detail::ForkedResult const result = janus::detail::run_forked(
+        [&] { return grain_workload::run_workload(plan, is_verbose); }, janus::minutes(2));
+    return result.value.value_or(fmt::format("seed {}: {}\n", plan.seed, result.abnormal_end));
+}
+
+// Only a lost attempt needs a cluster, and other features would merely make the search slower.
+bool finds(janus::detail::PlantedBug bug, Arguments const& arguments)
+{
+    for (std::uint64_t i = 0; i < arguments.seeds; ++i) {
+        grain_workload::Plan plan(arguments.first + i, false);
+        if (bug == janus::detail::bugs::repeats_lost_attempt ? !plan.faults.has("crash")
+                                                             : plan.nodes > 1) {
+            continue;
+        }
+        plan.features.reset();
+        plan.set(grain_workload::Feature::expiry, plan.event == grain_workload::Event::expiry);
+        plan.set(grain_workload::Feature::workflows);
+        grain_workload::Plan const correct = plan;
+        plan.faults.planted = bug;
+        if (std::string const report = report_of(plan, false); !report.empty()) {
+            fmt::print("{} is found by {}", bug.name, report);
+            return report_of(correct, false).empty();
+        }
+    }
+    fmt::print("{} is not found\n", bug.name);
+    return false;
+}
+
+int search_for_bugs(Arguments const& arguments)
+{
+    using namespace janus::detail::bugs;
+    int missed = 0;
+    for (auto const bug :
+         {cancels_deferred_step, cancels_running_step, forgets_cancellation,
+          skips_failed_compensation, repeats_lost_attempt, keeps_panicked_segment}) {
+        missed += finds(bug, arguments) ? 0 : 1;
+    }
+    return missed == 0 ? 0 : 1;
+}
+
 } // namespace
 
 int main(int argc, char** argv)
@@ -60,18 +106,16 @@ int main(int argc, char** argv)
         fmt::print(stderr, "{}", usage);
         return 2;
     }
+    if (arguments->plants_bugs) {
+        return search_for_bugs(*arguments);
+    }
     int failed = 0;
     for (std::uint64_t i = 0; i < arguments->seeds; ++i) {
         grain_workload::Plan const plan(arguments->first + i, arguments->is_pair_only);
         if (arguments->is_verbose) {
             fmt::print("{}\n", plan.to_text());
         }
-        // Each seed has its own process, so that a failed assertion ends only that seed.
-        janus::detail::ForkedResult const result = janus::detail::run_forked(
-            [&] { return grain_workload::run_workload(plan, arguments->is_verbose); },
-            janus::minutes(2));
-        std::string const report =
-            result.value.value_or(fmt::format("seed {}: {}\n", plan.seed, result.abnormal_end));
+        std::string const report = report_of(plan, arguments->is_verbose);
         fmt::print("{}", report);
         failed += report.empty() ? 0 : 1;
     }

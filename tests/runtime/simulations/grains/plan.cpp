@@ -37,7 +37,7 @@ void Plan::draw_features()
         return janus::detail::mixed(random.next()) % limit;
     };
     std::uint64_t const quarters = 1 + below(3);
-    for (std::size_t feature = 0; feature < feature_count; ++feature) {
+    for (std::size_t feature = 0; feature <= static_cast<std::size_t>(Feature::poison); ++feature) {
         features[feature] = below(4) < quarters;
     }
     // These features are rarer, because they excuse lost messages or take long.
@@ -58,6 +58,7 @@ void Plan::draw_features()
     // A deactivation ends a pause for backpressure, so only a long timeout shows a deadlock.
     idle_timeout =
         std::array{janus::milliseconds(300), usual_idle_timeout, janus::minutes(15)}[below(3)];
+    set(Feature::workflows, below(2) == 0);
 }
 
 void Plan::add_crossing()
@@ -123,7 +124,7 @@ std::string Plan::to_text() const
         "reminders",      "expiry",       "posts",    "keys",      "sessions", "queries",
         "refusals",       "panics",       "kills",    "schedules", "timers",   "tasks",
         "sends",          "asks",         "erasure",  "reloading", "hooks",    "small_mailboxes",
-        "small_outboxes", "large_states", "overload", "poison"};
+        "small_outboxes", "large_states", "overload", "poison",    "workflows"};
     constexpr std::array events{"a crash", "erase", "reload", "expiry", "hibernation", "migration"};
     constexpr std::array modes{"turn", "interval", "deactivate", "manual", "none"};
     constexpr std::array policies{"suspend", "reject", "drop_new", "drop_oldest"};

@@ -36,9 +36,10 @@ enum class Feature : std::uint8_t {
     large_states,
     overload,
     poison,
+    workflows,
 };
 inline constexpr std::size_t part_count = 6;
-inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::poison) + 1;
+inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::workflows) + 1;
 
 /// What happens to a grain at the start of a run, while it uses the two parts of the plan.
 enum class Event : std::uint8_t { crash, erase, reload, expiry, hibernation, migration };

@@ -2,6 +2,7 @@
 
 #include <janus/query.hpp>
 
+#include "saga.hpp"
 #include "subject.hpp"
 
 janus::WireMessage const janus::type_info<grain_workload::JobMsg>::wire =
@@ -12,8 +13,6 @@ janus::WireMessage const janus::type_info<grain_workload::TwinMsg>::wire =
 namespace grain_workload {
 
 namespace {
-
-using janus::Persist;
 
 using janus::Persist;
 
@@ -70,6 +69,9 @@ janus::detail::ProgramTypes const& make_types(Ledger& ledger, std::function<void
         type.expiry = plan.expires(grain) ? expiry_time : Duration();
         type.exposed = plan.has(Feature::queries) && grain == 0 ? type.exposed : nullptr;
         types.grains.push_back(&subject_types.emplace(type.name, type).first->second);
+    }
+    if (plan.has(Feature::workflows)) {
+        add_saga_types(plan, types);
     }
     return types;
 }

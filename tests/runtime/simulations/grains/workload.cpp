@@ -8,6 +8,7 @@
 #include "activation/grain_host.hpp"
 #include "callers.hpp"
 #include "roles/cluster_member.hpp"
+#include "saga_callers.hpp"
 #include "sim/world.hpp"
 
 namespace grain_workload {
@@ -37,11 +38,14 @@ public:
         if (plan_.has_load) {
             apply_load();
         }
-        if (come_to_rest() && deactivate_all_grains()) {
+        if (finish_sagas() && come_to_rest() && deactivate_all_grains()) {
             ledger_.is_at_rest = true;
             check_rows();
             read_all_grains();
             ledger_.check_completeness();
+            if (finish_sagas()) {
+                check_sagas(ledger_, world_.store().rows());
+            }
         }
         ledger_.check_safety();
         if (ledger_.report().empty() && world_.violation().empty()) {
@@ -230,6 +234,10 @@ private:
         while (ledger_.now() < end) {
             for (std::int64_t burst = 1 + ledger_.below(4); burst > 0; --burst) {
                 start(use_at_random(ledger_));
+                if (plan_.has(Feature::workflows)) {
+                    start(ledger_.below(4) == 0 ? signal_sagas(world_.store().rows())
+                                                : use_sagas_at_random(ledger_));
+                }
             }
             start_query();
             world_.run_for(milliseconds(ledger_.below(length.millis() / 5)));
@@ -282,6 +290,24 @@ private:
     {
         bool const has_culprit = ledger_.poison != nullptr && ledger_.poison->attempts >= 2;
         return quarantined_.size() > (has_culprit ? 1U : 0U);
+    }
+
+    // The sagas get no message but their signals, because they must continue by themselves.
+    bool finish_sagas()
+    {
+        Duration const limit = ledger_.now() + max_time_to_rest * 2;
+        auto const unfinished = [this] { return unfinished_sagas(plan_, world_.store().rows()); };
+        while (!unfinished().empty() && ledger_.now() < limit) {
+            if (has_quarantined_innocent()) {
+                return come_to_rest(); // which reports that, and fails
+            }
+            heal();
+            start(signal_sagas(world_.store().rows()));
+            world_.run_for(seconds(1));
+        }
+        ledger_.expect(unfinished().empty(), Rule::workflows, "a workflow never ends",
+                       unfinished());
+        return unfinished().empty();
     }
 
     // Waits until no code of a grain runs, no row is written, and no row is about to be due.
