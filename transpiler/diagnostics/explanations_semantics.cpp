@@ -210,6 +210,94 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "end\n"},
     {Code::S5002, "Earlier arms already match every value that this arm could match.", ""},
     {Code::S5003, "The pattern can never match a value of this type.", ""},
+    {Code::S7001,
+     "A workflow is a grain that implements `Workflow[In, Out]` and has the hook `on_run`. It\n"
+     "is stored after every turn. The compiler adds the arms for that protocol, and the fields\n"
+     "`status`, `step`, `error`, `input`, `output` and `frame`.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "end\n"},
+    {Code::S7002,
+     "A running workflow stores the name of its step, and continues at that name in any later\n"
+     "version. The name must therefore be a literal that is unique in the workflow. To call a\n"
+     "function with steps twice, put each call into a `step.scope`.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        step.sleep(\"wait\", 1.days)?\n"
+     "        step.sleep(\"wait\", 1.days)?\n"
+     "    end\n"
+     "end\n"},
+    {Code::S7003,
+     "A workflow stores only variables when it pauses, so no other part of the statement may\n"
+     "have been evaluated by then. Bind the result of the step with `let`. Steps belong in\n"
+     "`on_run` and the functions that it calls, outside closures, guards and nurseries.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        println(count + step.run(\"price\", || 5)?)\n"
+     "    end\n"
+     "end\n"},
+    {Code::S7004,
+     "The code between two steps is one atomic turn, so it cannot wait or commit. Use\n"
+     "`step.ask` for a grain, `step.sleep` for time, and `step.run` for anything else.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        sleep(count.seconds)\n"
+     "    end\n"
+     "end\n"},
+    {Code::S7005,
+     "A workflow stores its variables under their names at each step. A variable that is used\n"
+     "after a step must be storable. Stored variables must not shadow each other, and those\n"
+     "with one name must have one type.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        let twice = || count * 2\n"
+     "        step.sleep(\"wait\", 1.days)?\n"
+     "        println(twice())\n"
+     "    end\n"
+     "end\n"},
+    {Code::S7006,
+     "The closure of `step.run` runs beside the grain, and every attempt must send the same\n"
+     "request. It therefore gets copies of variables, and cannot use the `var` fields or the\n"
+     "functions of the grain. The condition of `step.until` must change nothing.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        var total := 0\n"
+     "        step.run(\"add\", || do total += count end)?\n"
+     "    end\n"
+     "end\n"},
+    {Code::S7007,
+     "A workflow stores which deferred blocks it has passed, under the names of their steps. A\n"
+     "block that is still pending at a step must therefore contain a step. No `return`,\n"
+     "`break` or `continue` may leave a deferred block.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        errdefer println(\"undone\")\n"
+     "        step.sleep(\"wait\", 1.days)?\n"
+     "    end\n"
+     "end\n"},
+    {Code::S7008,
+     "A function with steps is copied into each workflow that calls it. It cannot be\n"
+     "recursive, be used as a value or implement a trait. Use a loop or a child workflow\n"
+     "instead.",
+     "func wait(days: i64) -> !void do\n"
+     "    step.sleep(\"wait\", 1.days)?\n"
+     "    wait(days - 1)? when days > 1\n"
+     "end\n"
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        wait(count)?\n"
+     "    end\n"
+     "end\n"},
+    {Code::W0080,
+     "An `errdefer` ends with its block, so one at the end of a branch or of the body of a\n"
+     "loop never runs. Put it before the loop, and let it undo what the loop has recorded.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        for seat in 0..<count do\n"
+     "            step.run(\"book\", || println(seat))?\n"
+     "            errdefer do step.run(\"cancel\", || println(-seat))? end\n"
+     "        end\n"
+     "    end\n"
+     "end\n"},
     {Code::W0002,
      "Nothing from this import is used. This warning is off unless -WW0002 enables it.", ""},
     {Code::W0004, "This syntax is still accepted, but it is deprecated.", ""},

@@ -23,6 +23,7 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
         emit::LineNames lines;
         lines.enabled = options.line_directives;
         lines.source = options.source_path ? options.source_path(file) : file.path();
+        lines.path_of = options.source_path;
         lines.generated = options.generated_path ? options.generated_path(module->path)
                                                  : module->path + ".jan.cpp";
         emit::UnitText text =

@@ -118,6 +118,9 @@ std::string signature_traits(cpp::Actor const& actor)
 std::string post_traits(cpp::Actor const& actor)
 {
     std::string facts = actor.posts ? "static constexpr bool posts = true;\n" : "";
+    if (!actor.workflow.empty()) {
+        facts += fmt::format("using workflow = {};\n", actor.workflow);
+    }
     if (!actor.returned.empty()) {
         facts += fmt::format("using returned = {};\n", actor.returned);
     }
@@ -181,6 +184,10 @@ std::string actor_class_text(cpp::Actor const& actor)
     if (actor.view) {
         open += "\n" + list_text("auto janus_columns() const { return std::tie(",
                                  actor.view->members, "); }", 4);
+    }
+    if (!actor.workflow.empty()) {
+        open += list_text("auto janus_workflow() { return std::tie(", actor.workflow_members,
+                          "); }", 4);
     }
     std::string functions;
     for (cpp::Function const& function : actor.functions) {

@@ -26,6 +26,8 @@ constexpr std::array headers{
     Header{"detail/foreign/c_handle.hpp", " CHandle "},
     Header{"detail/foreign/stand_in.hpp", " Replaceable begin_stand_ins "},
     Header{"detail/foreign/zig_call.hpp", " ZigFrame call_zig "},
+    Header{"detail/grain/workflow_frame.hpp",
+           " frame_allow frame_keep frame_null_if_missing frame_require "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},
     Header{"detail/message/strips.hpp", " Strips endless outlined "},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace janus::emit {
 namespace {
@@ -39,7 +40,8 @@ Part part_of(std::string_view line)
 
 Writer::Writer(source::SourceSet const& sources, LineNames const& names)
     : sources_(sources), enabled_(names.enabled), header_(names.header),
-      source_end_(directive_end(names.source)), generated_end_(directive_end(names.generated))
+      source_end_(directive_end(names.source)), generated_end_(directive_end(names.generated)),
+      path_of_(names.path_of)
 {}
 
 void Writer::text(std::string_view lines)
@@ -72,8 +74,13 @@ void Writer::mark(std::uint32_t line)
     mapped_ = line;
 }
 
-void Writer::map(std::uint32_t line)
+void Writer::map(source::SourceFile const& file, std::uint32_t offset)
 {
+    std::uint32_t const line = file.position(offset).line;
+    if (!header_ && path_of_ && std::exchange(mapped_file_, &file) != &file) {
+        source_end_ = directive_end(path_of_(file));
+        mapped_ = 0;
+    }
     if (!enabled_ || mapped_ == line) {
         return;
     }
@@ -98,7 +105,7 @@ void Writer::unmap()
 void Writer::map_begin(source::Span written)
 {
     if (!written.empty()) {
-        map(sources_[written.file].position(written.begin).line);
+        map(sources_[written.file], written.begin);
     }
 }
 
@@ -106,7 +113,7 @@ void Writer::map_begin(source::Span written)
 void Writer::map_end(source::Span written)
 {
     if (!written.empty() && !header_) {
-        map(sources_[written.file].position(written.end - 1).line);
+        map(sources_[written.file], written.end - 1);
     }
 }
 

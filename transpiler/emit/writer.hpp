@@ -20,6 +20,9 @@ struct LineNames {
     std::string source;    // "/home/ann/chat/room.jan"
     std::string generated; // "out/chat/room.jan.cpp"
     bool header = false;   // record a `MarkedLine` instead of writing `#line`
+    /// Names the file of each statement, because a workflow contains code of other modules. If it
+    /// is empty, all statements are from `source`.
+    std::function<std::string(source::SourceFile const&)> path_of = {};
 };
 
 /// Says that the code from line `header` on is generated from line `source` of the Janus file, or
@@ -55,7 +58,7 @@ private:
     void body(std::vector<lowering::cpp::Stmt> const& statements);
     void map_begin(source::Span written);
     void map_end(source::Span written);
-    void map(std::uint32_t line);
+    void map(source::SourceFile const& file, std::uint32_t offset);
     void unmap();
     void line_directive(std::uint32_t line, std::string const& file);
     void mark(std::uint32_t line);
@@ -65,6 +68,8 @@ private:
     bool header_;
     std::string source_end_; // the end of a directive: the quoted file name and a line end
     std::string generated_end_;
+    decltype(LineNames::path_of) path_of_;
+    source::SourceFile const* mapped_file_ = nullptr;
     std::string text_;
     std::vector<MarkedLine> marked_;
     std::uint32_t line_ = 1;   // the current line of the generated file

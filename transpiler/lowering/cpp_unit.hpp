@@ -159,6 +159,8 @@ struct Actor {
     std::vector<std::string> writing_messages; // those that may change a grain's stored state
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
+    std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor
+    std::vector<std::string> workflow_members; // the fields that the runtime writes
     std::string max_post_attempts;
     std::string key_retention_ms;
     std::string idle_timeout_ms;

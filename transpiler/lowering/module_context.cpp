@@ -30,9 +30,9 @@ std::string ModuleContext::spell_in(Module const* owner, std::string const& name
 /// the runtime's templates, where it would hide the namespace of a module.
 static bool may_be_in_runtime(std::string const& name)
 {
-    static NameSet const lower_case{"i128",      "u128",       "characters", "checked",
-                                    "is_one_of", "key",        "message",    "metrics",
-                                    "numeric",   "parameters", "returned",   "saturating"};
+    static NameSet const lower_case{"i128",     "u128",       "characters", "checked", "is_one_of",
+                                    "key",      "message",    "metrics",    "numeric", "parameters",
+                                    "returned", "saturating", "workflow"};
     return (name[0] >= 'A' && name[0] <= 'Z') || lower_case.contains(name);
 }
 
@@ -270,9 +270,14 @@ void ModuleContext::unsupported(source::Span span, std::string_view feature)
 
 std::string field_name(Field const& field)
 {
-    bool const number = !field.name.empty() && field.name[0] >= '0' && field.name[0] <= '9';
+    bool const number =
+        !field.name.empty() && field.name.find_first_not_of("0123456789") == field.name.npos;
     if (number) {
         return "item" + std::string(field.name);
+    }
+    // The variables of a workflow have names such as "return trip/book.seat".
+    if (field.name.find_first_of("./") != field.name.npos) {
+        return spell_name(identifier_of(field.name));
     }
     // `serialize` is a function of every type with fields.
     return field.name == "serialize" ? "serialize_" : spell_name(field.name);

@@ -12,6 +12,7 @@
 #include "semantics/analyse/varying_state.hpp"
 #include "semantics/canonical/old_uses.hpp"
 #include "semantics/incremental/analysis.hpp"
+#include "semantics/workflow/workflows.hpp"
 
 namespace janus::semantics {
 
@@ -31,10 +32,12 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
             diagnostics.add(std::move(warning));
         }
     }
+    Environment& environment = analysis.environment();
     std::unique_ptr<Program> program = std::move(analysis).take_program();
     // These passes walk the whole program to prepare its lowering, so an editor does not run them.
     if (!diagnostics.has_errors()) {
         mask_logged_secrets(*program);
+        translate_workflows(environment);
         check_stack_use(*program, find_recursion(*program), diagnostics);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);

@@ -31,6 +31,7 @@ struct Stmt {
     StmtKind kind;
     Span span;
     Guard guard;
+    List<Annotation> annotations = {}; // only of a `let`, a `var` or a deferred block
 };
 struct Let : Stmt {
     static constexpr StmtKind this_kind = StmtKind::let;

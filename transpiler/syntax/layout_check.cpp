@@ -38,6 +38,7 @@ bool is_entry(NodeKind kind)
     case K::receive:
     case K::declaration:
     case K::misplaced_modifier:
+    case K::annotated_statement:
     case K::actor_member:
     case K::match_arm:
     case K::receive_arm:

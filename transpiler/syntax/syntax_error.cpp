@@ -101,10 +101,10 @@ bool starts_statement(T kind)
 // Returns the keyword of an actor's member that resembles the written word, or the empty string.
 std::string_view member_like(std::string_view written)
 {
-    return diagnostics::nearest_name(written,
-                                     {"func", "async", "let", "var", "receive", "init", "migrate",
-                                      "on_start", "on_stop", "on_crash", "on_down", "on_activate",
-                                      "on_deactivate", "on_migrate", "on_reminder", "on_returned"});
+    return diagnostics::nearest_name(
+        written, {"func", "async", "let", "var", "receive", "init", "migrate", "on_start",
+                  "on_stop", "on_crash", "on_down", "on_activate", "on_deactivate", "on_migrate",
+                  "on_reminder", "on_returned", "on_run"});
 }
 
 } // namespace

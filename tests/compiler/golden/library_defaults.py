@@ -36,6 +36,10 @@ def value_of(text):
     """Returns a form of a Janus or C++ constant that is equal in both languages."""
     if text in ("{}", "[]", '""', "null", "false"):
         return 0
+    if text == "none":  # A timeout that is absent in C++ is the longest one in Janus.
+        return 2**63 - 1
+    if minutes := re.fullmatch(r"minutes\((\d+)\)", text):
+        return 60000 * int(minutes[1])
     if re.fullmatch(r"[\d' *]+", text):
         return math.prod(int(factor) for factor in text.replace("'", "").split("*"))
     if seconds := re.fullmatch(r"seconds\((\d+)\)|(\d+)\.seconds", text):

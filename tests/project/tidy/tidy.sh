@@ -153,6 +153,8 @@ semantics/check: source diagnostics syntax semantics/program semantics/exhaustiv
 semantics/check: semantics/environment semantics/advice semantics/declare
 semantics/analyse: source diagnostics syntax semantics/program semantics/environment semantics/check
 semantics/generics: source diagnostics syntax semantics/program semantics/environment
+semantics/workflow: source diagnostics syntax semantics/program semantics/environment
+semantics/workflow: semantics/analyse
 ownership: source semantics
 lowering: source diagnostics syntax semantics ownership
 emit: source lowering

@@ -13,6 +13,13 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+static FunctionShape shape_of_closure(Function const& closure, FunctionShape const& around)
+{
+    FunctionShape shape{closure.result, closure.suspends, closure.task_body, around.actor};
+    shape.is_rearranged = around.is_rearranged;
+    return shape;
+}
+
 static bool is_captured_by_reference(Closure const& closure, Local const& local)
 {
     return local.reference || (local.self && closure.borrows_self);
@@ -167,8 +174,7 @@ cpp::Expr Closures::closure(Expr& expression)
     CapturedNames const captured = name_captures(captures, written);
     cpp::Lambda lambda;
     names_.open();
-    Body inner(module_, names_,
-               {function.result, function.suspends, function.task_body, shape_.actor});
+    Body inner(module_, names_, shape_of_closure(function, shape_));
     inner.inherit(body_.locals, body_.actor_object);
     if (captures.actor) {
         lambda.captures.push_back(body_.actor_object.empty() ? "this" : body_.actor_object);
@@ -230,7 +236,7 @@ cpp::Expr Closures::suspending_closure(Closure const& written, Captures const& c
     cpp::Lambda coroutine;
     std::vector<cpp::Expr> bound;
     names_.open();
-    Body inner(module_, names_, {function.result, true, function.task_body, shape_.actor});
+    Body inner(module_, names_, shape_of_closure(function, shape_));
     std::string const actor = captures.actor ? names_.make("actor") : std::string();
     inner.inherit(body_.locals, actor);
     if (captures.actor) {

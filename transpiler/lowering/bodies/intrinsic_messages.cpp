@@ -3,6 +3,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/literals.hpp"
+#include "semantics/program/posts.hpp"
 
 #include <algorithm>
 
@@ -21,6 +22,14 @@ static OperandOrder order_of_sending(std::vector<Operand> const& wanted)
 cpp::Expr Intrinsics::send(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
+    if (is_durable_call(made)) {
+        body_.bare_case = made.arguments[1];
+        return cpp::call("janus::workflow_ask", operands({{made.arguments[2], use_pass},
+                                                          {made.arguments[3], use_pass},
+                                                          {made.arguments[0], use_read},
+                                                          {made.arguments[1], use_take}},
+                                                         OperandOrder::unspecified));
+    }
     std::vector<cpp::Expr> parts;
     std::vector<Operand> wanted;
     for (Expr* argument : made.arguments) {

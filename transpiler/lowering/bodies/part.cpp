@@ -35,7 +35,8 @@ cpp::Expr return_operand(cpp::Expr value)
 void BodyPart::add(cpp::Stmt statement)
 {
     if (!body_.pending.span.empty()) {
-        if (body_.pending.span.file == module_.module.file) {
+        if (body_.pending.span.file == module_.module.file ||
+            (shape_.is_rearranged && body_.pending.span.file < module_.program.modules.size())) {
             statement.span = body_.pending.span;
         }
         body_.pending.span = {};

@@ -28,6 +28,8 @@ struct FunctionShape {
     std::optional<std::int64_t> reductions = std::nullopt; // the limit given by `@reductions`
     bool counts_calls = false; // each call of the function may end the turn
     bool returns_task = false; // the function is not a coroutine, but returns a task: `return {}`
+    /// The statements are out of order, and may come from several files, as in a workflow.
+    bool is_rearranged = false;
 };
 
 /// Describes how the surrounding C++ code uses a value.

@@ -20,6 +20,10 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
                        as<ExprStmt>(*list.back()).value->type->kind == TypeKind::never);
     std::uint32_t from = around.begin;
     auto const begin = [&](Span span) {
+        if (shape_.is_rearranged) {
+            from = span.file == module_.module.file ? module_.comments.gap_before(span.begin)
+                                                    : span.begin;
+        }
         auto comments = module_.comments.take(from, span.begin);
         // This replaces any pending position of an enclosing statement.
         body_.pending.span = span;
@@ -29,7 +33,8 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
     };
     auto const end = [&](Span span, std::size_t before) {
         body_.pending.span = {};
-        if (body_.out->size() == before) {
+        if (body_.out->size() == before ||
+            (shape_.is_rearranged && (span.empty() || span.file != module_.module.file))) {
             return;
         }
         if (span.file == module_.module.file) { // the comments between the statement's lines
@@ -69,7 +74,7 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
         end(last->span, before);
     }
     body_.facts.forget(mark);
-    auto comments = module_.comments.take(from, around.end);
+    auto comments = module_.comments.take(from, shape_.is_rearranged ? from : around.end);
     body_.pending.comments.insert(body_.pending.comments.end(), comments.begin(), comments.end());
     if (!body_.pending.comments.empty() && !last) {
         add(cpp::statement(cpp::StmtKind::comment));

@@ -95,7 +95,9 @@ private:
         }
         made.body = body.lower(*arm.body, std::move(usage));
         made.comments = module_.comments.take_around(arm.span);
-        made.comments.push_back(fmt::format("// | {} =>", module_.comments.text(arm.head)));
+        if (!arm.head.empty()) {
+            made.comments.push_back(fmt::format("// | {} =>", module_.comments.text(arm.head)));
+        }
         functions_.push_back(std::move(made));
         arms_.push_back(std::move(lowered));
     }

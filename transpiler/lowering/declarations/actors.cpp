@@ -184,7 +184,14 @@ private:
         made.name =
             ast::to_string(hook.kind == ast::HookKind::init ? ast::HookKind::on_start : hook.kind);
         made.result = hook.suspends ? "janus::Task<>" : "void";
-        Body body(module_, names, {nullptr, hook.suspends, true, &actor_, hook.reductions});
+        FunctionShape shape{nullptr, hook.suspends, true, &actor_, hook.reductions};
+        if (hook.kind == ast::HookKind::on_run) {
+            made.name = "janus_resume";
+            made.comments.push_back(
+                "// Runs `on_run` from the stored step until it reaches the next one.");
+            shape.is_rearranged = true;
+        }
+        Body body(module_, names, shape);
         bind_members(module_, actor_, body);
         LocalUsage const usage = local_usage_in(*hook.body);
         for (Local const* parameter : hook.parameters) {
@@ -370,6 +377,9 @@ private:
         if (actor_.row) {
             made_.view = view();
         }
+        if (actor_.workflow) {
+            workflow_traits();
+        }
         made_.revision = std::to_string(actor_.options.revision);
         if (actor_.options.persist_interval_ms) {
             made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
@@ -402,6 +412,15 @@ private:
             made.members.push_back(module_.names.member(*field));
         }
         return made;
+    }
+
+    void workflow_traits()
+    {
+        made_.workflow = module_.spell_global(actor_.workflow->protocol);
+        for (std::string_view const name : {"status", "step", "error", "input", "output"}) {
+            auto const field = std::ranges::find(actor_.state_locals, name, &Local::name);
+            made_.workflow_members.push_back(module_.names.member(*field));
+        }
     }
 
     void post_traits()

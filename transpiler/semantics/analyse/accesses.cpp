@@ -15,7 +15,7 @@ namespace janus::semantics {
 
 namespace {
 
-using Steps = std::span<PathStep const>;
+using PathSteps = std::span<PathStep const>;
 
 bool is_printing(Expr const& node)
 {
@@ -40,7 +40,7 @@ class Recorder {
 public:
     void add(Path const& path, Access::Kind kind);
     /// Adds an access to the part of an argument's value that `steps` lead to.
-    void add_through(Expr const& argument, Steps steps, Access::Kind kind);
+    void add_through(Expr const& argument, PathSteps steps, Access::Kind kind);
     void add_assignment(Assign const& assignment);
     void add_operation(Expr const& operation, Expr const* except);
     /// Adds what a call does through one of its arguments.
@@ -65,7 +65,7 @@ void Recorder::add(Path const& path, Access::Kind kind)
     }
 }
 
-void Recorder::add_through(Expr const& argument, Steps steps, Access::Kind kind)
+void Recorder::add_through(Expr const& argument, PathSteps steps, Access::Kind kind)
 {
     bool const enters_view = !steps.empty() && steps.front().kind == PathStep::Kind::view;
     Expr const* const viewed = enters_view ? viewed_by(argument) : nullptr;

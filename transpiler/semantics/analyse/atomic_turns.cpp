@@ -311,8 +311,9 @@ public:
         for (Arm& arm : grain.arms) {
             if (IntrinsicCall const* const call = arm.body ? find_call(grain, arm) : nullptr) {
                 report(FlowWalker(grain, functions).effects_of(arm.body), call->span,
-                       call->intrinsic == Intrinsic::post ? "the message is posted here"
-                                                          : "the message gets a key here");
+                       is_durable_call(*call) ? "this step must take effect exactly once"
+                       : call->intrinsic == Intrinsic::post ? "the message is posted here"
+                                                            : "the message gets a key here");
             }
         }
         for (Hook& hook : grain.hooks) {

@@ -243,6 +243,11 @@ private:
 
 } // namespace
 
+bool reveals_secret(Expr const& value)
+{
+    return shows_secret(&value);
+}
+
 void mask_logged_secrets(Program& program)
 {
     SecretMasking masking{program};

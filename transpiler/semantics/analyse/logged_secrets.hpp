@@ -12,4 +12,7 @@ namespace janus::semantics {
 /// would show a secret.
 void mask_logged_secrets(Program& program);
 
+/// Returns whether the value is, or visibly contains, a secret field or variable.
+bool reveals_secret(Expr const& value);
+
 } // namespace janus::semantics

@@ -41,7 +41,7 @@ public:
 
 bool is_hook_name(std::string_view name)
 {
-    for (auto kind = 0; kind <= static_cast<int>(ast::HookKind::on_returned); ++kind) {
+    for (auto kind = 0; kind <= static_cast<int>(ast::HookKind::on_run); ++kind) {
         if (name == ast::to_string(static_cast<ast::HookKind>(kind))) {
             return true;
         }

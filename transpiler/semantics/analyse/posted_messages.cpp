@@ -76,6 +76,13 @@ std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
     return find_unfit_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
 }
 
+std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
+{
+    auto problem = find_unfit_receiver(call, "receive a `step.ask`");
+    return problem ? problem
+                   : find_unfit_field(as<ConstructCase>(*call.arguments[1]), "sent by a step");
+}
+
 class KeyedCallChecker final : public Visitor {
 public:
     explicit KeyedCallChecker(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
@@ -85,7 +92,9 @@ public:
     {
         if (slot->kind == ExprKind::intrinsic) {
             auto const& call = as<IntrinsicCall>(*slot);
-            if (auto problem = is_keyed_ask(call) ? find_unfit_call(call) : std::nullopt) {
+            if (auto problem = is_keyed_ask(call)      ? find_unfit_call(call)
+                               : is_durable_call(call) ? find_unfit_step(call)
+                                                       : std::nullopt) {
                 diagnostics_.add(*std::move(problem));
             }
         }
@@ -107,6 +116,9 @@ void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
         return;
     }
     for (IntrinsicCall const* const post : posts_of(*actor)) {
+        if (is_durable_call(*post)) {
+            continue;
+        }
         std::optional<Diagnostic> problem = find_unfit_grain(*actor, post->span, "post");
         problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
         problem = problem ? problem : find_unfit_message(*post->arguments[1]);

@@ -3,6 +3,7 @@
 #include "semantics/advice/missing_protocol.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/columns.hpp"
+#include "semantics/declare/workflow_signature.hpp"
 #include "semantics/program/substitute.hpp"
 
 #include <fmt/format.h>
@@ -351,6 +352,7 @@ void ActorSignature::run()
     check_traits();
     read_actor_annotations(environment_, actor_, syntax_.annotations);
     stored_name();
+    resolve_workflow(environment_, actor_, syntax_);
     resolve_columns(environment_, actor_, syntax_, context_);
 }
 

@@ -21,6 +21,7 @@ public:
     {
         for (ast::Item const& item : items) {
             if (item.kind == ast::ItemKind::statement) {
+                check(item.statement->annotations, {});
                 if (auto const* nested = ast::get_if<ast::DeclStmt>(item.statement)) {
                     declaration(*nested->declaration);
                 }

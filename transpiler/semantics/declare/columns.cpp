@@ -2,6 +2,7 @@
 
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/declare/workflow_signature.hpp"
 #include "semantics/program/view.hpp"
 
 #include <fmt/format.h>
@@ -52,12 +53,14 @@ public:
                 field(*member.state, *annotation);
             }
         }
-        if (!first && !actor_.options.view.empty()) {
+        if (!first && !actor_.workflow && !actor_.options.view.empty()) {
             refuse(actor_.options.view_span, "this view would show no field",
                    "write `@index` or `@column` before each field that the view should show");
         }
         if (first && actor_.grain) {
             check_grain(*first);
+        }
+        if (actor_.row) {
             fill_row();
         }
     }
@@ -206,7 +209,8 @@ bool exposes_field(ast::Annotation const& annotation)
 void declare_row(Environment& environment, Actor& grain, ast::Actor const& syntax,
                  ModuleScope& scope)
 {
-    if (!grain.grain || std::ranges::none_of(syntax.members, exposing_annotation)) {
+    if (!grain.grain ||
+        (std::ranges::none_of(syntax.members, exposing_annotation) && !find_run_hook(syntax))) {
         return;
     }
     Struct& row = environment.program.structs.emplace_back();
@@ -221,7 +225,9 @@ void declare_row(Environment& environment, Actor& grain, ast::Actor const& synta
         environment.report(
             Diagnostic{Code::S0008, other.span,
                        fmt::format("`{}` is the name of the rows of `{}`", row.name, grain.name)}
-                .at(grain.span, "this grain has a field with `@index` or `@column`")
+                .at(grain.span, find_run_hook(syntax)
+                                    ? "a workflow has an index on its status"
+                                    : "this grain has a field with `@index` or `@column`")
                 .suggest("choose another name"));
         return;
     }

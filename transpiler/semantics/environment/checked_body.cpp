@@ -90,6 +90,7 @@ CheckedBody* body_of(Environment& environment, Function& function)
 
 void note_use(Environment& environment, Function& function)
 {
+    environment.body->found.has_steps |= function.role == LibraryRole::step;
     if (CheckedBody* const used = body_of(environment, function)) {
         environment.body->found.uses.push_back(used);
     }

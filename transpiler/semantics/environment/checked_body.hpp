@@ -42,6 +42,7 @@ struct BodyFindings {
     std::vector<TypeRef> posted;                  ///< The types of the messages that it posts.
     FileIndex index;
     bool posts = false;
+    bool has_steps = false;    ///< It names a step itself, and not only through a callee.
     bool is_broken = false;    ///< It has an error, or uses something that has one.
     bool mutates_self = false; ///< The value of `Function::mutates_self` right after the check.
     /// It has a literal of an unknown struct, whose meaning depends on the rest of its file.

@@ -61,6 +61,8 @@ struct Builtins {
     Struct* context = nullptr;
     Variants* capability_error = nullptr;
     Variants* os_process = nullptr;
+    Variants* workflow = nullptr;
+    Variants* workflow_status = nullptr;
     Trait* eq = nullptr;
     Trait* ord = nullptr;
     Trait* hash = nullptr;

@@ -51,6 +51,7 @@ constexpr std::array libraries{
     Library{"std/regex", "regex"},
     Library{"std/sim", "sim"},
     Library{"std/sql", "sql"},
+    Library{"std/step", "step"},
     Library{"std/string", "string"},
     Library{"std/time", "time"},
     Library{"std/url", "url"},

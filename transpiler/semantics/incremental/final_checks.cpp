@@ -23,6 +23,7 @@
 #include "semantics/analyse/varying_state.hpp"
 #include "semantics/check/actors/actors.hpp"
 #include "semantics/generics/collect_requirements.hpp"
+#include "semantics/workflow/workflows.hpp"
 
 #include <fmt/format.h>
 
@@ -296,6 +297,7 @@ void FinalChecks::check_program()
     order_globals(program, diagnostics);
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_backfilled_fields(program, diagnostics);
+    check_workflows(environment_);
     warn_of_varying_constants(program, diagnostics);
     check_metric_names(metrics, diagnostics);
     check_shared_names(program, diagnostics);

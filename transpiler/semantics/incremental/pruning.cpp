@@ -1,5 +1,7 @@
 #include "semantics/incremental/pruning.hpp"
 
+#include "semantics/program/posts.hpp"
+
 namespace janus::semantics {
 
 namespace {
@@ -143,7 +145,7 @@ public:
         } else if (slot->kind == ExprKind::intrinsic &&
                    as<IntrinsicCall>(*slot).intrinsic == Intrinsic::post) {
             TypeRef const message = as<IntrinsicCall>(*slot).arguments[1]->type;
-            if (message->kind != TypeKind::error) {
+            if (message->kind != TypeKind::error && !is_durable_call(as<IntrinsicCall>(*slot))) {
                 body_.found.posted.push_back(message);
             }
         }

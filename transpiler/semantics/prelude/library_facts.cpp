@@ -37,6 +37,7 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"converts_sql_value", LibraryRole::converts_sql_value},
     {"converts_sql_rows", LibraryRole::converts_sql_rows},
     {"iterates", LibraryRole::iterates},
+    {"step", LibraryRole::step},
 };
 
 EffectSet read_effects(ast::Decl const& declaration, EffectSet if_unmarked = {EffectKind::unknown})

@@ -49,7 +49,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
          {"types",   "values",    "collections", "functions", "characters",      "actors",
           "numbers", "durations", "arithmetic",  "c_style",   "c_style_handles", "files",
           "metrics", "net",       "http_types",  "http",      "encodings",       "regex",
-          "sign_in", "sql",       "foreign"}) {
+          "sign_in", "sql",       "foreign",     "workflows"}) {
         declare_module(environment, declarations, environment.prelude,
                        parse_part(environment, part), false, false);
     }
@@ -100,6 +100,8 @@ void find_builtins(Environment& environment)
     builtins.group_event = environment.prelude.find_own("ClusterGroupEvent").variants;
     builtins.os_process = environment.prelude.find_own("OsProcess").variants;
     builtins.ask_error = environment.prelude.find_own("AskError").variants;
+    builtins.workflow = environment.prelude.find_own("Workflow").variants;
+    builtins.workflow_status = environment.prelude.find_own("WorkflowStatus").variants;
     builtins.context = structure("Context");
     builtins.capability_error = environment.prelude.find_own("CapabilityError").variants;
     builtins.eq = trait("Eq");

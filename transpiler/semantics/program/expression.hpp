@@ -60,6 +60,8 @@ struct Local {
     bool names_grain = false;
     /// For a name in a pattern, the matched place that `&mut` could lend instead; otherwise empty.
     Span copied_from = {};
+    /// The name from `@was`, under which a workflow stores the local; otherwise empty.
+    std::string_view stored_as = {};
 };
 
 enum class ExprKind : std::uint8_t {
@@ -443,6 +445,7 @@ struct Defer : Stmt {
     Expr* body = nullptr;
     NodeList<Let*> evaluated; // arguments of a deferred call, evaluated at the defer
     bool on_error = false;
+    bool is_retired = false; // @retired: it runs only in workflows that have already passed it
 };
 
 template <class T, class Base> T& as(Base& node)

@@ -18,9 +18,12 @@ enum class Intrinsic : std::uint8_t {
     /// Value, from, to, descending, limit, after, each of which may be null; suspends. Lists the
     /// rows of the grain `actor` by its indexed field `text`.
     query,
-    send,       // target, message; suspends if `in_loop`; `text` is "publish" for a group
-    try_send,   // target, message
-    post,       // a `GrainRef`, message
+    send,     // target, message; suspends if `in_loop`; `text` is "publish" for a group
+    try_send, // target, message
+    /// A `GrainRef`, message. In a `step.ask`, `text` is "step", and the translation of the
+    /// workflow
+    /// appends the name of the step and whether it is deferred.
+    post,
     send_after, // milliseconds, target, message
     ask,        // target, case, timeout in milliseconds or null, [key]; suspends
     self_ref,

@@ -17,6 +17,7 @@ enum class LibraryRole : std::uint8_t {
     decodes_json,      ///< Its first type argument must be readable from JSON.
     encodes_json,      ///< Its first type argument must be writable as JSON.
     iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
+    step,              ///< Only a workflow can call it; see semantics/workflow.
 
     converts_sql_value, ///< Its first type argument must be a parameter of SQL.
     converts_sql_rows,  ///< Its first type argument must be a row of SQL.

@@ -14,6 +14,12 @@ std::vector<IntrinsicCall const*> posts_of(Actor& actor);
 /// Returns whether the call is an `ask` with a key.
 bool is_keyed_ask(IntrinsicCall const& call);
 
+/// Returns whether the call is the post of a `step.ask`, whose receipt carries the reply.
+inline bool is_durable_call(IntrinsicCall const& call)
+{
+    return call.intrinsic == Intrinsic::post && !call.text.empty();
+}
+
 /// Returns the grain type that a `post` or an `ask` names, as in `Account(to).post(…)`, or null if
 /// the receiver is any other expression.
 Actor const* named_receiver(IntrinsicCall const& call);

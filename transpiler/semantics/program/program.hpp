@@ -12,6 +12,7 @@
 #include "semantics/program/pattern.hpp"
 #include "semantics/program/recursion.hpp"
 #include "semantics/program/type.hpp"
+#include "semantics/program/workflow.hpp"
 #include "source/source_file.hpp"
 #include "source/span.hpp"
 #include "syntax/ast.hpp"
@@ -338,6 +339,7 @@ struct Actor : Entity {
     TypeRef cache_value = nullptr;
     bool posts = false;         // calls `post`, or has the hook `on_returned`
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
+    std::optional<Workflow> workflow;
     std::vector<ExposedField> columns;
     /// The fields that lead to each struct in the state that no code replaces as a whole.
     std::vector<std::vector<Field const*>> in_place;

@@ -8,6 +8,7 @@
 //!               view: {name, columns: [[name, column type, role, since]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
+//!               workflow: {steps: [place…], deferred: [place…]},
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
 //!   step     = {from, to, reads: ["struct", member…], tests: [stored name…],
 //!               writes: [stored name…]}
@@ -16,6 +17,7 @@
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
 //!            | ["enum" | "flags", [name, number, stored name]…]
 //!   member   = [name, type] | [name, type, stored name, flag…]
+//!   place    = the members of `WorkflowPlace` that are not empty, and `retired: true`
 //!   flag     = "default" | "secret"
 //!   protocol = [type, name, former name…]
 //!

@@ -96,6 +96,11 @@ ast::Stmt* Builder::statement(NodeView node)
     }
     case K::misplaced_modifier:
         return modified_statement(node);
+    case K::annotated_statement: {
+        ast::Stmt* const result = statement(node.children().back());
+        result->annotations = annotations(node);
+        return result;
+    }
     case K::do_statement: {
         auto* const inner = arena_.make<ast::BlockExpr>();
         inner->kind = ast::ExprKind::block;

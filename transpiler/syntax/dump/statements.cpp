@@ -37,6 +37,7 @@ void Dumper::block(ast::Block const* node)
 
 void Dumper::statement(ast::Stmt const* node)
 {
+    annotations(node->annotations);
     plain_statement(*node);
     if (node->guard.condition != nullptr) {
         put(node->guard.unless ? " unless " : " when ");

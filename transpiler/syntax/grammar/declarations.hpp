@@ -322,7 +322,9 @@ struct exported_binding
     : seq<tok<T::word_export>, at<tok<T::keyword_let, T::keyword_const, T::keyword_var>>> {};
 struct public_statement
     : node<K::misplaced_modifier, sor<tok<T::keyword_pub>, exported_binding>, statement> {};
-struct declaration
-    : sor<node<K::declaration, sor<modified_declaration, declaration_core>>, public_statement> {};
+struct annotated_statement : node<K::annotated_statement, at<tok<T::at>>, plus<annotation>,
+                                  sor<let_statement, var_statement, defer_statement>> {};
+struct declaration : sor<node<K::declaration, sor<modified_declaration, declaration_core>>,
+                         public_statement, annotated_statement> {};
 
 } // namespace janus::grammar

@@ -46,7 +46,9 @@ void Handlers::coverage()
     }
     for (TypeRef protocol : actor_.protocols) {
         unreachable(protocol);
-        missing_cases(*protocol->variants);
+        if (protocol->variants != environment_.builtins.workflow) {
+            missing_cases(*protocol->variants);
+        }
     }
 }
 

@@ -22,7 +22,8 @@ TypeRef Hooks::returned_message()
                                ? std::vector(type->arguments.begin(), type->arguments.end())
                                : std::vector{type};
         for (TypeRef const part : parts) {
-            if (part->kind == TypeKind::variants && std::ranges::count(protocols, part) == 0) {
+            if (!is_durable_call(*post) && part->kind == TypeKind::variants &&
+                std::ranges::count(protocols, part) == 0) {
                 protocols.push_back(part);
             }
         }
@@ -51,6 +52,9 @@ std::vector<TypeRef> Hooks::hook_parameters(ast::HookKind kind)
         return {environment_.string()};
     case ast::HookKind::on_reminder:
         return {environment_.string(), types.structure(environment_.builtins.timestamp)};
+    case ast::HookKind::on_run:
+        return {actor_.workflow ? actor_.workflow->protocol->arguments[0]
+                                : environment_.error_type()};
     case ast::HookKind::on_returned:
         actor_.posts = true;
         actor_.returned = returned_message();
@@ -108,7 +112,8 @@ void Hooks::hook(ast::Hook const& syntax)
         body.state().scopes.declare(local);
         made.parameters.push_back(local);
     }
-    made.body = body.effect_block(*syntax.body);
+    made.body = kind == ast::HookKind::on_run ? body.workflow_block(*syntax.body)
+                                              : body.effect_block(*syntax.body);
     body.finish();
     actor_.hooks.push_back(std::move(made));
 }

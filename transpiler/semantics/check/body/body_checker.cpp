@@ -37,6 +37,11 @@ Expr* BodyChecker::message_block(ast::Block const& block)
     return parts_.function_bodies.message_block(block);
 }
 
+Expr* BodyChecker::workflow_block(ast::Block const& block)
+{
+    return parts_.function_bodies.workflow_block(block);
+}
+
 void BodyChecker::script_body(Function& main, std::vector<ast::Stmt const*> const& statements)
 {
     parts_.function_bodies.script_body(main, statements);

@@ -38,6 +38,8 @@ public:
     /// Checks a block whose value is not used, such as an arm, a hook or a test.
     Expr* effect_block(ast::Block const& block);
     Expr* message_block(ast::Block const& block);
+    /// Checks `on_run`, which returns the result of its workflow or any error.
+    Expr* workflow_block(ast::Block const& block);
     void script_body(Function& main, std::vector<ast::Stmt const*> const& statements);
     /// Checks an expression. `check` treats `expected` as a hint, whereas `check_as` converts the
     /// value to that type or reports a mismatch.

@@ -27,6 +27,7 @@ struct Frame {
     bool script = false;            // a script's result becomes `!void` once a statement can fail
     bool task = false;              // an error that leaves this frame makes the task fail
     Local const* nursery = nullptr; // for a task, the nursery that it runs in, if any
+    bool is_workflow = false;       // Unlike other hooks, `on_run` returns its errors.
     bool is_message_body = false; // In a `receive` without arms, a bare `return` means `return 0`.
     /// An `ensures` condition, with the names that were in scope where it was written.
     struct Postcondition {

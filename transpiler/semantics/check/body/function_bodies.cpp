@@ -153,6 +153,31 @@ Expr* FunctionBodies::message_block(ast::Block const& syntax)
     return body;
 }
 
+Expr* FunctionBodies::workflow_block(ast::Block const& syntax)
+{
+    std::optional<Workflow> const& workflow = body_.actor->workflow;
+    TypeRef const output = workflow ? workflow->protocol->arguments[1] : environment_.error_type();
+    Frame frame;
+    frame.result = environment_.result(output, environment_.open_error());
+    frame.is_workflow = true;
+    body_.push_frame(frame);
+    Want const want = parts_.statements.want_of_body(frame.result);
+    auto& made = as<Block>(*parts_.statements.block(syntax, want, frame.result));
+    if (workflow && want == Want::value && resolve(made.type)->kind != TypeKind::never) {
+        if (made.value && resolve(made.value->type)->kind != TypeKind::void_) {
+            made.value = coerce(made.value, frame.result);
+            made.type = made.value->type;
+        } else {
+            report(
+                Diagnostic{Code::S0010, end_keyword_span(syntax.span),
+                           "`on_run` may end without returning a value"}
+                    .suggest(fmt::format("return a value of type {} on every path", show(output))));
+        }
+    }
+    body_.pop_frame();
+    return &made;
+}
+
 void FunctionBodies::script_body(Function& main, std::vector<ast::Stmt const*> const& statements)
 {
     Frame frame;

@@ -19,6 +19,8 @@ public:
     /// Checks the body of a `receive` without arms. It returns an `i64`, and any value but 0 stops
     /// the actor.
     Expr* message_block(ast::Block const& block);
+    /// Checks `on_run`, which returns the result of its workflow or any error.
+    Expr* workflow_block(ast::Block const& block);
     void script_body(Function& main, std::vector<ast::Stmt const*> const& statements);
 
 private:

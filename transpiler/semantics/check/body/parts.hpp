@@ -32,6 +32,7 @@
 #include "semantics/check/messages/queries.hpp"
 #include "semantics/check/messages/receives.hpp"
 #include "semantics/check/messages/spawning.hpp"
+#include "semantics/check/messages/steps.hpp"
 #include "semantics/check/messages/supervisor_calls.hpp"
 #include "semantics/check/names/lookup.hpp"
 #include "semantics/check/names/members.hpp"
@@ -96,6 +97,7 @@ struct Parts {
     SupervisorCalls supervisor_calls{body, *this};
     GroupCalls group_calls{body, *this};
     Queries queries{body, *this};
+    Steps steps{body, *this};
 
     Tasks tasks{body, *this};
     Channels channels{body, *this};

@@ -82,6 +82,9 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
     if (names_open_error(space)) {
         return open_error(name, expression.arguments, expression.span);
     }
+    if (library == "step" && name.text == "ask") {
+        return parts_.steps.ask(expression);
+    }
     if (library == "log") {
         return parts_.intrinsics.log_call(name.text, expression);
     }

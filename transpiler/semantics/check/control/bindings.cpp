@@ -143,7 +143,7 @@ void Statements::let_else(ast::Let const& syntax, std::vector<Stmt*>& statements
         as<BindingPattern>(*made->pattern).local->type = environment_.error_type();
     }
     parts_.borrowed.bind(made->pattern, *value);
-    statements.push_back(wrap(made));
+    statements.push_back(parts_.steps.annotated(wrap(made), syntax));
 }
 
 Stmt* Statements::var(ast::Var const& syntax)

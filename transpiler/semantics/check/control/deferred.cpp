@@ -21,7 +21,9 @@ Stmt* Statements::defer(ast::Defer const& syntax)
         return made;
     }
     Expr* call = static_cast<ExprStmt*>(body->statements[0])->value;
-    made->evaluated = list(parts_.function_calls.evaluate_arguments(*call));
+    if (call->kind != ExprKind::call || as<Call>(*call).function->role != LibraryRole::step) {
+        made->evaluated = list(parts_.function_calls.evaluate_arguments(*call));
+    }
     return made;
 }
 

@@ -25,7 +25,8 @@ TypeRef Jumps::function_error_type(bool failing)
 bool Jumps::errors_escape() const
 {
     Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
-    return frame && (frame->task || (!frame->closure && !frame->function && body_.actor));
+    return frame && (frame->task ||
+                     (!frame->closure && !frame->function && !frame->is_workflow && body_.actor));
 }
 
 void Jumps::offer_propagation(Diagnostic& problem, Expr const& value)

@@ -37,9 +37,9 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
     }
     switch (syntax.kind) {
     case Kind::let:
-        return let(ast::as<ast::Let>(syntax));
+        return parts_.steps.annotated(let(ast::as<ast::Let>(syntax)), syntax);
     case Kind::var:
-        return var(ast::as<ast::Var>(syntax));
+        return parts_.steps.annotated(var(ast::as<ast::Var>(syntax)), syntax);
     case Kind::assign:
         return assign(ast::as<ast::Assign>(syntax));
     case Kind::expression:
@@ -49,7 +49,7 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
     case Kind::for_:
         return for_(ast::as<ast::For>(syntax));
     case Kind::defer:
-        return defer(ast::as<ast::Defer>(syntax));
+        return parts_.steps.annotated(defer(ast::as<ast::Defer>(syntax)), syntax);
     case Kind::declaration:
         return parts_.nested_declarations.nested_declaration(ast::as<ast::DeclStmt>(syntax));
     case Kind::using_:

@@ -10,6 +10,7 @@ public:
     using BodyPart::BodyPart;
 
     Expr* send(Expr* target, ast::Expr const* message, Span span, Intrinsic how);
+    Expr* ask(Expr* target, CallArguments const& arguments);
     Expr* send_after(Expr* delay, Expr* target, ast::Expr const* message, Span span);
     /// Checks the methods of an actor reference that depend on its protocol. Returns null for the
     /// ordinary methods, which the prelude declares.
@@ -25,7 +26,7 @@ public:
 
 private:
     Expr* post(Expr* target, CallArguments const& arguments);
-    Expr* ask(Expr* target, CallArguments const& arguments);
+
     /// Returns the protocol in `several` that declares the message's case, or null. Sets `reported`
     /// if the failure needs no further diagnostic.
     TypeRef protocol_of(TypeRef several, ast::Expr const* message, bool& reported);

@@ -1,0 +1,52 @@
+//! Describes the steps of a workflow for its schema. Plain values.
+#pragma once
+
+#include <cctype>
+#include <string>
+#include <vector>
+
+#include "semantics/program/type.hpp"
+
+namespace janus::semantics {
+
+/// A place at which an instance that another version has stored can continue. It is a step, or the
+/// beginning of a deferred block. Variables appear under their stored names.
+struct WorkflowPlace {
+    using Names = std::vector<std::string>;
+
+    std::string name;
+    std::string kind;       ///< The function of `step`, or "defer" or "errdefer".
+    TypeRef type = nullptr; ///< The result of a step.
+    bool is_retired = false;
+    Names has = {};      ///< The variables and the marks of deferred blocks that are in scope.
+    Names needs = {};    ///< The variables without which an instance cannot continue.
+    Names optional = {}; ///< The options that are null if an instance lacks them.
+    Names next = {};     ///< The steps that can follow directly.
+    Names forward = {};  ///< The part of `next` that needs no further iteration of a loop.
+    Names marks = {};    ///< The entries of `defined` that register a deferred block.
+    Names exits = {};    ///< The ways in which the block around a `defer` can be left.
+};
+
+struct Workflow {
+    TypeRef protocol = nullptr; ///< The instance of `Workflow[In, Out]`.
+
+    // The translation of the workflow fills in these members.
+    std::vector<WorkflowPlace> steps = {};
+    std::vector<WorkflowPlace> deferred = {};
+};
+
+/// Turns the name of a step or of a stored variable into an identifier, such as `cooling_off`.
+inline std::string identifier_of(std::string_view name)
+{
+    std::string made;
+    for (char const c : name) {
+        if (std::isalnum(static_cast<unsigned char>(c)) != 0) {
+            made += c;
+        } else if (!made.empty() && made.back() != '_') {
+            made += '_';
+        }
+    }
+    return made.empty() || made[0] <= '9' ? "step_" + made : made;
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,94 @@
+//! Creates and searches the nodes of a checked program.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <vector>
+
+#include "semantics/environment/environment.hpp"
+#include "semantics/program/walk.hpp"
+
+namespace janus::semantics::workflow {
+
+using Statements = std::vector<Stmt*>;
+
+inline bool is_never(TypeRef type)
+{
+    return type->kind == TypeKind::never;
+}
+
+inline bool has_value(TypeRef type)
+{
+    return type->kind != TypeKind::void_ && !is_never(type);
+}
+
+/// Returns the first character of the span, which keeps its line but none of its comments.
+inline Span head_of(Span span)
+{
+    return {span.file, span.begin, std::min(span.begin + 1, span.end)};
+}
+
+/// Returns the first node outside closures that passes the test, or null.
+Expr* find_node(Stmt* code, std::function<bool(Expr const&)> const& test);
+
+/// Returns the first use of each local that the code does not declare itself.
+std::vector<LocalRef*> free_locals(Expr* code);
+
+/// Returns whether the code has a wait or a loop that yields, and so must be a coroutine.
+bool needs_coroutine(Expr* code);
+
+class Nodes {
+public:
+    /// The new nodes live as long as the three containers.
+    Nodes(Environment& environment_, syntax::Arena& arena, std::deque<Local>& locals,
+          std::deque<Function>& functions)
+        : environment(environment_), arena_(arena), locals_(locals), functions_(functions)
+    {}
+
+    template <class Node> Node* add(Node const& node) { return arena_.make<Node>(node); }
+    Local* add(Local const& local) { return &locals_.emplace_back(local); }
+    Function* add(Function const& function) { return &functions_.emplace_back(function); }
+    template <class T> NodeList<T> list(std::vector<T> const& all) { return arena_.list(all); }
+    [[nodiscard]] TypeRef type(TypeKind kind) const { return environment.scalar(kind); }
+
+    Local* constant(std::string_view name, TypeRef of, Span span = {});
+    Local* variable(std::string_view name, TypeRef of, Span span = {});
+
+    Expr* unit();
+    Expr* boolean(bool value);
+    Expr* integer(std::uint64_t value, TypeRef of);
+    Expr* text(std::string_view value);
+    /// Returns `()` if `local` is null.
+    Expr* read(Local* local, Span span = {});
+    Expr* convert(Conversion how, Expr* value, TypeRef to);
+    Expr* compare(Expr* left, BinaryOp op, Expr* right);
+    Expr* negate(Expr* condition);
+    Block* block(Statements const& statements, TypeKind kind = TypeKind::void_);
+    Expr* if_(Expr* condition, Expr* then, Expr* otherwise = nullptr);
+    Match* match(Expr* value, std::vector<MatchArm> const& arms);
+    Expr* return_(Expr* value = nullptr);
+
+    /// Calls a function of the prelude.
+    Expr* call(std::string_view name, std::vector<Expr*> const& arguments = {});
+    /// Calls a method of the prelude on the first argument.
+    Expr* method(std::string_view name, std::vector<Expr*> const& arguments, TypeRef result);
+    /// Calls `janus::NAME`. A name that ends in "<>" gets the template argument `argument`.
+    Call* runtime(std::string_view name, std::vector<Expr*> const& arguments,
+                  TypeRef result = nullptr, TypeRef argument = nullptr);
+
+    Pattern* wildcard(TypeRef of);
+    Pattern* binding(Local* local);
+
+    Stmt* statement(Expr* value, Span span = {});
+    Stmt* let(Local* local, Expr* value, Span span = {});
+    Stmt* assign(Expr* target, Expr* value, Span span = {});
+
+    Environment& environment;
+
+private:
+    syntax::Arena& arena_;
+    std::deque<Local>& locals_;
+    std::deque<Function>& functions_;
+};
+
+} // namespace janus::semantics::workflow

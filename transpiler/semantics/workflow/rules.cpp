@@ -1,0 +1,302 @@
+#include "semantics/workflow/rules.hpp"
+
+#include <fmt/format.h>
+
+#include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/node_effects.hpp"
+#include "semantics/analyse/reached_code.hpp"
+#include "semantics/analyse/waits.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/sendable.hpp"
+
+namespace janus::semantics::workflow {
+
+namespace {
+
+Diagnostic wait_outside_step(Span span, std::string_view what, std::string_view form)
+{
+    return Diagnostic{Code::S7004, span,
+                      fmt::format("{} waits, but a workflow can wait only in a step", what)}
+        .note("the code between two steps is one atomic turn")
+        .suggest(fmt::format("write `{}`", form));
+}
+
+constexpr std::string_view run_form = "step.run(\"name\", || do … end)?";
+
+void check_segment_call(Program const& program, Call& call, Problems& problems)
+{
+    Function const& callee = *call.function;
+    if (callee.suspends && !callee.only_yields) {
+        std::string const form = !callee.module && callee.name == "sleep"
+                                     ? "step.sleep(\"name\", time)?"
+                                     : "step.run(\"name\", || …)?";
+        problems.push_back(wait_outside_step(call.span, fmt::format("`{}`", callee.name), form));
+        if (!callee.wait_causes.empty()) {
+            problems.back().at(
+                callee.wait_causes[0].span,
+                fmt::format("`{}` waits because of {}", callee.name, callee.wait_causes[0].what));
+        }
+        return;
+    }
+    auto const commits = [](ReachedNode reached) {
+        return reached.effects.has({EffectKind::saves, EffectKind::reloads, EffectKind::erases});
+    };
+    if (callee.actor && callee.body
+            ? find_reached({program, Reach::named_calls}, {callee.body}, commits).has_value()
+            : commits({&call, callee.declared_effects})) {
+        problems.push_back(
+            Diagnostic{Code::S7004, call.span, "`on_run` cannot save, reload or erase its grain"}
+                .suggest("remove the call; each step commits, and `@lifecycle(expiry: …)` erases a "
+                         "workflow that has ended"));
+    }
+    if (callee.cpp_name == "janus::workflow_step_id") {
+        problems.push_back(
+            Diagnostic{Code::S7003, call.span, "`step.id()` has a value only while an effect runs"}
+                .suggest("call it in the closure: `step.run(\"charge\", || charge(step.id()))`"));
+    }
+}
+
+/// Finds the calls and operations that need the grain itself.
+class GrainUseFinder final : public Visitor {
+public:
+    explicit GrainUseFinder(Problems& problems) : problems_(problems) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        Function const* const callee =
+            slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot);
+        if (callee && callee->kind == FunctionKind::actor_method) {
+            problems_.push_back(
+                Diagnostic{Code::S7006, slot->span,
+                           fmt::format("the closure of `step.run` cannot use `{}`, which is a "
+                                       "function of the grain",
+                                       callee->name)}
+                    .note("the closure runs beside the grain, and has only copies of variables")
+                    .suggest("move the function out of the grain, and pass it what it needs"));
+        } else if (needs_grain(*slot)) {
+            problems_.push_back(
+                Diagnostic{Code::S7006, slot->span,
+                           "this needs the grain, but the closure of `step.run` runs beside it"}
+                    .suggest("do it before or after the step, where it happens exactly once"));
+        }
+        if (!callee || callee->role != LibraryRole::step) {
+            for_each_child(*slot, *this);
+        }
+    }
+
+private:
+    static bool needs_grain(Expr const& node)
+    {
+        if (node.kind == ExprKind::intrinsic) {
+            Intrinsic const which = as<IntrinsicCall>(node).intrinsic;
+            if (which == Intrinsic::self_ref) {
+                return false;
+            }
+            if (which == Intrinsic::cache_get || which == Intrinsic::cache_put ||
+                which == Intrinsic::cache_drop) {
+                return true;
+            }
+        }
+        return effects_of_node(node).effects.has(
+            {EffectKind::uses_self, EffectKind::changes_grain});
+    }
+
+    Problems& problems_;
+};
+
+bool names_case_of(Pattern const* pattern, TypeRef protocol)
+{
+    if (pattern && pattern->kind == PatternKind::binding) {
+        return names_case_of(as<BindingPattern>(*pattern).inner, protocol);
+    }
+    if (pattern && pattern->kind == PatternKind::either) {
+        return std::ranges::any_of(as<ManyPattern>(*pattern).elements, [&](Pattern const* one) {
+            return names_case_of(one, protocol);
+        });
+    }
+    return pattern && pattern->kind == PatternKind::case_ && pattern->type == protocol;
+}
+
+} // namespace
+
+void check_segment_node(Program const& program, Expr& node, Problems& problems)
+{
+    if (node.kind == ExprKind::call) {
+        return check_segment_call(program, as<Call>(node), problems);
+    }
+    if (!waits(node)) {
+        return;
+    }
+    auto const is = [&](Intrinsic which) {
+        return node.kind == ExprKind::intrinsic && as<IntrinsicCall>(node).intrinsic == which;
+    };
+    if (is(Intrinsic::ask)) {
+        problems.push_back(
+            wait_outside_step(node.span, "`ask`", "step.ask(\"name\", grain, message)?"));
+    } else if (is(Intrinsic::receive_message)) {
+        problems.push_back(
+            wait_outside_step(node.span, "`receive`", "step.until(\"name\", || field != null)?"));
+    } else {
+        problems.push_back(wait_outside_step(
+            node.span, node.kind == ExprKind::nursery ? "a nursery" : "this", run_form));
+    }
+}
+
+void check_segment_statement(Stmt const& statement, Problems& problems)
+{
+    if (receives(statement)) {
+        problems.push_back(wait_outside_step(as<For>(statement).iterable->span,
+                                             "a loop over a channel", run_form));
+    }
+}
+
+void check_step(Call const& call, Step const& step, Machine& machine)
+{
+    Problems& problems = machine.problems;
+    auto const other = std::ranges::find(machine.steps, step.name, &Step::name);
+    if (other != machine.steps.end() && call.arguments[0]->kind == ExprKind::string) {
+        auto const [second, first] = std::ranges::mismatch(step.calls, other->calls);
+        if (other->span != step.span || second == step.calls.end() || first == other->calls.end()) {
+            problems.push_back(
+                Diagnostic{Code::S7002, step.span,
+                           fmt::format("this workflow has two steps named \"{}\"", step.name)}
+                    .at(other->span, "the other one is here")
+                    .suggest("give each step a name of its own"));
+        } else if (std::ranges::count(problems, *second, &Diagnostic::span) == 0) {
+            problems.push_back(
+                Diagnostic{Code::S7002, *second,
+                           fmt::format("this call repeats the step \"{}\"", step.name)}
+                    .at(*first, "the first call is here")
+                    .suggest("give its steps a prefix: `step.scope(\"second\", || …)`"));
+        }
+    }
+    if (auto const reason = why_not_storable(step.result)) {
+        problems.push_back(
+            Diagnostic{Code::S7005, call.span, "the result of this step cannot be stored"}
+                .note(*reason)
+                .suggest("return only the plain data that the workflow needs"));
+    }
+    Expr const* const attempts = step.kind == "run" ? call.arguments[2] : nullptr;
+    if (attempts && attempts->kind == ExprKind::integer &&
+        (as<Integer>(*attempts).low == 0 || as<Integer>(*attempts).high != 0)) {
+        problems.push_back(
+            Diagnostic{Code::S2001, attempts->span, "a step needs at least one attempt"}.suggest(
+                "write `attempts: 1` to run the effect at most once"));
+    }
+    if (step.kind == "ask") {
+        Expr const& message = *as<IntrinsicCall>(*call.arguments[1]).arguments[1];
+        if (message.type->variants->builtin && as<ConstructCase>(message).case_->name == "Result") {
+            problems.push_back(Diagnostic{
+                Code::S7004, message.span,
+                "`step.ask` needs a reply within one turn, but `Result` waits for a whole workflow"}
+                                   .suggest("write `step.join(\"name\", workflow)?`"));
+        }
+    }
+}
+
+void check_effect(Expr* effect, Problems& problems)
+{
+    GrainUseFinder(problems).visit(effect);
+
+    std::vector<Local*> const written =
+        written_locals(accesses_of(*as<Closure>(*effect).function->body));
+    for (LocalRef const* const use : free_locals(effect)) {
+        Local const& local = *use->local;
+        if (std::ranges::count(written, &local) != 0) {
+            problems.push_back(
+                Diagnostic{
+                    Code::S7006, use->span,
+                    fmt::format("the closure of `step.run` would change only its copy of `{}`",
+                                local.name)}
+                    .suggest(fmt::format("return the value: `{} = step.run(…)?`", local.name)));
+        } else if (local.kind == LocalKind::state && (local.mutable_ || local.name == "status")) {
+            problems.push_back(
+                Diagnostic{
+                    Code::S7006, use->span,
+                    fmt::format("the closure of `step.run` cannot use the field `{}`", local.name)}
+                    .note("the field may change between two attempts, which must send the same "
+                          "request")
+                    .suggest(
+                        fmt::format("write `let current = {}` before the step, and use `current`",
+                                    local.name)));
+        }
+    }
+}
+
+void check_condition(Program const& program, Expr* condition, Problems& problems)
+{
+    std::vector<LocalRef*> const outer = free_locals(condition);
+    bool const writes =
+        std::ranges::any_of(written_locals(accesses_of(*condition)), [&](Local* local) {
+            return local->kind == LocalKind::state ||
+                   std::ranges::count(outer, local, &LocalRef::local) != 0;
+        });
+    auto const acts = [](ReachedNode reached) {
+        return reached.effects.has({EffectKind::sends, EffectKind::changes_grain});
+    };
+    if (writes || find_reached({program, Reach::named_calls}, {condition}, acts)) {
+        problems.push_back(
+            Diagnostic{Code::S7006, condition->span,
+                       "the condition of `step.until` must not change or send anything"}
+                .note("it is evaluated after every turn of the grain")
+                .suggest("only test here, as in `|| not inbox.is_empty`, and act after the step"));
+    }
+}
+
+void check_protocol(Actor const& grain, Problems& problems)
+{
+    TypeRef const protocol = grain.workflow->protocol;
+    for (std::size_t at = 0; at < protocol->arguments.size(); ++at) {
+        if (auto const reason = why_not_storable(protocol->arguments[at])) {
+            problems.push_back(
+                Diagnostic{Code::S7005, grain.span,
+                           fmt::format("the {} of `{}` cannot be stored",
+                                       at == 0 ? "input" : "result", grain.name)}
+                    .note(*reason)
+                    .suggest("use plain data, and a `GrainRef` to refer to a grain"));
+        }
+    }
+    for (Arm const& arm : grain.arms) {
+        if (names_case_of(arm.pattern, protocol)) {
+            problems.push_back(
+                Diagnostic{Code::S7001, arm.head,
+                           "a workflow handles `Start`, `Result` and `Cancel` by itself"}
+                    .suggest("remove this arm; `on_run` gets the input, and an `errdefer` reacts "
+                             "to a cancellation"));
+        }
+    }
+}
+
+void warn_of_idle_errdefers(Machine& machine)
+{
+    std::vector<State const*> open{&machine.states.front()};
+    for (Step const& step : machine.steps) {
+        if (step.is_retired || !step.block) {
+            open.push_back(step.state);
+        }
+    }
+    std::set<State const*> reached(open.begin(), open.end());
+    for (std::size_t at = 0; at < open.size(); ++at) {
+        for (Transition const& transition : open[at]->transitions) {
+            if (reached.insert(transition.target).second) {
+                open.push_back(transition.target);
+            }
+        }
+    }
+    for (Deferred const& deferred : machine.deferred) {
+        if (deferred.expects_error && !reached.contains(deferred.entry)) {
+            machine.idle_errdefers.push_back(deferred.statement->span);
+        }
+    }
+    for (Span const span : machine.idle_errdefers) {
+        machine.problems.push_back(
+            Diagnostic{Code::W0080, span,
+                       "this `errdefer` never runs, because nothing after it in its block can fail"}
+                .note("an `errdefer` ends with its block, such as a branch or the body of a loop")
+                .suggest(
+                    "move it before that block, and let it undo what a variable has recorded"));
+    }
+}
+
+} // namespace janus::semantics::workflow

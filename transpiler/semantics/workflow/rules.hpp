@@ -1,0 +1,26 @@
+//! The rules of workflows that concern one node or one declaration. Each appends what it finds.
+#pragma once
+
+#include "semantics/workflow/machine.hpp"
+
+namespace janus::semantics::workflow {
+
+/// Checks a node between two steps, without its operands. It must neither wait nor commit.
+void check_segment_node(Program const& program, Expr& node, Problems& problems);
+void check_segment_statement(Stmt const& statement, Problems& problems);
+
+/// Checks a step before it is added to the machine.
+void check_step(Call const& call, Step const& step, Machine& machine);
+
+/// Checks the closure that `step.run` is given.
+void check_effect(Expr* effect, Problems& problems);
+
+/// Checks the body of the condition of `step.until`.
+void check_condition(Program const& program, Expr* condition, Problems& problems);
+
+/// Checks the types of the input and the result, and that no arm handles their messages.
+void check_protocol(Actor const& grain, Problems& problems);
+
+void warn_of_idle_errdefers(Machine& machine);
+
+} // namespace janus::semantics::workflow

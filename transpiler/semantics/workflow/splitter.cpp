@@ -1,0 +1,482 @@
+#include "semantics/workflow/splitter.hpp"
+
+#include <fmt/format.h>
+
+#include "semantics/analyse/logged_secrets.hpp"
+#include "semantics/workflow/plain_code.hpp"
+
+namespace janus::semantics::workflow {
+
+/// Returns the operand that is evaluated before everything else in the node, or null if no step is
+/// allowed in the node.
+static Expr** leading_operand(Expr& node)
+{
+    switch (node.kind) {
+    case ExprKind::propagate:
+        return &as<Propagate>(node).operand;
+    case ExprKind::convert:
+        return &as<Convert>(node).operand;
+    case ExprKind::unary:
+        return &as<Unary>(node).operand;
+    case ExprKind::catch_:
+        return &as<Catch>(node).operand;
+    case ExprKind::coalesce:
+        return &as<Coalesce>(node).operand;
+    case ExprKind::if_:
+        return &as<If>(node).condition;
+    case ExprKind::match:
+        return &as<Match>(node).value;
+    default:
+        return nullptr;
+    }
+}
+
+bool Splitter::has_step_in_branch(Expr* value) const
+{
+    if (value->kind == ExprKind::if_ && step_kind(*as<If>(*value).condition) == "retired") {
+        return true;
+    }
+    Expr** const leading = leading_operand(*value);
+    if (!leading) {
+        return (value->kind == ExprKind::block || value->kind == ExprKind::return_) &&
+               users_.find_step(value);
+    }
+    Expr* const operand = std::exchange(*leading, nullptr);
+    bool const is_found = users_.find_step(value) != nullptr;
+    *leading = operand;
+    return is_found;
+}
+
+bool Splitter::refuse_steps(Expr* code, std::string_view place)
+{
+    Expr const* const step = users_.find_step(code);
+    if (step && step_kind(*step) == "retired") {
+        machine_.problems.push_back(Diagnostic{
+            Code::S7003, step->span, "`step.retired` must be the whole condition of an `if`"}
+                                        .suggest("write `if step.retired do … end`"));
+    } else if (step && code->kind == ExprKind::nursery) {
+        machine_.problems.push_back(
+            Diagnostic{Code::S7003, step->span, "a step cannot be in a nursery"}.suggest(
+                "put the nursery inside one `step.run`, or start child workflows and `step.join` "
+                "them"));
+    } else if (step) {
+        machine_.problems.push_back(
+            Diagnostic{Code::S7003, step->span, fmt::format("a step cannot be {}", place)}.suggest(
+                fmt::format("give it a statement of its own first: `let value = {}{}(…){}`",
+                            step_kind(*step).empty() ? "" : "step.", as<Call>(*step).function->name,
+                            step->type->kind == TypeKind::result ? "?" : "")));
+    }
+    return step != nullptr;
+}
+
+Expr* Splitter::split_operand(Expr* value)
+{
+    Expr const* const step = users_.find_step(value);
+    if (!step) {
+        return value;
+    }
+    if (step == value) {
+        return split_call(as<Call>(*value), false);
+    }
+    if (has_step_in_branch(value)) {
+        if (!has_value(value->type)) {
+            split_into(value, Discard{});
+            return nodes_.unit();
+        }
+        Local* const held = flow_.add_control("value", value->type)->local;
+        held->is_secret = reveals_secret(*value);
+        split_into(value, held);
+        return nodes_.read(held);
+    }
+    Expr** const leading = leading_operand(*value);
+    if (!leading) {
+        refuse_steps(value);
+        return nodes_.read(nodes_.constant("", value->type));
+    }
+    if (step == *leading && value->kind == ExprKind::propagate && !as<Propagate>(*value).option) {
+        return split_call(as<Call>(**leading), true);
+    }
+    *leading = split_operand(*leading);
+    return value;
+}
+
+Stmt* Splitter::deliver(Expr* value, Destination to)
+{
+    if (std::holds_alternative<Return>(to)) {
+        return nodes_.statement(nodes_.return_(value));
+    }
+    if (Local* const* const local = std::get_if<Local*>(&to); local && has_value(value->type)) {
+        return nodes_.assign(nodes_.read(*local), value);
+    }
+    // A C++ compiler would warn of a variable that is only assigned.
+    return value->kind == ExprKind::local
+               ? nodes_.let(nodes_.constant("ignored", value->type), value)
+               : nodes_.statement(value);
+}
+
+void Splitter::split_into(Expr* value, Destination to)
+{
+    if (std::holds_alternative<Return>(to) && value->type->kind == TypeKind::result &&
+        users_.find_step(value) == value) {
+        // `return f()` passes an error on, as `return f()?` does.
+        value = nodes_.convert(Conversion::ok, split_call(as<Call>(*value), true), value->type);
+    }
+    if (!has_step_in_branch(value)) {
+        return append_plain(flow_, deliver(split_operand(value), to));
+    }
+    if (!has_value(value->type) && !std::holds_alternative<Discard>(to)) {
+        split_into(value, Discard{});
+        return append_plain(flow_, deliver(nodes_.unit(), to));
+    }
+    bool const diverges = is_never(value->type);
+    flow_.span = head_of(flow_.span);
+    switch (value->kind) {
+    case ExprKind::block:
+        split_block(as<Block>(*value), to);
+        break;
+    case ExprKind::return_:
+        split_into(as<Jump>(*value).value, Return{});
+        break;
+    case ExprKind::if_:
+        split_if(as<If>(*value), to);
+        break;
+    default:
+        split_match(value->kind == ExprKind::match ? as<Match>(*value) : as_match(*value), to);
+    }
+    if (diverges) {
+        flow_.append(nodes_.call("unreachable"));
+    }
+}
+
+void Splitter::split_block(Block& block, Destination to)
+{
+    std::size_t const outer = flow_.depth();
+    bool const ends_with_step = users_.find_step(block.value) != nullptr;
+    auto rest = block.statements.end();
+    while (!ends_with_step && !users_.find_step(rest[-1])) {
+        --rest;
+    }
+    for (Stmt* const statement : std::span(block.statements.begin(), rest)) {
+        if (statement->kind == StmtKind::defer && !as<Defer>(*statement).on_error &&
+            std::holds_alternative<Local*>(to)) {
+            machine_.problems.push_back(
+                Diagnostic{Code::S7007, statement->span,
+                           "the value of this block would be lost while its `defer` runs"}
+                    .suggest("end the block with a `return`, or with an assignment to a `var`"));
+        }
+        flow_.span = statement->span;
+        split_statement(*statement);
+    }
+    // The code after the last step stays one block, so that its `defer`s end with it.
+    Statements tail(rest, block.statements.end());
+    if (ends_with_step) {
+        flow_.span = block.value->span;
+        split_into(block.value, to);
+    } else if (block.value) {
+        tail.push_back(deliver(block.value, to));
+        tail.back()->span = block.value->span;
+    }
+    if (!tail.empty()) {
+        bool const leaves = is_never(block.type) || std::holds_alternative<Return>(to);
+        flow_.span = head_of(tail.front()->span);
+        append_plain(flow_, nodes_.statement(
+                                nodes_.block(tail, leaves ? TypeKind::never : TypeKind::void_)));
+    }
+    flow_.end_block(outer);
+}
+
+void Splitter::split_statement(Stmt& statement)
+{
+    if (statement.kind == StmtKind::let) {
+        auto& let = as<Let>(statement);
+        Expr* const value = split_operand(let.value);
+        flow_.span = statement.span;
+        return let.pattern ? bind(let.pattern, value) : bind(let.local, value);
+    }
+    if (statement.kind == StmtKind::defer) {
+        return split_defer(as<Defer>(statement));
+    }
+    if (!users_.find_step(&statement)) {
+        return append_plain(flow_, &statement);
+    }
+    switch (statement.kind) {
+    case StmtKind::while_:
+        return split_while(as<While>(statement));
+    case StmtKind::for_:
+        return split_for(as<For>(statement));
+    case StmtKind::assign:
+        refuse_steps(as<Assign>(statement).target);
+        as<Assign>(statement).value = split_operand(as<Assign>(statement).value);
+        return append_plain(flow_, &statement);
+    default:
+        return split_into(as<ExprStmt>(statement).value, Discard{});
+    }
+}
+
+void Splitter::bind(Local* local, Expr* value)
+{
+    append_plain(flow_, nodes_.let(local, value));
+    flow_.declare(local);
+}
+
+void Splitter::bind(Pattern* pattern, Expr* value)
+{
+    if (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner) {
+        return bind(as<BindingPattern>(*pattern).local, value);
+    }
+    Cloner matched(nodes_);
+    append_plain(flow_, nodes_.add(Let{
+                            {StmtKind::let, {}}, nullptr, matched.copy(pattern), nullptr, value}));
+    bind(pattern, matched);
+}
+
+/// A pattern cannot bind a member of the frame. A copy of the pattern is matched instead, and its
+/// names initialise the variables.
+void Splitter::bind(Pattern* pattern, Cloner& matched)
+{
+    std::set<Local const*> seen; // The alternatives of a pattern bind the same locals.
+    for (Local* const local : locals_bound_by(*pattern)) {
+        if (seen.insert(local).second) {
+            bind(local, nodes_.read(matched.renew(local)));
+        }
+    }
+}
+
+/// A branch without steps falls through to the code after its `if` or `match`.
+void Splitter::split_branch(MatchArm& branch, Destination to, State* join)
+{
+    bool const has_steps = users_.find_step(branch.body) != nullptr;
+    Cloner matched(nodes_);
+    Pattern* const pattern = has_steps ? branch.pattern : nullptr;
+    if (pattern) {
+        branch.pattern = matched.copy(pattern);
+        branch.guard = matched.copy(branch.guard);
+    }
+    if (branch.guard && !refuse_steps(branch.guard, "in a guard")) {
+        branch.guard = adapt_plain(flow_, branch.guard);
+    }
+    branch.body = flow_.nested([&] {
+        std::size_t const outer = flow_.depth();
+        if (pattern) {
+            bind(pattern, matched);
+        }
+        split_into(branch.body, to);
+        flow_.pop(outer);
+        if (has_steps) {
+            flow_.go(join);
+        }
+    });
+}
+
+void Splitter::join_at(State* join, std::size_t first_step)
+{
+    if (first_step < machine_.steps.size()) {
+        join->name += " " + machine_.steps[first_step].name;
+    }
+    flow_.go(join);
+    flow_.begin(join);
+}
+
+void Splitter::split_if(If& node, Destination to)
+{
+    State* const join = flow_.add_state("after");
+    std::size_t const first_step = machine_.steps.size();
+    if (step_kind(*node.condition) == "retired") {
+        bool const outer = std::exchange(is_retired_, true);
+        flow_.aside([&] {
+            split_into(node.then, to);
+            flow_.go(join);
+        });
+        is_retired_ = outer;
+        if (node.otherwise) {
+            split_into(node.otherwise, to);
+        }
+        return join_at(join, first_step);
+    }
+    node.condition = adapt_plain(flow_, split_operand(node.condition));
+    MatchArm then{{}, node.pattern, nullptr, node.then};
+    MatchArm otherwise{{}, nullptr, nullptr, node.otherwise};
+    split_branch(then, to, join);
+    if (node.otherwise) {
+        split_branch(otherwise, to, join);
+    }
+    bool const leaves =
+        node.otherwise && is_never(then.body->type) && is_never(otherwise.body->type);
+    flow_.append(
+        nodes_.add(If{{ExprKind::if_, {}, nodes_.type(leaves ? TypeKind::never : TypeKind::void_)},
+                      node.condition,
+                      then.pattern,
+                      then.body,
+                      otherwise.body}));
+    join_at(join, first_step);
+}
+
+void Splitter::split_match(Match& node, Destination to)
+{
+    State* const join = flow_.add_state("after");
+    std::size_t const first_step = machine_.steps.size();
+    node.value = adapt_plain(flow_, split_operand(node.value));
+    std::vector<MatchArm> arms(node.arms.begin(), node.arms.end());
+    if (!node.exhaustive && has_value(node.type)) {
+        arms.push_back({{},
+                        nodes_.wildcard(node.value->type),
+                        nullptr,
+                        nodes_.call("panic", {nodes_.text("no match")})});
+    }
+    bool leaves = node.exhaustive;
+    for (MatchArm& arm : arms) {
+        split_branch(arm, to, join);
+        leaves = leaves && is_never(arm.body->type);
+    }
+    node.arms = nodes_.list(arms);
+    node.type = nodes_.type(leaves ? TypeKind::never : TypeKind::void_);
+    flow_.append(&node);
+    join_at(join, first_step);
+}
+
+/// Rewrites a `catch` or a `??`.
+Match& Splitter::as_match(Expr& fallback)
+{
+    Expr* const operand = *leading_operand(fallback);
+    TypeRef const type = operand->type;
+    TypeRef const content = type->arguments[0];
+    auto const around = [&](PatternKind kind, Pattern* inner) -> Pattern* {
+        return nodes_.add(ManyPattern{{kind, {}, type}, nodes_.list(std::vector{inner})});
+    };
+    Local* const value = has_value(content) ? nodes_.constant("value", content) : nullptr;
+    MatchArm success{{},
+                     around(type->kind == TypeKind::option ? PatternKind::some : PatternKind::ok,
+                            value ? nodes_.binding(value) : nodes_.wildcard(content)),
+                     nullptr,
+                     nodes_.read(value)};
+    if (fallback.type != content && fallback.type->kind == TypeKind::option) {
+        success.body = nodes_.convert(Conversion::some, success.body, fallback.type);
+    }
+    auto* const caught = fallback.kind == ExprKind::catch_ ? &as<Catch>(fallback) : nullptr;
+    MatchArm const failure{{},
+                           caught && caught->binding
+                               ? around(PatternKind::error, nodes_.binding(caught->binding))
+                               : nodes_.wildcard(type),
+                           nullptr,
+                           caught ? caught->handler : as<Coalesce>(fallback).otherwise};
+    return *nodes_.match(operand, {success, failure});
+}
+
+void Splitter::split_loop(Stmt& statement, std::function<void(Loop const&)> const& iterate,
+                          std::function<void(Loop const&)> const& advance)
+{
+    flow_.span = head_of(statement.span);
+    State* const head = flow_.add_state("loop");
+    Loop const loop{&statement, flow_.add_state("next"), flow_.add_state("after loop")};
+    loop.next->after_loop = loop.after;
+    std::size_t const first_step = machine_.steps.size();
+    std::size_t const outer = flow_.depth();
+    flow_.go(head);
+    flow_.begin(head);
+    flow_.push(&loop);
+    iterate(loop);
+    flow_.pop(outer);
+    flow_.span = head->span;
+    join_at(loop.next, first_step);
+    advance(loop);
+    flow_.go(head, Transition::Kind::repeat);
+    join_at(loop.after, first_step);
+    head->name += first_step < machine_.steps.size() ? " " + machine_.steps[first_step].name : "";
+}
+
+void Splitter::split_while(While& loop)
+{
+    Expr* body = loop.body;
+    if (loop.condition) {
+        Expr* const stop =
+            nodes_.add(Jump{{ExprKind::break_, {}, nodes_.type(TypeKind::never)}, nullptr, &loop});
+        body = nodes_.if_(loop.condition, loop.body, stop);
+        as<If>(*body).pattern = loop.pattern;
+    }
+    split_loop(loop, [&](Loop const&) { split_into(body, Discard{}); }, [](Loop const&) {});
+}
+
+/// The name comes from the loop's own variable and not from a step, so that steps can be added.
+Local* Splitter::add_loop_variable(For const& loop, std::string_view role, Expr* value)
+{
+    std::vector<Local*> const names = locals_bound_by(*loop.pattern);
+    std::string owner(names.empty() ? "" : names[0]->name);
+    if (owner.empty()) {
+        owner = std::to_string(flow_.enclosing<Loop const*>().size() + 1);
+    }
+    Variable* const made = flow_.add_control(
+        fmt::format("{}for.{}.{}", flow_.routine().variable_prefix, owner, role), value->type);
+    made->local->span = loop.pattern->span;
+    made->local->is_secret = reveals_secret(*loop.iterable);
+    append_plain(flow_, nodes_.let(made->local, value));
+    flow_.push(made);
+    return made->local;
+}
+
+Expr* Splitter::as_list(For const& loop)
+{
+    TypeRef const element = loop.pattern->type;
+    TypeRef const list = nodes_.environment.list(element);
+    if (loop.iterable->type == list) {
+        return loop.iterable;
+    }
+    Local* const all = nodes_.variable("items", list);
+    Local* const one = nodes_.constant("item", element);
+    Expr* const push =
+        nodes_.method("push", {nodes_.read(all), nodes_.read(one)}, nodes_.type(TypeKind::void_));
+    flow_.append(nodes_.let(all, nullptr));
+    append_plain(flow_, nodes_.add(For{{StmtKind::for_, {}},
+                                       nodes_.binding(one),
+                                       loop.iterable,
+                                       nodes_.block({nodes_.statement(push)})}));
+    return nodes_.read(all);
+}
+
+void Splitter::split_for(For& loop)
+{
+    flow_.span = head_of(loop.span);
+    loop.iterable = split_operand(loop.iterable);
+    if (!users_.find_step(loop.body)) {
+        return append_plain(flow_, &loop);
+    }
+    std::size_t const outer = flow_.depth();
+    TypeRef const element = loop.pattern->type;
+    auto* const range = loop.iterable->kind == ExprKind::range && is_integer(element)
+                            ? &as<RangeValue>(*loop.iterable)
+                            : nullptr;
+    bool const is_inclusive = range && !range->exclusive;
+    Local* const index = add_loop_variable(
+        loop, "index", range ? range->low : nodes_.integer(0, nodes_.type(TypeKind::i64)));
+    Local* const limit = range ? add_loop_variable(loop, is_inclusive ? "last" : "end", range->high)
+                               : add_loop_variable(loop, "items", as_list(loop));
+    auto const stop_if = [&](BinaryOp op, Loop const& states) {
+        Expr* const end =
+            range ? nodes_.read(limit) : nodes_.method("len", {nodes_.read(limit)}, index->type);
+        flow_.append(nodes_.if_(nodes_.compare(nodes_.read(index), op, end), flow_.nested([&] {
+            flow_.go(states.after, Transition::Kind::nested);
+        })));
+    };
+    auto const iterate = [&](Loop const& states) {
+        stop_if(is_inclusive ? BinaryOp::greater : BinaryOp::greater_equal, states);
+        if (loop.pattern->kind != PatternKind::wildcard) {
+            bind(loop.pattern, range ? nodes_.read(index)
+                                     : nodes_.add(Index{{ExprKind::index, {}, element},
+                                                        nodes_.read(limit),
+                                                        nodes_.read(index)}));
+        }
+        split_into(loop.body, Discard{});
+    };
+    split_loop(loop, iterate, [&](Loop const& states) {
+        if (is_inclusive) {
+            stop_if(BinaryOp::equal, states); // The last value may be the largest of its type.
+        }
+        flow_.append(nodes_.add(Assign{{StmtKind::assign, {}},
+                                       nodes_.read(index),
+                                       nodes_.integer(1, index->type),
+                                       true,
+                                       BinaryOp::add}));
+    });
+    flow_.pop(outer);
+}
+
+} // namespace janus::semantics::workflow

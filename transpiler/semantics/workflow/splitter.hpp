@@ -1,0 +1,74 @@
+//! Cuts the statements that contain a step into states. splitter.cpp handles control flow, and
+//! splitter_calls.cpp handles steps and the functions that are inlined.
+#pragma once
+
+#include "semantics/workflow/cloner.hpp"
+#include "semantics/workflow/flow.hpp"
+#include "semantics/workflow/step_users.hpp"
+
+namespace janus::semantics::workflow {
+
+class Splitter {
+public:
+    Splitter(Machine& machine, Nodes& nodes, StepUsers const& users)
+        : machine_(machine), nodes_(nodes), users_(users), flow_(machine, nodes)
+    {}
+
+    /// Fills the machine from a copy of the hook.
+    void split_hook(Actor const& grain, Hook const& hook);
+
+private:
+    struct Discard {};
+    struct Return {};
+    /// Says what becomes of the value of an expression.
+    using Destination = std::variant<Discard, Return, Local*>;
+
+    /// Appends the code up to the last step of `value`, and returns the rest, which has no step.
+    Expr* split_operand(Expr* value);
+    void split_into(Expr* value, Destination to);
+    Stmt* deliver(Expr* value, Destination to);
+    [[nodiscard]] bool has_step_in_branch(Expr* value) const;
+    /// Reports the first step in the code, if any. Returns whether there is one.
+    bool refuse_steps(Expr* code, std::string_view place = "inside a larger expression");
+
+    void split_block(Block& block, Destination to);
+    void split_statement(Stmt& statement);
+    void bind(Local* local, Expr* value);
+    void bind(Pattern* pattern, Expr* value);
+    void bind(Pattern* pattern, Cloner& matched);
+    void split_branch(MatchArm& branch, Destination to, State* join);
+    void split_if(If& node, Destination to);
+    void split_match(Match& node, Destination to);
+    Match& as_match(Expr& fallback);
+    void join_at(State* join, std::size_t first_step);
+    void split_loop(Stmt& statement, std::function<void(Loop const&)> const& iterate,
+                    std::function<void(Loop const&)> const& advance);
+    void split_while(While& loop);
+    void split_for(For& loop);
+    Local* add_loop_variable(For const& loop, std::string_view role, Expr* value);
+    Expr* as_list(For const& loop);
+    void split_defer(Defer& statement);
+    void register_deferred(Deferred& deferred, std::size_t first_step, If& test);
+
+    /// With `is_propagated`, it also applies a `?` to the result of the call.
+    Expr* split_call(Call& call, bool is_propagated);
+    Expr* split_step(Call& call);
+    std::string step_name(Call const& call);
+    Expr* enter_step(Call& call, Step const& step);
+    Expr* has_outcome(Call& call, Statements& before);
+    Expr* own_effect(Expr* effect, Statements& before);
+    Function* closure_of(Call const& call);
+    Expr* inline_function(Call& call, bool is_propagated);
+    Expr* inline_body(Routine routine, Expr* body, std::vector<Local*> const& parameters,
+                      bool is_propagated);
+    void split_routine(Routine& routine, Expr* body, std::vector<Local*> const& parameters,
+                       bool can_fail);
+
+    Machine& machine_;
+    Nodes& nodes_;
+    StepUsers const& users_;
+    Flow flow_;
+    bool is_retired_ = false;
+};
+
+} // namespace janus::semantics::workflow
