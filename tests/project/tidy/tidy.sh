@@ -189,7 +189,7 @@ sql: values codec encoding json seams scheduler message actor task wire node sto
 sql: sqlite postgresql
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
-grain: spans node schema
+grain: spans node schema encoding
 transport: platform seams
 membership: values codec seams message task store grain peer
 placement: values seams observe message actor task store grain peer membership
@@ -231,7 +231,7 @@ message: actor_ref mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
 store: grain_view store
-grain: grain grain_ref keyed_ask query
+grain: grain grain_ref keyed_ask query workflow
 sql: sql
 group: group
 supervision: os_process supervisor
