@@ -23,6 +23,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/job_queue"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/job_queue.sh" "$<TARGET_FILE:job_queue>")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/wallet.py")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/agent"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/agent.py")
 if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
     COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h
