@@ -172,6 +172,14 @@ groups:
         annotations:
           summary: "Work that kept ending the processes of {{ $labels.job }} is quarantined."
           description: "`janusc state quarantine ls` lists it; see reference/grain-guarantees.md."
+      - alert: JanusWorkflowsStuck
+        # A stuck workflow tries again at least every ten minutes.
+        expr: sum by (job, type) (increase(janus_workflow_events_total{event="stuck"}[15m])) > 0
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: "Workflows of the type {{ $labels.type }} in {{ $labels.job }} are stuck."
+          description: "The log and the dashboard show their errors; see guides/sagas.md."
       - alert: JanusPostsDead
         expr: sum by (job) (increase(janus_post_events_total{event="dead"}[1h])) > 0
         labels: { severity: critical }

@@ -334,3 +334,16 @@ tests:
         expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="JanusPostsDead",job="shop"}', value: 1 }
+
+  - name: JanusWorkflowsStuck ignores a workflow that has recovered
+    interval: 1m
+    input_series:
+      - series: 'janus_workflow_events_total{job="shop",instance="a",type="Order",event="stuck"}'
+        values: 0 1x9 2x9 3x9
+      - series: 'janus_workflow_events_total{job="shop",instance="a",type="Mail",event="stuck"}'
+        values: 0 3x29
+    promql_expr_test:
+      - eval_time: 25m
+        expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="JanusWorkflowsStuck",job="shop",type="Order"}', value: 1 }
