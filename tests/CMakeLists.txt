@@ -21,7 +21,7 @@ if(NOT folders)
     driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors
     foreign gcc_syntax sql web)
   if(NOT JANUS_SANITIZE)
-    list(APPEND folders cluster versions)
+    list(APPEND folders cluster versions workflows)
   endif()
 endif()
 

@@ -1,0 +1,130 @@
+"""Checks what becomes of a workflow when its process ends. Arguments choose among the checks."""
+
+import json
+import signal
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+
+from nodes import request
+from processes import expect, expect_equal, run, wait_until
+from service import Service
+
+pool = ThreadPoolExecutor(20)
+
+
+def one_write_per_step():
+    service = Service("writes")
+    for way in "effects", "calls", "naps":
+        service.get(f"start/{way}/{way}")
+        expect_equal(service.get(f"result/{way}"), "ok")
+        # `Start` takes one write. The caller of `Result` may come between a step and its segment.
+        expect(service.row(way)["etag"] <= 1 + 5 + 1, f"too many writes: {service.row(way)}")
+
+
+def death_during_effect():
+    first = Service("death")
+    for way in "once", "twice":
+        first.get(f"start/{way}/{way}")
+        first.await_log(f"-{way} begins")
+    first.crash()
+    effect = first.effects()[1]
+    Path("twice").touch()
+    second = Service("death")
+    second.await_log("-twice begins")  # without any message
+    expect_equal(second.get("result/twice"), effect)
+    expect_equal(second.get("result/once"), "NodeLost")
+    expect_equal(second.effects(), [effect])
+
+
+def survivor_of(way, deaths):
+    for death in range(deaths):
+        service = Service(way)
+        if death == 0:
+            with suppress(OSError):
+                service.get(f"start/it/{way}")
+        service.expect_exit(70)
+    return Service(way)
+
+
+def effect_ends_process():
+    expect_equal(survivor_of("fatal_effect", 2).get("result/it"), "NodeLost")
+
+
+def segment_ends_process():
+    service = survivor_of("fatal_code", 3)
+    wait_until(lambda: "quarantine" in service.get("stuck"), "a query finds the stuck workflow")
+    service.drain()
+    entry = json.loads(service.state("--json", "quarantine", "ls"))
+    service.state("quarantine", "release", entry["id"])
+    expect_equal(Service("fatal_code", "fixed").get("result/it"), "ok")
+
+
+def begin_drain(service):
+    url = service.admin_url() + "/readyz"
+    service.signal(signal.SIGTERM)
+    wait_until(lambda: request(url)[0] != "200 OK", "the node drains")
+
+
+def drain():
+    service = Service("drain")
+    service.get("start/finishes/once")
+    effect = service.await_log("the effect (.*) begins")
+    begin_drain(service)
+    Path("finishes").touch()
+    service.expect_exit()
+    service = Service("drain", "--drain", "1s")
+    expect_equal(service.get("result/finishes"), effect)
+    service.get("start/hangs/once")
+    service.await_log("begins")
+    service.drain()
+    service.await_log("effects of workflows are still running")
+    expect_equal(Service("drain").get("result/hangs"), "NodeLost")
+
+
+def cluster():
+    a, b = (Service("cluster", "--offers", "storage_nvme", node=name) for name in "ab")
+    a.await_up()
+    b.await_up()
+    a.get("start/caller/calls")  # No node can host the receiver yet.
+    result = pool.submit(a.get, "result/caller")
+    a.await_log("a caller awaits")
+    for node in "babab":
+        a.get(f"migrate/caller/{node}")
+    expect(not result.done(), "the call has not waited for its receiver")
+    Service("cluster", "--offers", "network_infiniband", node="c")
+    expect_equal(result.result(), "ok")
+    expect_equal(a.state("get", "service.Stock"), "reserved: 5")
+
+    a.get("migrate/drained/b")
+    a.get("start/drained/once")
+    effect = b.await_log("the effect (.*) begins")
+    result = pool.submit(a.get, "result/drained")
+    begin_drain(b)
+    Path("drained").touch()
+    b.expect_exit()
+    expect_equal(result.result(), effect)
+
+
+def lost_commits():
+    """The dump stands for an asynchronous standby, which lacks the commits that follow it."""
+    primary = Service("primary")
+    primary.get("start/forked/forks")
+    primary.await_log("begins")
+    Path("standby.dump").write_text(primary.state("dump") + "\n")
+    Path("forked").touch()
+    left = primary.get("result/forked")
+    primary.crash()
+    run("janusc", "state", "--store", "standby.db", "restore", "standby.dump")
+    standby = Service("standby", "right")
+    right = standby.get("result/forked")
+    expect_equal(standby.effects(), primary.effects())
+    expect(left != right and right.endswith("right"), f"the ids are {left} and {right}")
+
+
+checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
+checks += [drain, cluster, lost_commits]
+chosen = [check for check in checks if check.__name__ in sys.argv] or checks
+for running in [pool.submit(check) for check in chosen]:
+    running.result()
