@@ -17,7 +17,7 @@ namespace janus::detail {
 struct EffectProgress {
     std::atomic<bool> is_committed{false};
     std::atomic<bool> has_ended{false};
-    std::optional<StepOutcome> outcome; // the grain reads it after `has_ended`; empty after a crash
+    std::optional<StepOutcome> outcome; // the grain reads it after `has_ended`
 };
 
 namespace {
@@ -47,6 +47,10 @@ public:
     }
 
     std::string_view name() const noexcept override { return "task"; }
+    void on_crash(Error const&) override
+    {
+        progress_->outcome = StepOutcome{Error(AskError{AskError::ActorCrashed{}})};
+    }
     Behaviour run() override
     {
         std::optional<TraceScope> scope;
@@ -116,8 +120,8 @@ std::optional<StepOutcome> EffectAttempt::poll(StoredWorkflow const& workflow)
     std::optional<StepOutcome> outcome;
     if (progress_->has_ended) {
         outcome = std::move(progress_->outcome);
-        if (!outcome) {
-            outcome = StepOutcome{Error(AskError{AskError::ActorCrashed{}})};
+        if (!outcome) { // the node has stopped the effect, because `--drain` is over
+            outcome = StepOutcome{Error(AskError{AskError::NodeLost{}})};
         }
     } else if (timeout_->has_ended()) {
         outcome = StepOutcome{Error(AskError{AskError::Timeout{}})};
