@@ -287,14 +287,19 @@ void WorkflowPart::set_timer()
 void WorkflowPart::leave_memory_if_quiet()
 {
     std::int64_t const due = grain_.incarnation().state().due_time();
-    if (grain_.parts.any(&GrainPart::keeps_active) || grain_.type().has_transient_state ||
+    if (attempt_ || grain_.type().has_transient_state ||
         (due != 0 && due - active_->instance.now() < min_wait_outside_memory.millis()) ||
         !is_unattached(*grain_.cell().cold_state) || !grain_.host().is_under_memory_pressure()) {
         active_->quiet_time.reset();
     } else if (!active_->quiet_time) {
         active_->quiet_time.emplace(grain_.cell(), workflow_quiet_time);
     } else if (active_->quiet_time->has_ended() && !has_waiting_message()) {
-        grain_.request_deactivation(DeactivationReason::memory);
+        if (grain_.parts.any(&GrainPart::keeps_active)) {
+            // Nothing wakes the cell when a caller of `Result` gives up.
+            active_->quiet_time.emplace(grain_.cell(), min_wait_outside_memory);
+        } else {
+            grain_.request_deactivation(DeactivationReason::memory);
+        }
     }
 }
 
