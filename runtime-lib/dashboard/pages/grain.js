@@ -42,6 +42,7 @@ function value(shown) {
   if (size === 2 && typeof shown.type === "string" && Array.isArray(shown.key)) { // a GrainRef
     return [shown.type, "(", shown.key.map((part, index) => [index > 0 && ", ", value(part)]), ")"];
   }
+  if (typeof shown["@type"] === "string" && shown.name) return h("span", { class: "bad" }, shown.text || shown.name); // an error
   if (size === 0) return Array.isArray(shown) ? "[]" : "{}";
   if (size <= 6 && parts.every(([, part]) => part === null || typeof part !== "object")) {
     const inline = parts.map(([name, part], index) =>

@@ -37,6 +37,8 @@ export function workflowButtons(parameters, { grain, workflow }) {
 function progress(workflow, step, now) {
   if (step.duration_ms !== undefined) return step.error ? ["bad", step.error] : ["good", "done"];
   const due = (verb) => (step.due_at_ms === undefined ? "" : `, ${verb} in ${format.span(step.due_at_ms - now)}`);
+  const needsOperator = step.is_deferred && step.max_attempts === 1 && step.error && step.due_at_ms;
+  if (needsOperator) return ["bad", "stuck until you retry"];
   if (workflow.status === "Stuck") return ["bad", `stuck${due("next try")}`];
   if (step.kind === "run") return step.error && step.due_at_ms ? ["warning", step.error + due("next try")] : ["accent", "running"];
   return ["accent", step.kind === "sleep" ? `sleeping${due("ends")}` : `waiting${due("times out")}`];
