@@ -9,6 +9,7 @@
 #include "semantics/program/walk.hpp"
 
 #include "semantics/program/posts.hpp"
+#include "semantics/program/workflow_schema.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -379,43 +380,6 @@ std::string places_member(std::string_view name,
     return paths.empty() ? "" : fmt::format("\n  \"{}\": {},", name, json_array(paths));
 }
 
-std::string workflow_places(std::vector<WorkflowPlace> const& places, SchemaWriter& writer)
-{
-    Texts objects;
-    for (WorkflowPlace const& place : places) {
-        std::string text = fmt::format("\n    {{\"name\": {}, \"kind\": {}",
-                                       json_string(place.name), json_string(place.kind));
-        text += place.type ? ", \"type\": " + writer.type(place.type, {}) : "";
-        text += place.is_retired ? ", \"retired\": true" : "";
-        auto const add = [&](std::string_view member, Texts names) {
-            for (std::string& name : names) {
-                name = json_string(name);
-            }
-            text += names.empty() ? "" : fmt::format(", \"{}\": {}", member, json_array(names));
-        };
-        add("has", place.has);
-        add("needs", place.needs);
-        add("optional", place.optional);
-        add("next", place.next);
-        add("forward", place.forward);
-        add("marks", place.marks);
-        add("exits", place.exits);
-        objects.push_back(text + "}");
-    }
-    return fmt::format("[{}]", fmt::join(objects, ","));
-}
-
-/// Returns the member `workflow`, followed by a comma, or nothing for any other grain.
-std::string workflow_member(Actor const& grain, SchemaWriter& writer)
-{
-    if (!grain.workflow) {
-        return {};
-    }
-    std::string const steps = workflow_places(grain.workflow->steps, writer);
-    return fmt::format("\n  \"workflow\": {{\"steps\": {}, \"deferred\": {}}},", steps,
-                       workflow_places(grain.workflow->deferred, writer));
-}
-
 std::string work_of(Program const& program, Actor const& grain)
 {
     Texts work;
@@ -443,7 +407,10 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 {
     Texts const state = writer.fields(actor.state, {});
     more += session_member(actor, writer);
-    more += workflow_member(actor, writer);
+    if (actor.workflow) {
+        more +=
+            workflow_member(*actor.workflow, [&](TypeRef type) { return writer.type(type, {}); });
+    }
     more += places_member("in_place", actor.in_place);
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";

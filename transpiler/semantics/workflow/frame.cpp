@@ -24,6 +24,16 @@ static bool has_blank_value(TypeTable& types, TypeRef type)
     });
 }
 
+/// Returns whether the statement is the generated block that ends a state, which needs no braces.
+static bool is_transition(Stmt const& statement)
+{
+    Expr const* const value = statement.kind == StmtKind::expression && statement.span.empty()
+                                  ? as<ExprStmt>(statement).value
+                                  : nullptr;
+    return value && value->kind == ExprKind::block && is_never(value->type) &&
+           !as<Block>(*value).value;
+}
+
 StoredFrame::StoredFrame(Machine const& machine, Nodes& nodes, Actor& grain)
     : machine_(machine), nodes_(nodes), grain_(grain)
 {
@@ -135,6 +145,9 @@ void StoredFrame::rewrite_block(Block& block)
             variables_.find(statement->kind == StmtKind::let ? as<Let>(*statement).local : nullptr);
         if (declared != variables_.end() && declared->second->home != Variable::Home::state) {
             rewrite_let(as<Let>(*statement), code);
+        } else if (statement == block.statements.back() && is_transition(*statement)) {
+            std::ranges::copy(as<Block>(*as<ExprStmt>(*statement).value).statements,
+                              std::back_inserter(code));
         } else {
             code.push_back(statement);
         }

@@ -400,8 +400,8 @@ void Splitter::split_while(While& loop)
 Local* Splitter::add_loop_variable(For const& loop, std::string_view role, Expr* value)
 {
     std::vector<Local*> const names = locals_bound_by(*loop.pattern);
-    std::string owner(names.empty() ? "" : names[0]->name);
-    if (owner.empty()) {
+    std::string owner(names.empty() ? "_" : names[0]->name);
+    if (owner.empty()) { // The checker has replaced the variable of a loop over `&mut`.
         owner = std::to_string(flow_.enclosing<Loop const*>().size() + 1);
     }
     Variable* const made = flow_.add_control(
@@ -463,6 +463,12 @@ void Splitter::split_for(For& loop)
                                      : nodes_.add(Index{{ExprKind::index, {}, element},
                                                         nodes_.read(limit),
                                                         nodes_.read(index)}));
+        }
+        // The position of a loop over `&mut` would otherwise be named after the first step.
+        if (Variable& last = *flow_.enclosing<Variable*>().back(); last.name.empty()) {
+            last.stored_name = last.name =
+                fmt::format("{}for.{}.position", flow_.routine().variable_prefix,
+                            flow_.enclosing<Loop const*>().size());
         }
         split_into(loop.body, Discard{});
     };

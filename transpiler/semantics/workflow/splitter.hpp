@@ -56,7 +56,6 @@ private:
     std::string step_name(Call const& call);
     Expr* enter_step(Call& call, Step const& step);
     Expr* has_outcome(Call& call, Statements& before);
-    Expr* own_effect(Expr* effect, Statements& before);
     Function* closure_of(Call const& call);
     Expr* inline_function(Call& call, bool is_propagated);
     Expr* inline_body(Routine routine, Expr* body, std::vector<Local*> const& parameters,

@@ -7,6 +7,7 @@
 #include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
 
+#include "semantics/workflow/effect.hpp"
 #include "semantics/workflow/plain_code.hpp"
 #include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/splitter.hpp"
@@ -438,13 +439,22 @@ Expr* Splitter::has_outcome(Call& call, Statements& before)
                                                 : "workflow_joined",
                               {}, boolean);
     }
+    Expr* named = call.arguments[1];
+    while (named->kind == ExprKind::convert) {
+        named = as<Convert>(*named).operand;
+    }
+    if (kind == "run" && named->kind == ExprKind::function_reference &&
+        as<FunctionRef>(*named).function->kind == FunctionKind::free) {
+        return nodes_.runtime("workflow_ran", {named}, boolean);
+    }
     Function const* const closure = closure_of(call);
     if (!closure || users_.find_step(closure->body)) {
         return nodes_.boolean(false); // `StepUsers` reports the step.
     }
     if (kind == "run") {
         check_effect(call.arguments[1], machine_.problems);
-        return nodes_.runtime("workflow_ran", {own_effect(call.arguments[1], before)}, boolean);
+        return nodes_.runtime("workflow_ran", {detach_effect(nodes_, call.arguments[1], before)},
+                              boolean);
     }
     check_condition(nodes_.environment.program, closure->body, machine_.problems);
     Expr* const holds =
@@ -452,42 +462,6 @@ Expr* Splitter::has_outcome(Call& call, Statements& before)
             ? inline_body({.name = "condition", .result = boolean}, closure->body, {}, false)
             : adapt_plain(flow_, closure->body);
     return nodes_.runtime("workflow_reached", {holds}, boolean);
-}
-
-/// Returns a closure that refers to nothing in the grain. `before` receives the copies that it
-/// uses.
-Expr* Splitter::own_effect(Expr* effect, Statements& before)
-{
-    Cloner cloner(nodes_);
-    for (LocalRef* const use : free_locals(effect)) {
-        Local* const copy = nodes_.constant(use->local->name, use->local->type);
-        before.push_back(nodes_.let(copy, use));
-        cloner.replace(use->local, nodes_.read(copy));
-    }
-    effect = cloner.copy(effect);
-    struct SelfCopier final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (slot->kind == ExprKind::intrinsic &&
-                as<IntrinsicCall>(*slot).intrinsic == Intrinsic::self_ref) {
-                slot = copy(slot);
-            }
-            for_each_child(*slot, *this);
-        }
-        std::function<Expr*(Expr*)> copy;
-    } copier;
-    copier.copy = [&](Expr* self) {
-        Local* const grain = nodes_.constant("own_grain", self->type);
-        before.push_back(nodes_.let(grain, self));
-        return nodes_.read(grain);
-    };
-    copier.visit(effect);
-    Function& function = *as<Closure>(*effect).function;
-    function.suspends = needs_coroutine(function.body);
-    effect->type = nodes_.environment.types.composite(TypeKind::function, {function.result},
-                                                      function.suspends);
-    return effect;
 }
 
 } // namespace janus::semantics::workflow

@@ -15,6 +15,8 @@ class StepUsers {
 public:
     explicit StepUsers(Environment& environment);
 
+    /// Returns the hooks `on_run`, and all bodies that have steps.
+    [[nodiscard]] std::vector<CheckedBody const*> const& bodies() const { return bodies_; }
     /// Returns whether the function is a step or has one.
     [[nodiscard]] bool has_steps(Function const& function) const;
     /// Returns the first call in the code that is a step or has one, or null. Closures are skipped.

@@ -92,7 +92,9 @@ Expr* Jumps::empty_return_value(Span span, TypeRef declared)
 {
     TypeRef const result = resolve(declared);
     if (result->kind == TypeKind::result &&
-        resolve(result->arguments[0])->kind == TypeKind::void_) {
+        (resolve(result->arguments[0])->kind == TypeKind::void_ ||
+         (inference_.is_variable(result->arguments[0], VariableKind::any) &&
+          inference_.unify(result->arguments[0], scalar(TypeKind::void_))))) {
         return convert(Conversion::ok, unit(span), result);
     }
     bool const known = result->kind != TypeKind::error && result->kind != TypeKind::variable;

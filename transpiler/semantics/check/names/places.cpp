@@ -114,6 +114,12 @@ bool Places::check_assignable(Expr* target, Span span)
         if (local->mutable_ || through_list) {
             return true;
         }
+        if (local->kind == LocalKind::state && local->name == "status" && body_.actor->workflow) {
+            report(
+                Diagnostic{Code::S0004, span, "only the runtime changes the `status` of a workflow"}
+                    .suggest("let `on_run` return or fail, or send the workflow `Cancel`"));
+            return false;
+        }
         std::string const name{local->name};
         bool const hides_state =
             body_.actor && local->kind != LocalKind::state &&
