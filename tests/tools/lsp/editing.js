@@ -271,6 +271,26 @@ editorTest("a rename reaches every use, and expands shorthands", bank, async (ed
     ]);
 });
 
+const trip = {
+    "main.jan": `struct Leg { miles: i64 }
+grain Trip(id: i64) implements Workflow[Leg, i64] do
+    on_run(leg) do
+        let fare = leg.miles
+        step.sleep("travel", 1.days)?
+        let tip = fare / 10
+        return tip
+    end
+end
+`,
+};
+
+editorTest("renaming what a workflow stores strands no instance", trip, async (editor) => {
+    const first = async (...rename) => (await renamed(editor, "main.jan", ...rename))[0];
+    assert.equal(await first("let ‸fare", "price"), '@was("fare") let price = leg.miles');
+    assert.equal(await first("let ‸tip", "extra"), "let extra = price / 10");
+    assert.equal(await first("{ ‸miles", "length"), 'struct Leg { @was("miles") length: i64 }');
+});
+
 editorTest("renaming what is stored or sent loses no data", bank, async (editor) => {
     fs.writeFileSync(editor.path("old.json"), editor.janusc("schema", "show", main).stdout);
     const first = async (...rename) => (await renamed(editor, account, ...rename))[0];

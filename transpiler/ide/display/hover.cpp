@@ -10,6 +10,9 @@ namespace {
 
 std::string describe_waiting(Cursor const& at, Span name, Candidate const& callee)
 {
+    if (callee.as<Function>() && callee.as<Function>()->role == LibraryRole::step) {
+        return "Only a workflow can use it.";
+    }
     // A call may wait although its callee does not, such as `map` with a closure that waits.
     auto const& calls = at.index().calls;
     auto const call = std::ranges::find(calls, name, &CallSite::name);

@@ -5,6 +5,8 @@
 #include "ide/targets.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/program/schema.hpp"
+#include "semantics/program/walk.hpp"
+#include "semantics/workflow/step_users.hpp"
 
 #include <fmt/format.h>
 #include <set>
@@ -14,6 +16,64 @@ namespace janus::ide {
 using namespace semantics;
 
 namespace {
+
+/// Finds what workflows may store: the locals in code with steps, and the `let`s that a step
+/// follows.
+class WorkflowLocals final : Visitor {
+public:
+    explicit WorkflowLocals(driver::Workspace& program) : users_(*program.environment())
+    {
+        for (CheckedBody const* const body : users_.bodies()) {
+            if (body->handler) {
+                for_each_root(*body->handler, *this);
+            } else if (body->function) {
+                visit_function(*body->function);
+            }
+        }
+    }
+
+    std::vector<TypeRef> types;
+    std::vector<Let const*> lets;
+
+private:
+    using Visitor::visit;
+    void bind(Local& local) override { types.push_back(local.type); }
+
+    void visit(Expr*& slot) override
+    {
+        if (!workflow::step_kind(*slot).empty()) {
+            types.push_back(slot->type);
+        }
+        if (slot->kind == ExprKind::block) {
+            auto const& block = as<Block>(*slot);
+            bool is_before_step = users_.find_step(block.value) != nullptr;
+            for (auto at = block.statements.rbegin(); at != block.statements.rend(); ++at) {
+                if (is_before_step && (*at)->kind == StmtKind::let && as<Let>(**at).local) {
+                    lets.push_back(&as<Let>(**at));
+                }
+                is_before_step = is_before_step || users_.find_step(*at) != nullptr;
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+    workflow::StepUsers const users_;
+};
+
+std::vector<Edit> keep_variable_name(driver::Workspace& program, Span name)
+{
+    WorkflowLocals const locals(program);
+    for (Let const* const let : locals.lets) {
+        std::optional<Span> const statement = program.locate(let->span);
+        // The form `name := value` begins with the name, and cannot have an annotation.
+        if (statement && statement->begin != name.begin &&
+            program.locate(let->local->span) == name && let->local->stored_as.empty()) {
+            return {{{name.file, statement->begin, statement->begin},
+                     fmt::format("@was(\"{}\") ", let->local->name)}};
+        }
+    }
+    return {};
+}
 
 /// The fields and cases whose names are part of a stored state or of a message.
 class StoredMembers {
@@ -30,6 +90,10 @@ public:
             if (actor.grain || actor.is_remote) {
                 add_state_of(actor);
             }
+        }
+        WorkflowLocals const locals(program);
+        for (TypeRef const type : locals.types) {
+            add(type);
         }
         // A generic grain or message holds whatever its type parameters stand for.
         for (std::size_t count = 0; count != types_.size();) {
@@ -70,6 +134,7 @@ private:
 
     void add_state_of(Actor const& actor)
     {
+        add(actor.workflow ? actor.workflow->protocol : nullptr);
         for (Local const* const parameter : actor.parameters) {
             add(parameter->type);
         }
@@ -170,7 +235,7 @@ std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& tar
     std::vector<OutlineEntry> const entries = outline(file, program.syntax(name.file));
     OutlineEntry const* const entry = find_entry(entries, name.begin);
     if (!entry) {
-        return {};
+        return keep_variable_name(program, name);
     }
     auto const* const actor = target_as<Actor>(target);
     auto const* const type = target_as<Variants>(target);
