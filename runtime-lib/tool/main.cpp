@@ -4,7 +4,7 @@
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
 //   janus-state --reveal text|json ACTION WORD...
-//   janus-state text|json diff OLD.json NEW.json
+//   janus-state text|json diff OLD.json NEW.json [--store]
 //   janus-state text|json sql ENGINE SCHEMAS.json
 //   janus-state text cert|client-cert CLUSTER FOLDER
 //   janus-state text call TIMEOUT OPTION... -- WORD...
@@ -22,6 +22,7 @@
 #include "rehearsal/rehearse.hpp"
 #include "schema_diff.hpp"
 #include "schema_view.hpp"
+#include "workflow_census.hpp"
 
 namespace janus::tool {
 
@@ -36,9 +37,16 @@ try {
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
 }
 
-int diff(std::string const& older, std::string const& newer, bool as_json)
+int diff(std::string const& older, std::string const& newer, char const* store, bool as_json)
 {
-    std::vector<Difference> const found = differences(schemas_in(older), schemas_in(newer));
+    json::array const before = schemas_in(older);
+    WorkflowCensus census;
+    if (store != nullptr) {
+        OpenStore opened(store, OpenStore::Access::read);
+        census.add_all(opened, before);
+    }
+    std::vector<Difference> const found =
+        differences(before, schemas_in(newer), store != nullptr ? &census : nullptr);
     for (auto const& [loses_data, place, text, refusal] : found) {
         std::cout << (as_json
                           ? text_of({{"loses_data", loses_data}, {"place", place}, {"text", text}})
@@ -98,8 +106,9 @@ int run(std::span<std::string const> words)
 {
     bool const reveals = !words.empty() && words[0] == "--reveal";
     words = words.subspan(reveals ? 1 : 0);
-    if (words.size() == 4 && words[1] == "diff") {
-        return diff(words[2], words[3], words[0] == "json");
+    if (words.size() >= 4 && words[1] == "diff") {
+        return diff(words[2], words[3], words.size() > 4 ? std::getenv("JANUS_STORE") : nullptr,
+                    words[0] == "json");
     }
     if (words.size() == 4 && words[1] == "sql") {
         print_view_scripts(schemas_in(words[3]), words[2], words[0] == "json");

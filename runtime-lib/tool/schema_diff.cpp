@@ -9,6 +9,7 @@
 #include "schema_view.hpp"
 #include "state_diff.hpp"
 #include "type_comparison.hpp"
+#include "workflow_diff.hpp"
 
 namespace janus::tool {
 
@@ -91,7 +92,8 @@ void compare_pending_work(Schema const& before, Schema const& now, std::vector<D
     }
 }
 
-void compare_states(Schema const& before, Schema const& now, std::vector<Difference>& all)
+void compare_states(Schema const& before, Schema const& now, WorkflowCensus const* census,
+                    std::vector<Difference>& all)
 {
     std::string const name = now.name();
     if (name != before.name() && !before.has_steps()) {
@@ -108,7 +110,11 @@ void compare_states(Schema const& before, Schema const& now, std::vector<Differe
                                    name)});
     }
     compare_names(before, now, all);
-    compare_fields(before, now, all);
+    if (is_workflow(before)) {
+        compare_workflows(before, now, census, all);
+    } else {
+        compare_fields(before, now, all);
+    }
     compare_pending_work(before, now, all);
     if (now.revision() < before.revision()) {
         all.push_back({true, name,
@@ -175,7 +181,8 @@ Difference missing_grain(Schema const& before, json::array const& older, json::a
 
 } // namespace
 
-std::vector<Difference> differences(json::array const& older, json::array const& newer)
+std::vector<Difference> differences(json::array const& older, json::array const& newer,
+                                    WorkflowCensus const* census)
 {
     std::vector<Difference> all;
     MessageComparison messages(all);
@@ -191,7 +198,7 @@ std::vector<Difference> differences(json::array const& older, json::array const&
         Schema const now{*same};
         compare_keys(before, now, all);
         if (before.stores()) {
-            compare_states(before, now, all);
+            compare_states(before, now, census, all);
             compare_views(before, now, all);
         }
         if (before.has_session()) {

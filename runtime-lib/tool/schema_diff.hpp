@@ -17,7 +17,10 @@ struct Difference {
     enum class Refusal { none, possible, expected } refusal = Refusal::none;
 };
 
-// Both arguments are arrays of schemas.
-std::vector<Difference> differences(json::array const& older, json::array const& newer);
+class WorkflowCensus;
+
+// Takes two arrays of schemas, and the workflows of a real store if they are known.
+std::vector<Difference> differences(json::array const& older, json::array const& newer,
+                                    WorkflowCensus const* census = nullptr);
 
 } // namespace janus::tool

@@ -145,6 +145,10 @@ int schema_command(CommandLine const& line)
             return 2;
         }
     }
+    if (!line.store.empty()) {
+        ::setenv("JANUS_STORE", line.store.c_str(), 1);
+        files.emplace_back("--store");
+    }
     return exec_tool(line, files);
 }
 

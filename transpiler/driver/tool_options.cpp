@@ -298,6 +298,11 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
     command.add_option("-I", line.options.load.include_folders, "As for compile")
         ->allow_extra_args(false)
         ->type_name("DIR");
+    command
+        .add_option("--store", line.store,
+                    "For diff: count the workflows in this store that a change would strand")
+        ->check(&store_problem)
+        ->type_name("WHERE");
     command.footer("  show FILE...        prints the schemas of a program as JSON\n"
                    "  diff OLD NEW        compares two Janus files, projects or such JSON files\n"
                    "  sql ENGINE FILE...  prints the statements that create the indexes and\n"

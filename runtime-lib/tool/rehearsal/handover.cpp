@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "../workflow_diff.hpp"
 #include "value_changes.hpp"
 
 namespace janus::tool {
@@ -86,7 +87,8 @@ public:
         report_.totals.reminders += worked.reminders;
         report_.totals.calls += worked.calls;
         bool const is_finished = check_work(std::move(worked.defects));
-        if (is_finished && worked.posts != 0) {
+        // A workflow continues in the new code, so it is meant to have other effects.
+        if (is_finished && worked.posts != 0 && worked.workflows == 0) {
             check_effects(worked.snapshot);
         }
         if (must_stop_) {
@@ -157,7 +159,10 @@ private:
                 continue;
             }
             for (ValueChange const& change : pair.changes()) {
-                if (!change.after.empty() || !may_know_less) {
+                // `schema diff` judges whether a workflow can do without a variable.
+                bool const is_variable =
+                    is_workflow(pair.schema) && change.path.starts_with(".frame.");
+                if (!change.after.empty() || !(may_know_less || is_variable)) {
                     Defect& defect =
                         defects.emplace_back(defect_of(change, type, pair.grain.title));
                     defect.identity = defect.place + '\n' + pair.name.key;
@@ -235,7 +240,8 @@ private:
         for (std::uint64_t run = 0; run < confirming_runs && !defects.empty(); ++run) {
             Defects const control = from.run({Step::work, seed + run}, snapshot).defects;
             for (Defect const& shared : remove_shared(defects, control)) {
-                if (shared.kind == DefectKind::crash || shared.kind == DefectKind::stranded_post) {
+                if (shared.kind == DefectKind::crash || shared.kind == DefectKind::stuck_workflow ||
+                    shared.kind == DefectKind::stranded_post) {
                     report_.note(shared.place, "in both versions, " + shared.text);
                 }
             }
@@ -244,6 +250,11 @@ private:
                     remove_shared(defects, to.run({Step::work, seed + run}, snapshot).defects);
             }
         }
+        // The old version leaves an instance at a new step intact, and the comparison of the
+        // schemas notes that.
+        std::erase_if(defects, [&](Defect const& one) {
+            return !to.is_new && one.kind == DefectKind::stranded_workflow;
+        });
         add(defects);
         return defects.empty();
     }

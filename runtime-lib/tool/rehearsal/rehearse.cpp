@@ -8,7 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "../schema_diff.hpp"
+#include "../workflow_census.hpp"
 #include "activation/schemas.hpp"
+#include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "handover.hpp"
 #include "store/checksum.hpp"
@@ -123,15 +125,13 @@ public:
     explicit Rehearsal(std::span<std::string const> words)
         : plan_(read_plan(words.subspan(6))),
           old_{false, words[0], words[1], plan_.program_arguments},
-          new_{true, words[3], words[4], plan_.program_arguments}, report_(plan_.accepted)
+          new_{true, words[3], words[4], plan_.program_arguments}, report_(plan_.accepted),
+          older_(read_schemas(words[2])), newer_(read_schemas(words[5]))
     {
-        json::array const older = read_schemas(words[2]);
-        json::array const newer = read_schemas(words[5]);
-        differences_ = differences(older, newer);
-        for (json::value const& facts : newer) {
+        for (json::value const& facts : newer_) {
             new_.schemas.push_back({facts});
         }
-        for (json::value const& facts : older) {
+        for (json::value const& facts : older_) {
             Schema& schema = old_.schemas.emplace_back(Schema{facts});
             if (Schema const* const later = new_.counterpart_of(schema)) {
                 schema.add_secrets_of(*later);
@@ -167,7 +167,7 @@ private:
     void report_schema_differences()
     {
         std::string const origin = "by comparing the schemas";
-        for (Difference const& one : differences_) {
+        for (Difference const& one : differences(older_, newer_, census_ ? &*census_ : nullptr)) {
             std::string const text = one.place + ": " + one.text;
             if (one.loses_data && !report_.has_finding_at(one.place)) {
                 report_.add(Direction::upgrade, {DefectKind::schema, one.place, text}, origin);
@@ -203,6 +203,13 @@ private:
         }
         hand_over_and_back({old_, new_, snapshot, 1, "in the real store"});
         check_renames(snapshot.rows);
+        census_.emplace();
+        for (auto const& row : snapshot.rows) {
+            if (std::string state = row.second.bytes;
+                is_grain_row(row) && detail::fold_changes(state) != detail::Folded::damaged) {
+                census_->add(row.first.type, state);
+            }
+        }
     }
 
     // This Janus has compiled the old version, but a rollback would start the deployed executable.
@@ -302,8 +309,10 @@ private:
     Version old_;
     Version new_;
     Report report_;
-    std::vector<Difference> differences_;
-    std::set<Schema const*> seen_types_; // those of the old version that were handed over
+    json::array const older_;
+    json::array const newer_;
+    std::optional<WorkflowCensus> census_; // of the real store
+    std::set<Schema const*> seen_types_;   // those of the old version that were handed over
 };
 
 } // namespace

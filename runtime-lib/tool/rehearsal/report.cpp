@@ -44,6 +44,10 @@ std::string_view advice_for_upgrade(DefectKind kind)
         return "keep handling the reminder in `on_reminder`, under the name that is stored";
     case DefectKind::refused_change:
         return "keep the field, or raise @revision and drop it in a `migrate`";
+    case DefectKind::stranded_workflow:
+        return "`janusc schema diff` says how to keep the step or the variable";
+    case DefectKind::stuck_workflow:
+        return "the code after each step must cope with the variables that the old version has set";
     case DefectKind::forgotten_key:
         return "a client's retry must be the same message; add a case instead of changing this one";
     }
@@ -76,7 +80,8 @@ bool Report::Finding::is_refusal() const
     return direction == Direction::rollback &&
            (first.kind == unreadable_grain || first.kind == unreadable_post ||
             first.kind == stranded_post || first.kind == stuck_reminder ||
-            first.kind == forgotten_key || first.kind == refused_change);
+            first.kind == forgotten_key || first.kind == stuck_workflow ||
+            first.kind == refused_change);
 }
 
 bool Report::add(Direction direction, Defect const& defect, std::string const& origin)

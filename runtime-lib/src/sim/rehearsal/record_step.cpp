@@ -110,6 +110,9 @@ private:
         }
         StoreRow const& row = world_.store().rows()[key];
         offer("write " + key.type);
+        if (StoredWorkflow const workflow = workflow_in(row); workflow.is_live()) {
+            offer(fmt::format("step {} {}", key.type, workflow.step.name.view()));
+        }
         if (row.next_reminder == 0) {
             return;
         }

@@ -38,7 +38,7 @@ template <class T, class Visit> void visit_fields(T& of, Visit& visit)
         visit(of.step, of.seed, of.test);
     } else if constexpr (Is<T, StepResult>) {
         visit(of.tests, of.snapshot, of.after_reminders, of.grains, of.reread_posts, of.defects,
-              of.posts, of.reminders, of.calls);
+              of.posts, of.reminders, of.calls, of.workflows);
     } else {
         visit(of.first, of.second);
     }

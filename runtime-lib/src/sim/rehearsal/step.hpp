@@ -59,6 +59,9 @@ enum class DefectKind : std::uint8_t {
     idle_reminder,
     refused_change, ///< A value has fields that only the other version knows.
     forgotten_key,
+    stranded_workflow, ///< The version lacks its step or deferred block, or needs a further
+                       ///< variable.
+    stuck_workflow,    ///< It is stuck for any other reason, such as a panic.
 };
 
 /// Something that went wrong in one grain.
@@ -101,9 +104,10 @@ struct StepResult {
     std::map<StoreKey, LoadedGrain> grains; ///< By the present name of their type.
     std::vector<RereadPost> reread_posts;
     std::vector<Defect> defects;
-    std::size_t posts = 0; ///< These three count the work that `work` has found.
+    std::size_t posts = 0; ///< These four count the work that `work` has found.
     std::size_t reminders = 0;
     std::size_t calls = 0;
+    std::size_t workflows = 0;
 };
 
 std::string encode_request(StepRequest const& request, Snapshot const& snapshot);

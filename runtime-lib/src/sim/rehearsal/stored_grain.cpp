@@ -152,6 +152,14 @@ std::vector<Reminder> reminders_in(StoreRow const& row)
     return all;
 }
 
+StoredWorkflow workflow_in(StoreRow const& row)
+{
+    Option<StoredWorkflow> workflow;
+    std::string const bytes = folded_state(row);
+    StateReader(std::string_view(bytes), Unknown::skip).read_field(StoredWorkflow::tag, workflow);
+    return std::move(workflow).unwrap_or(StoredWorkflow());
+}
+
 std::string protocol_of(StoredMessage const& message)
 {
     std::string_view const names = message.type_names.view();

@@ -5,6 +5,7 @@
 
 #include "delivery/stored_posts.hpp"
 #include "parts/reminders/reminders.hpp"
+#include "parts/workflows/stored_workflow.hpp"
 #include "sim/rehearsal/step.hpp"
 
 namespace janus::detail::rehearsal {
@@ -37,6 +38,8 @@ void record_renames(Rows& rows);
 std::vector<StoredGrain> grains_in(Rows const& rows);
 StoredPosts posts_in(StoreRow const& row);
 std::vector<Reminder> reminders_in(StoreRow const& row);
+/// Returns a workflow that has not started if the row has none.
+StoredWorkflow workflow_in(StoreRow const& row);
 /// Returns the name that the message's type had when it was stored.
 std::string protocol_of(StoredMessage const& message);
 /// Encodes the object's fields, without the hidden and the unknown ones.

@@ -24,6 +24,9 @@ constexpr Duration progress_check_interval = seconds(5);
 // A later reminder usually stands for "never", and could overflow the clock.
 constexpr Duration reminder_horizon = days(3'650);
 
+// A workflow may loop forever, so only this many of its waits are skipped.
+constexpr int max_workflow_waits = 32;
+
 // Returns the number of a post, given its `post_id()`.
 PostNumber number_in(std::string const& id)
 {
@@ -50,6 +53,7 @@ public:
         activate_each(grains);
         result_.snapshot = take_snapshot();
         fire_reminders(grains);
+        advance_workflows(grains);
         report_dead_posts();
         result_.after_reminders = take_snapshot();
         return std::move(result_);
@@ -197,6 +201,48 @@ private:
                                                 watched.first_name, grain.title())));
             }
         }
+    }
+
+    // Moves the clock past the waits of the snapshot's workflows, until each has ended, is stuck or
+    // waits for a signal.
+    void advance_workflows(std::vector<StoredGrain> grains)
+    {
+        std::erase_if(grains, [&](StoredGrain const& grain) {
+            return grain.type == nullptr || !workflow_in(grain.row_in(snapshot_.rows)).is_live();
+        });
+        result_.workflows = grains.size();
+        std::int64_t const horizon = (now() + reminder_horizon).millis();
+        for (int wait = 0; wait < max_workflow_waits && !grains.empty(); ++wait) {
+            std::int64_t last = 0;
+            std::erase_if(grains, [&](StoredGrain const& grain) {
+                StoredWorkflow const workflow = workflow_in(grain.row_in(rows()));
+                bool const has_tried = wait != 0 && workflow.stuck.is_some();
+                if (has_tried) {
+                    report_stuck(grain, workflow);
+                } else if (workflow.due_time() < horizon) {
+                    last = std::max(last, workflow.due_time());
+                }
+                return has_tried || !workflow.is_live();
+            });
+            if (last == 0 && wait != 0) {
+                return;
+            }
+            jump_to(std::max(now(), milliseconds(last)));
+            activate_each(grains);
+        }
+    }
+
+    void report_stuck(StoredGrain const& grain, StoredWorkflow const& workflow)
+    {
+        std::string_view const step = workflow.step.name.view();
+        std::string_view const reason = workflow.stuck->reason.view();
+        // Each check of a stored position or frame has these words in its text.
+        bool const is_stranded = reason.find("this version") != reason.npos;
+        Defect defect = grain.defect(
+            is_stranded ? DefectKind::stranded_workflow : DefectKind::stuck_workflow,
+            fmt::format("{} is stuck at the step \"{}\": {}", grain.title(), step, reason), step);
+        defect.place += step.empty() ? "" : fmt::format(".{}", step);
+        report(std::move(defect));
     }
 
     void check_reminders(StoredGrain const& grain, std::vector<Reminder>& watched)

@@ -1,0 +1,456 @@
+#include "workflow_diff.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "state_diff.hpp"
+#include "type_comparison.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using NameSet = std::set<std::string>;
+
+// A step or a deferred block; see transpiler/semantics/program/workflow.hpp.
+struct ResumePoint {
+    std::string name;
+    std::string kind;
+    Type type;
+    bool is_retired;
+    NameSet has, needs, optional, next, forward, marks, exits;
+};
+
+bool is_mark(std::string const& name)
+{
+    return name.starts_with("defer ") || name.starts_with("errdefer ");
+}
+
+std::string step_of_mark(std::string const& mark)
+{
+    return mark.substr(mark.find(' ') + 1);
+}
+
+// These variables are set when a block is left, and so just before its deferred code runs.
+bool is_exit_variable(std::string const& name)
+{
+    return name.ends_with(".return.error") || name.ends_with(".defer.exit");
+}
+
+bool have_common_name(NameSet const& some, NameSet const& others)
+{
+    return std::ranges::find_first_of(some, others) != some.end();
+}
+
+Type frame_type(Schema const& schema)
+{
+    Type const state = schema.state();
+    Member const* const frame = member_named(state, "frame");
+    return frame != nullptr ? frame->type : throw Problem("the schema of a workflow has no frame");
+}
+
+class StepGraph {
+public:
+    explicit StepGraph(Schema const& schema)
+        : steps(read(schema, "steps")), blocks(read(schema, "deferred")), frame_(frame_type(schema))
+    {
+        for (ResumePoint const& step : steps) {
+            by_name_[step.name] = &step;
+        }
+    }
+    StepGraph(StepGraph const&) = delete;
+
+    ResumePoint const* find(std::string const& step) const
+    {
+        auto const found = by_name_.find(step);
+        return found == by_name_.end() ? nullptr : found->second;
+    }
+
+    // Returns the steps to which one or more edges of this kind lead.
+    NameSet after(std::string const& step, NameSet ResumePoint::* edges) const
+    {
+        NameSet found;
+        for (std::vector<ResumePoint const*> open{find(step)}; !open.empty();) {
+            ResumePoint const* const from = open.back();
+            open.pop_back();
+            for (std::string const& name : from != nullptr ? from->*edges : NameSet()) {
+                if (found.insert(name).second) {
+                    open.push_back(find(name));
+                }
+            }
+        }
+        return found;
+    }
+
+    // Returns whether an instance that lacks the mark can still get it.
+    bool registers(std::string const& mark) const
+    {
+        auto const is_retired = [&](std::string const& one) {
+            return by_name_.at(step_of_mark(one))->is_retired;
+        };
+        return std::ranges::any_of(blocks, [&](ResumePoint const& block) {
+            return block.marks.contains(mark) && !block.is_retired &&
+                   (!is_retired(mark) || std::ranges::all_of(block.marks, is_retired));
+        });
+    }
+
+    std::string type_of(std::string const& variable) const
+    {
+        Member const* const member = member_with(frame_, detail::field_tag(variable));
+        return member != nullptr ? member->type.name() : "";
+    }
+
+    std::vector<ResumePoint> const steps;
+    std::vector<ResumePoint> const blocks;
+
+private:
+    static std::vector<ResumePoint> read(Schema const& schema, std::string_view list)
+    {
+        std::vector<ResumePoint> all;
+        for (json::value const& entry : schema.facts.at("workflow").at(list).as_array()) {
+            json::object const& facts = entry.as_object();
+            auto const names = [&](std::string_view member) {
+                NameSet found;
+                if (json::value const* const listed = facts.if_contains(member)) {
+                    std::ranges::transform(listed->as_array(), std::inserter(found, found.end()),
+                                           &string_of);
+                }
+                return found;
+            };
+            all.push_back({string_of(facts.at("name")), string_of(facts.at("kind")),
+                           facts.contains("type")
+                               ? Type(facts.at("type"), schema.facts.at("types").as_object())
+                               : Type(),
+                           facts.contains("retired"), names("has"), names("needs"),
+                           names("optional"), names("next"), names("forward"), names("marks"),
+                           names("exits")});
+        }
+        return all;
+    }
+
+    Type frame_;
+    std::map<std::string, ResumePoint const*> by_name_;
+};
+
+// A reason why an instance could not continue correctly.
+struct Hazard {
+    std::string subject; // the step or variable that has changed
+    std::string text;
+
+    friend auto operator<=>(Hazard const&, Hazard const&) = default;
+};
+
+class StepComparison {
+public:
+    StepComparison(Schema const& before, Schema const& now) : old_(before), new_(now)
+    {
+        find_reordered_steps();
+    }
+
+    // Returns what can happen to any instance that the old version has started or may be running.
+    std::set<Hazard> possible_hazards() const
+    {
+        std::set<Hazard> found;
+        for (ResumePoint const& step : old_.steps) {
+            check({step.name, step.kind, step.has}, found);
+        }
+        return found;
+    }
+
+    // The instance may move on in the old version until the new one takes over.
+    std::set<Hazard> hazards_of(InstancePlace const& instance) const
+    {
+        std::set<Hazard> found;
+        NameSet const ahead = old_.after(instance.step, &ResumePoint::next);
+        if (!instance.step.empty()) {
+            check(instance, found);
+        }
+        ResumePoint const* const present = old_.find(instance.step);
+        for (ResumePoint const& step : old_.steps) {
+            NameSet defined = step.has;
+            std::erase_if(defined, [&](std::string const& name) {
+                return is_mark(name) && !instance.defined.contains(name) && !old_.registers(name);
+            });
+            bool const can_enter =
+                !step.is_retired || (present != nullptr && present->is_retired) ||
+                have_common_name({"defer " + step.name, "errdefer " + step.name}, defined);
+            if (can_enter && (instance.step.empty() || ahead.contains(step.name))) {
+                check({step.name, step.kind, defined}, found);
+            }
+        }
+        return found;
+    }
+
+    void add_notes(std::string const& grain, std::vector<Difference>& all) const
+    {
+        NameSet options;
+        for (ResumePoint const& step : new_.steps) {
+            ResumePoint const* const old = old_.find(step.name);
+            if (old == nullptr) {
+                all.push_back({false, grain + '.' + step.name,
+                               "is a new step; instances that are past it skip it, and the old "
+                               "version pauses those that are at it or have deferred it",
+                               Difference::Refusal::possible});
+            } else {
+                std::ranges::set_difference(step.optional, old->has,
+                                            std::inserter(options, options.end()));
+            }
+        }
+        for (std::string const& name : options) {
+            all.push_back({false, grain + ".frame." + name,
+                           "is null in the instances that are past its declaration"});
+        }
+    }
+
+private:
+    void check(InstancePlace const& instance, std::set<Hazard>& found) const
+    {
+        ResumePoint const* const old = old_.find(instance.step);
+        ResumePoint const* const step = new_.find(instance.step);
+        if (step == nullptr) {
+            found.insert(missing_step(instance.step));
+            return;
+        }
+        if (auto const change = changed_outcome(instance, old, *step)) {
+            found.insert({step->name, *change + "; give it a new name, and keep the old step under "
+                                                "`if step.retired do … end`"});
+        }
+        if (auto const reordered = reordered_.find(step->name); reordered != reordered_.end()) {
+            found.insert(reordered->second);
+        }
+        for (std::string const& name : step->needs) {
+            if (!instance.defined.contains(name)) {
+                found.insert(missing_variable(name));
+            }
+        }
+        check_renamed_options(instance, *step, *step, found);
+        check_deferred(instance, *step, found);
+    }
+
+    Hazard missing_step(std::string const& name) const
+    {
+        ResumePoint const* const old = old_.find(name);
+        bool const is_deferred =
+            old != nullptr && have_common_name({"defer " + name, "errdefer " + name}, old->has);
+        return {name,
+                old != nullptr && old->is_retired ? "is a retired step that is gone; remove it "
+                                                    "once --store finds no instance that needs it"
+                : is_deferred
+                    ? "is a deferred step that is gone; keep its block, and mark that `@retired`"
+                    : "is a step that is gone; keep it under `if step.retired do … end` until no "
+                      "instance is there"};
+    }
+
+    static Hazard missing_variable(std::string const& name)
+    {
+        bool const is_written = !name.starts_with("for.") && name.find("/for.") == name.npos &&
+                                std::ranges::count(name, '.') < 2;
+        return {
+            "frame." + name,
+            is_written
+                ? "is read after a step at which running instances have not set it; make it an "
+                  "option, set it after the step, or write @was if it was renamed"
+                : "is missing in running instances, because the loop, function or deferred block "
+                  "around a step has changed; keep its form and names, or retire the step"};
+    }
+
+    static std::optional<std::string> changed_outcome(InstancePlace const& instance,
+                                                      ResumePoint const* old,
+                                                      ResumePoint const& step)
+    {
+        if (instance.kind != step.kind) {
+            return fmt::format("was a `step.{}`, is a `step.{}`", instance.kind, step.kind);
+        }
+        if (old == nullptr) {
+            return std::nullopt;
+        }
+        if (old->type.form() != step.type.form() &&
+            !(old->type.has_named_cases() && step.type.has_named_cases())) {
+            return fmt::format("returned {}, returns {}", old->type.name(), step.type.name());
+        }
+        TypeComparison result;
+        result.compare("result", old->type, step.type);
+        auto const loss = std::ranges::find_if(result.found, &Difference::loses_data);
+        if (loss == result.found.end()) {
+            return std::nullopt;
+        }
+        return fmt::format("its {} {}", loss->place, loss->text.substr(0, loss->text.find(';')));
+    }
+
+    // A renamed option would look like a new one, and silently become null.
+    void check_renamed_options(InstancePlace const& instance, ResumePoint const& step,
+                               ResumePoint const& reader, std::set<Hazard>& found) const
+    {
+        for (std::string const& name : reader.optional) {
+            for (std::string const& other : instance.defined) {
+                if (!instance.defined.contains(name) && !step.has.contains(other) &&
+                    old_.type_of(other) == new_.type_of(name)) {
+                    found.insert(
+                        {"frame." + name,
+                         fmt::format("would be null, whereas `{0}` of the same type is gone; write "
+                                     "@was(\"{0}\"), or remove `{0}` in a later release",
+                                     other)});
+                }
+            }
+        }
+    }
+
+    void check_deferred(InstancePlace const& instance, ResumePoint const& step,
+                        std::set<Hazard>& found) const
+    {
+        for (std::string const& mark : instance.defined) {
+            if (is_mark(mark) && !step.has.contains(mark)) {
+                std::string const name = step_of_mark(mark);
+                found.insert(
+                    new_.find(name) == nullptr
+                        ? missing_step(name)
+                        : Hazard{name, "is no longer deferred in the same way at every step, so "
+                                       "instances that have registered it would not run it; keep "
+                                       "its block in place as `@retired`"});
+            }
+        }
+        for (ResumePoint const& block : new_.blocks) {
+            if (!have_common_name(block.marks, instance.defined)) {
+                continue;
+            }
+            // An instance that is inside the block needs only what its step needs.
+            if (block.marks.contains(block.kind + ' ' + step.name)) {
+                check_exits(block, step, found);
+                continue;
+            }
+            for (std::string const& name : block.needs) {
+                if (!instance.defined.contains(name) && !is_exit_variable(name)) {
+                    found.insert(missing_variable(name));
+                }
+            }
+            check_renamed_options(instance, step, block, found);
+            for (std::string const& mark : block.marks) {
+                ResumePoint const* const old = old_.find(step.name);
+                if (old != nullptr && !old->has.contains(mark) && old_.registers(mark)) {
+                    found.insert({step_of_mark(mark),
+                                  "has moved into an earlier deferred block, so it would undo what "
+                                  "an instance has not done; keep the blocks apart"});
+                }
+            }
+        }
+    }
+
+    void check_exits(ResumePoint const& block, ResumePoint const& step,
+                     std::set<Hazard>& found) const
+    {
+        for (ResumePoint const& old : old_.blocks) {
+            for (std::string const& exit : old.exits) {
+                if (old.marks.contains("defer " + step.name) && !block.exits.contains(exit)) {
+                    found.insert(
+                        {step.name,
+                         fmt::format("may be running because its block was left by `{}`, which is "
+                                     "no longer possible; keep that exit after a retired step",
+                                     exit)});
+                }
+            }
+        }
+    }
+
+    void find_reordered_steps()
+    {
+        std::map<std::string, NameSet> before;
+        std::map<std::string, NameSet> now;
+        for (ResumePoint const& step : old_.steps) {
+            before[step.name] = old_.after(step.name, &ResumePoint::forward);
+            now[step.name] = new_.after(step.name, &ResumePoint::forward);
+        }
+        for (ResumePoint const& first : old_.steps) {
+            for (ResumePoint const& second : old_.steps) {
+                if (before[first.name].contains(second.name) &&
+                    now[second.name].contains(first.name)) {
+                    Hazard const hazard{
+                        first.name,
+                        fmt::format(
+                            "has changed places with `{}`, so an instance could repeat one step "
+                            "and skip the other; retire both, and add them under new names",
+                            second.name)};
+                    reordered_.emplace(first.name, hazard);
+                    reordered_.emplace(second.name, hazard);
+                }
+            }
+        }
+    }
+
+    StepGraph const old_;
+    StepGraph const new_;
+    std::map<std::string, Hazard> reordered_; // by each step at which it applies
+};
+
+// Variables may come and go, so the rules for fields apply only to those of both versions.
+Schema with_common_variables(Schema schema, Schema const& other)
+{
+    Type const own = frame_type(schema);
+    Type const others = frame_type(other);
+    json::array& members = schema.facts.at("types").at(own.name()).as_array();
+    json::array common{members.front()};
+    for (std::size_t at = 0; at < own.members().size(); ++at) {
+        if (member_with(others, own.members()[at].tag) != nullptr) {
+            common.push_back(members[at + 1]);
+        }
+    }
+    members = std::move(common);
+    return schema;
+}
+
+void compare_stored_types(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    std::vector<Difference> found;
+    compare_fields(now.refuses_unknown() ? before : with_common_variables(before, now),
+                   before.refuses_unknown() ? now : with_common_variables(now, before), found);
+    for (Difference& one : found) {
+        // A `migrate` block cannot assign to the fields that the compiler has added.
+        auto const advise = [&](std::string_view field, std::string_view advice) {
+            if (one.text.ends_with(needs_migration) &&
+                (one.place + '.').starts_with(fmt::format("{}.{}.", now.name(), field))) {
+                one.text.replace(one.text.size() - needs_migration.size(), one.text.npos, advice);
+            }
+        };
+        advise("frame", "; give the new variable or field another name");
+        advise("input", "; keep the type, or declare a new workflow");
+        advise("output", "; keep the type, or declare a new workflow");
+        all.push_back(std::move(one));
+    }
+}
+
+} // namespace
+
+void compare_workflows(Schema const& before, Schema const& now, WorkflowCensus const* census,
+                       std::vector<Difference>& all)
+{
+    if (!is_workflow(now)) {
+        return all.push_back({true, now.name(),
+                              "is no longer a workflow, so its instances would never end and their "
+                              "results would be lost; keep it, and add a new grain"});
+    }
+    compare_stored_types(before, now, all);
+    StepComparison const steps(before, now);
+    std::map<Hazard, std::size_t> affected;
+    for (Hazard const& hazard : steps.possible_hazards()) {
+        affected[hazard] = 0;
+    }
+    for (auto const& [instance, count] :
+         census != nullptr ? census->instances_of(now) : WorkflowCensus::Counts()) {
+        for (Hazard const& hazard : steps.hazards_of(instance)) {
+            affected[hazard] += count;
+        }
+    }
+    for (auto const& [hazard, count] : affected) {
+        std::string text = hazard.text;
+        if (census != nullptr && count == 0) {
+            text = text.substr(0, text.find(';')) + "; no running instance is affected";
+        } else if (census != nullptr) {
+            text += fmt::format(" ({} running {} affected)", count,
+                                count == 1 ? "instance is" : "instances are");
+        }
+        all.push_back({census == nullptr || count != 0, now.name() + '.' + hazard.subject, text});
+    }
+    steps.add_notes(now.name(), all);
+}
+
+} // namespace janus::tool

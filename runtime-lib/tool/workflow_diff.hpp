@@ -1,0 +1,19 @@
+#pragma once
+// Reports whether the running instances of a workflow can continue in a new version.
+
+#include "schema_diff.hpp"
+#include "workflow_census.hpp"
+
+namespace janus::tool {
+
+inline bool is_workflow(Schema const& schema)
+{
+    return schema.facts.as_object().contains("workflow");
+}
+
+/// Appends the differences in the steps and the fields of a workflow. With a census, a change is an
+/// error only if an instance is at an affected step or can still reach one.
+void compare_workflows(Schema const& before, Schema const& now, WorkflowCensus const* census,
+                       std::vector<Difference>& all);
+
+} // namespace janus::tool

@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# The verdict of `janusc schema diff` for each kind of change to a workflow.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+cp "$here/workflow_order.jan" order.jan
+"$janusc" schema show order.jan >old.json
+
+verdict() { # CODE PATTERN SED_SCRIPT
+    sed -E "$3" "$here/workflow_order.jan" >order.jan
+    cmp -s order.jan "$here/workflow_order.jan" && fail "$3 changes nothing"
+    run schema diff old.json order.jan
+    called=$3
+    expect_code "$1"
+    [[ "$(<output)" =~ $2 ]] || fail "$3: the report lacks $2: $(<output)"
+}
+safe() { verdict 0 "$@"; }
+unsafe() { verdict 1 "error: order.Order.$1" "$2"; }
+undo='errdefer do step.run("undo", || println(tax))? end'
+
+safe '^$' 's/count \* 2/count * 3/; s/\bcount\b/amount/g; s/1.millis/2.days/'
+safe '^$' 's/done \{hold\}/done {unread}/'
+safe '^$' '/let unread/d'
+safe 'check: is a new step' 's,// before,step.run("check"\, || log_it(id))?,'
+safe 'label: is a new step' '/"pack"/i step.run("label", || log_it(id))?'
+safe 'tell: is a new step' 's/do step.run\("release"/do step.sleep("tell", 1.days)?; &/; s/; do/;/'
+safe 'undo: is a new step' "s#// before#let tax = 7; $undo#"
+safe 'tax: is null' 's,// before,let tax: ?i64 = 7,; s,// after,println(tax),'
+safe 'was renamed to `ticket`' 's/\bhold\b/ticket/g; s/let ticket/@was("hold") &/'
+safe '^$' 's/step.sleep\("cooling.*/if step.retired do & end/; /"refund"/s/errdefer/@retired &/'
+
+unsafe 'frame.tax: is read after a step' 's,// before,let tax = 7,; s,// after,println(tax),'
+unsafe 'frame.tax: is read after a step' "s#// before#let tax = 7#; s#// after#$undo#"
+unsafe 'frame.tax: is read after a step' 's/release \{hold/release {tax/; /"reserve"/a let tax = 7'
+unsafe 'frame.ticket: .* @was' 's/\bhold\b/ticket/g'
+unsafe 'frame.present: would be null' 's/\bgift\b/present/g'
+unsafe 'frame.unread: was i64, is String; give' 's/count \+ 100/"text"/'
+unsafe 'cooling off: is a step that is gone' '/"cooling off"/d'
+unsafe 'refund: is a deferred step that is gone' '/"refund"/d'
+unsafe 'refund: is no longer deferred' '/"refund"/{h;d}; /"cooling off"/G'
+unsafe 'refund: has moved into an earlier' \
+    '/"refund"/d; /"release"/s/errdefer do/& step.run("refund", || log_it(id))?;/'
+unsafe 'pack: was a `step.sleep`, is a `step.run`' 's/sleep\("pack".*/run("pack", || log_it(id))?/'
+unsafe 'ship: returned' 's/step.run\("ship".*/_ = step.run("ship", || parcel)?/'
+unsafe 'pack: has changed places with `ship`' '/"pack"/{h;d}; /"ship"/G'
+unsafe 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
+finish

@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Workflows continue in another version of their program, or become stuck without any loss.
+set -uo pipefail
+. "$(dirname "$0")/expect.sh"
+limit=250
+
+version() { # FOLDER SED_SCRIPT
+    mkdir "$1"
+    sed -E "$2" "$here/workflow_order.jan" >"$1/order.jan"
+}
+act() { # FOLDER ACTION ID OUTPUT
+    run run --store shop.db "$1/order.jan" -- "$2" "$3"
+    expect_code 0
+    expect_output "$4"
+}
+expect_report() { # CODE PATTERN
+    expect_code "$1"
+    [[ "$(<output)" =~ $2 ]] || fail "$called: the report lacks $2: $(<output)"
+}
+compare() { run schema diff --store shop.db "$1/order.jan" "$2/order.jan"; }
+
+version old ''
+version new 's/\bhold\b/ticket/g; s/let ticket/@was("hold") &/; /"release"/s/errdefer/@retired &/
+    s#// before#@secret let tax: ?i64 = 7; errdefer do step.run("undo", || log_it("undo"))? end#
+    s#// after#step.run("check", || println("check ", unread, " ", tax ?? -1))?#'
+version needy 's,// before,let fee = 7,; s,// after,println(fee),'
+version renamed 's/"reserve"/"book"/'
+version short '/"cooling off"/d'
+version panicky '/let unread/d; s/count \* 2/count * 5/; s,// after,assert(hold == 15),'
+mkdir clean
+sed '/"release"/d' new/order.jan >clean/order.jan
+
+for id in a b c; do act old start $id ''; done
+compare old needy
+expect_report 1 'frame.fee: .*\(3 running instances are affected\)'
+compare old short
+expect_report 1 'cooling off: .*\(3 running instances are affected\)'
+compare old renamed
+expect_report 0 'note: order.Order.reserve: .*no running instance is affected'
+compare new clean
+expect_report 1 'release: is a retired step .*\(3 running'
+
+act new go a $'check 103 -1\nship 1\nship 2\ndone 6 3'
+act new cancel b $'release 6\nCancelled'
+act needy go c "this version needs the variable 'fee', which the instance has not set"
+act old await c $'ship 1\nship 2\ndone 6 3'
+
+act new start d ''
+run state --store shop.db get order.Order d
+expect_report 0 '"ticket": ?6.*"tax": ?"'
+compare new clean
+expect_report 0 'release: .*no running instance is affected'
+act old cancel d "the instance has registered 'errdefer undo', which this version would not run"
+act new await d $'undo\nCancelled'
+
+rehearse() {
+    cp "$1/order.jan" order.jan
+    run test --upgrade-from old --seeds 7 --filter order order.jan
+}
+rehearse new
+expect_report 0 'check: is a new step.*the upgrade and the rollback passed'
+rehearse needy
+expect_report 1 "is stuck at the step \"approval\": this version needs the variable 'fee'"
+rehearse panicky
+expect_report 1 'is stuck at the step "approval"'
+finish
