@@ -177,6 +177,34 @@ TEXT
 run run --gdb shop.jan <commands
 expect_lines "main at $work/shop.jan:$(line_of 'name: "lamp"')" '$1 = 6'
 
+# A workflow stops on its own lines and on those of a function that it has inlined.
+cat >legs.jan <<'TEXT'
+func book(seats: i64) -> !i64 do
+    step.sleep("think", 1.millis)?
+    return seats + 1
+end
+TEXT
+cat >trip.jan <<'TEXT'
+import legs
+
+grain Trip(id: i64) implements Workflow[i64, i64] do
+    on_run(people) do
+        let seats = legs.book(people)?
+        step.sleep("rest", 1.millis)?
+        return seats * 2
+    end
+end
+
+func main() -> !void do
+    Trip(1).ask(.Start { input: 20 })?
+    println(Trip(1).ask(.Result, timeout: 1.hours)?)
+end
+TEXT
+printf '%s\n' 'tbreak legs.jan:3' 'tbreak trip.jan:7' run continue 'print frame.seats' \
+    kill >commands
+run run --gdb trip.jan <commands
+expect_lines 'return seats + 1' 'return seats * 2' '$1 = 21'
+
 printf '#!/bin/sh\necho gdb-version=13.1\n' >old-gdb
 chmod +x old-gdb
 JANUS_GDB=$work/old-gdb run dap

@@ -1,0 +1,21 @@
+# Random workflows must do what the same code does as a plain function.
+if(NOT TARGET janusc OR NOT TARGET janus_runtime)
+  return()
+endif()
+
+function(janus_add_random_workflows name first count runs)
+  set(test "${JANUS_TEST_PREFIX}workflows/${name}")
+  add_test(NAME "${test}" COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/random_workflows.sh"
+    "$<TARGET_FILE:janusc>" ${first} ${count} ${runs})
+endfunction()
+
+janus_add_random_workflows(random 1 10 2)
+janus_add_random_workflows(more_random 1000 100 5)
+
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/forms"
+  COMMAND janusc test --sim --seeds 5 "${CMAKE_CURRENT_SOURCE_DIR}/forms.jan")
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/random_upgrades"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/random_upgrades.sh" "$<TARGET_FILE:janusc>" 1 4)
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES LABELS workflows TIMEOUT 900
+  ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
