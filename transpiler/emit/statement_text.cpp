@@ -204,7 +204,9 @@ private:
         bool const chain = otherwise.size() == 1 && otherwise[0].kind == StmtKind::if_ &&
                            otherwise[0].comments.empty();
         if (chain) {
-            lines_.set_place(otherwise[0].span);
+            if (!otherwise[0].span.empty()) {
+                lines_.set_place(otherwise[0].span);
+            }
             add_if(otherwise[0], "} else if (");
         } else if (!otherwise.empty()) {
             line("} else {");
