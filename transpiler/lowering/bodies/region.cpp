@@ -8,6 +8,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/waits.hpp"
+#include "semantics/program/leaves.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::lowering {
@@ -169,7 +170,21 @@ bool Regions::needs_region(Stmt const& statement) const
         return false;
     }
     auto const& made = as<Defer>(statement);
-    return made.on_error || waits_inside(*made.body);
+    return made.on_error || waits_inside(*made.body) || leaves(*made.body);
+}
+
+// A `return` in deferred code replaces the result, but must not end a panic or a cancellation.
+Stmts Regions::deferred_work(Expr& code, Region const& left)
+{
+    if (!leaves(code)) {
+        return parts_.targets.into_block(code, Target{});
+    }
+    return block_of([&] {
+        open_region();
+        Region const own = close_region(parts_.targets.into_block(code, Target{}));
+        add(cpp::expression(cpp::method(cpp::name(left.leaving), "rethrow", {})));
+        dispatch_exits(own, false);
+    });
 }
 
 void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr* last, Span around,
@@ -196,7 +211,7 @@ void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr
     if (waiting) {
         work.push_back(cpp::declare("janus::Shield const", names_.make("shield")));
     }
-    for (cpp::Stmt& one : parts_.targets.into_block(*deferred.body, Target{})) {
+    for (cpp::Stmt& one : deferred_work(*deferred.body, region)) {
         work.push_back(std::move(one));
     }
     if (deferred.on_error) {

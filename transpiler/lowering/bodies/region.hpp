@@ -38,6 +38,7 @@ private:
     void go_to_end(Region& region);
     /// Declares the variable that records how the following block is left.
     void open_region();
+    Stmts deferred_work(semantics::Expr& code, Region const& left);
     Region close_region(Stmts inside);
     /// Continues with the exit that the block recorded. `ends` says that the block never falls
     /// through.

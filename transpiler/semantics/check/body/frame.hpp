@@ -28,6 +28,7 @@ struct Frame {
     bool task = false;              // an error that leaves this frame makes the task fail
     Local const* nursery = nullptr; // for a task, the nursery that it runs in, if any
     bool is_workflow = false;       // Unlike other hooks, `on_run` returns its errors.
+    std::size_t outer_loops = 0;    // So many `loops` are outside the innermost deferred block.
     bool is_message_body = false; // In a `receive` without arms, a bare `return` means `return 0`.
     /// An `ensures` condition, with the names that were in scope where it was written.
     struct Postcondition {

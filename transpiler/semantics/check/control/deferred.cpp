@@ -12,7 +12,10 @@ Stmt* Statements::defer(ast::Defer const& syntax)
 {
     auto* made = statement_node<Defer>(StmtKind::defer, syntax.span);
     made->on_error = syntax.on_error;
+    Frame& frame = body_.frame_here();
+    std::size_t const outer_loops = std::exchange(frame.outer_loops, frame.loops.size());
     made->body = block(*syntax.body, Want::nothing, nullptr);
+    frame.outer_loops = outer_loops;
     if (syntax.block_form) {
         return made;
     }

@@ -74,6 +74,12 @@ Expr* Jumps::jump(ast::Jump const& expression)
         }
         target = *found;
     }
+    if (std::ranges::count(std::span(loops).first(body_.frame_here().outer_loops), target.statement,
+                           &Frame::Loop::statement) != 0) {
+        return fail(
+            Diagnostic{Code::S0005, expression.span, "this would jump out of a deferred block"}
+                .suggest("put the rest of the block into an `if`"));
+    }
     made->loop = target.statement;
     bool const inner = target.statement == loops.back().statement;
     if (target.statement->kind == StmtKind::while_) {
