@@ -52,6 +52,12 @@ def effect_ends_process():
     expect_equal(survivor_of("fatal_effect", 2).get("result/it"), "NodeLost")
 
 
+def compensation_ends_process():
+    service = survivor_of("fatal_undo", 3)
+    pattern = r'workflow_events_total\S*event="stuck"'
+    wait_until(lambda: service.metric(pattern) >= 2, "the process survives a try", interval=0.5)
+
+
 def segment_ends_process():
     service = survivor_of("fatal_code", 3)
     wait_until(lambda: "quarantine" in service.get("stuck"), "a query finds the stuck workflow")
@@ -124,7 +130,7 @@ def lost_commits():
 
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
-checks += [drain, cluster, lost_commits]
+checks += [compensation_ends_process, drain, cluster, lost_commits]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:
     running.result()

@@ -28,9 +28,9 @@ struct StoredStep {
     std::int64_t attempts = 0;
     std::int64_t max_attempts = 0;
     PostNumber call = 0;
-    Option<StoredPost> request =
-        {};                   ///< The post of a deferred step, which may have to be repeated.
-    StepOutcome outcome = {}; ///< Before the step ends, the error of the last attempt.
+    Option<StoredPost> request = {}; ///< The post of a deferred step, which may be repeated.
+    StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
+    std::int64_t losses = 0; ///< So many attempts in a row have ended together with their process.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -46,6 +46,7 @@ struct StoredStep {
         archive& stored_field("call", call, "#10");
         archive& stored_field("request", request, "#11");
         archive& stored_field("outcome", outcome, "#12");
+        archive& stored_field("losses", losses, "#13");
     }
 };
 

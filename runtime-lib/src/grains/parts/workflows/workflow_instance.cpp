@@ -17,6 +17,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::string_view join_protocol = "@Workflow";
+// The quarantine also gives up after so many processes.
+constexpr std::int64_t max_lost_attempts = 3;
 
 // The content of the notices `Join`, which has the parent, and `Joined`, which has the outcome.
 struct JoinNotice {
@@ -288,11 +290,13 @@ void WorkflowInstance::finish(Option<Error> error)
                                              : "cancelled");
 }
 
-// Only an operator may repeat an effect that must run at most once, or that has in fact succeeded.
+// Only an operator may repeat an effect that must run at most once, that has in fact succeeded, or
+// that seems to end its process.
 bool WorkflowInstance::may_repeat_step() const
 {
     StoredStep const& step = stored().step;
-    return step.kind != StepKind::run || (step.max_attempts > 1 && !is_too_large(step.outcome));
+    return step.kind != StepKind::run || (step.max_attempts > 1 && !is_too_large(step.outcome) &&
+                                          step.losses < max_lost_attempts);
 }
 
 void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error)
@@ -332,6 +336,7 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
 {
     limit_size(outcome.error);
     StoredStep& step = field_.edit().step;
+    step.losses = 0;
     if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
         return end_step(std::move(outcome));
     }
@@ -342,6 +347,20 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
     step.due_at = now() + delay_after_failures(step.attempts).millis();
     step.outcome = std::move(outcome);
     count("retried");
+}
+
+// One of the effects that were lost together may have ended the process. Without the jitter, all
+// the others would meet it again in each attempt.
+void WorkflowInstance::lose_attempt()
+{
+    StoredStep& step = field_.edit().step;
+    std::int64_t const losses = step.losses + 1;
+    end_attempt({Error(AskError{AskError::NodeLost{}})});
+    step.losses = losses;
+    if (step.phase == StepPhase::waiting) {
+        Duration const delay = delay_after_failures(step.attempts);
+        step.due_at = now() + RetryBackoff(delay, delay).next(grain_.runtime().random()).millis();
+    }
 }
 
 // An effect that has used up its attempts gets one more with each try.

@@ -51,6 +51,8 @@ public:
     void recover_reply();
     void count_attempt();
     void end_attempt(StepOutcome outcome);
+    /// Ends an attempt whose process has stored no outcome.
+    void lose_attempt();
     /// Begins the next try of a stuck workflow.
     void resume(bool is_by_operator = false);
     /// Posts the result of a workflow that has ended to as many joiners as the outbox can take.

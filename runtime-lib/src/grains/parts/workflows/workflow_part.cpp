@@ -227,7 +227,7 @@ void WorkflowPart::collect_outcome()
         if (grain_.runtime().should_inject(bugs::repeats_lost_attempt)) {
             --workflow.field().edit().step.attempts;
         }
-        workflow.end_attempt({Error(AskError{AskError::NodeLost{}})});
+        workflow.lose_attempt();
     } else if (std::optional<StepOutcome> outcome = attempt_->poll(stored())) {
         attempt_.reset();
         workflow.end_attempt(*std::move(outcome));

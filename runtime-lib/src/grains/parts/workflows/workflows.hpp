@@ -1,5 +1,5 @@
 #pragma once
-// The part of a grain that runs its workflow. See docs/internals/workflows.md.
+// The part of a grain that runs its workflow. See docs/internals/workflow-runtime.md.
 
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/detail/wire/wire_message.hpp>
