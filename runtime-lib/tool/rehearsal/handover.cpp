@@ -87,9 +87,11 @@ public:
         report_.totals.reminders += worked.reminders;
         report_.totals.calls += worked.calls;
         bool const is_finished = check_work(std::move(worked.defects));
-        // A workflow continues in the new code, so it is meant to have other effects.
         if (is_finished && worked.posts != 0 && worked.workflows == 0) {
-            check_effects(worked.snapshot);
+            check_effects(snapshot, worked.snapshot);
+        } else if (is_finished && worked.posts != 0) {
+            Snapshot const rest = without_workflows();
+            check_effects(rest, to.run({Step::work, seed}, rest).snapshot);
         }
         if (must_stop_) {
             return std::nullopt;
@@ -259,10 +261,24 @@ private:
         return defects.empty();
     }
 
-    // Only integers are compared, because a release often changes texts on purpose.
-    Defects compare_effects(Snapshot const& outcome, std::uint64_t run_seed) const
+    // A workflow continues in the new code, so it is meant to have other effects.
+    Snapshot without_workflows() const
     {
-        Snapshot const control = from.run({Step::work, run_seed}, snapshot).snapshot;
+        auto const is_of_workflow = [&](StoreKey const& grain) {
+            Schema const* const schema = from.schema_of(grain.type);
+            return schema != nullptr && is_workflow(*schema);
+        };
+        Snapshot rest = snapshot;
+        std::erase_if(rest.rows, [&](auto const& row) { return is_of_workflow(row.first); });
+        std::erase_if(rest.calls, [&](auto const& call) { return is_of_workflow(call.grain); });
+        return rest;
+    }
+
+    // Only integers are compared, because a release often changes texts on purpose.
+    Defects compare_effects(Snapshot const& start, Snapshot const& outcome,
+                            std::uint64_t run_seed) const
+    {
+        Snapshot const control = from.run({Step::work, run_seed}, start).snapshot;
         LoadedGrains const expected = from.run({Step::load, run_seed}, control).grains;
         LoadedGrains const actual = to.run({Step::load, run_seed}, outcome).grains;
         Defects defects;
@@ -286,14 +302,14 @@ private:
         return defects;
     }
 
-    void check_effects(Snapshot const& outcome)
+    void check_effects(Snapshot const& start, Snapshot const& outcome)
     {
-        Defects defects = compare_effects(outcome, seed);
+        Defects defects = compare_effects(start, outcome, seed);
         std::erase_if(defects,
                       [&](Defect const& one) { return report_.has_finding_at(one.place); });
         for (std::uint64_t run = 1; run < confirming_runs && !defects.empty(); ++run) {
-            Snapshot const again = to.run({Step::work, seed + run}, snapshot).snapshot;
-            defects = remove_shared(defects, compare_effects(again, seed + run));
+            Snapshot const again = to.run({Step::work, seed + run}, start).snapshot;
+            defects = remove_shared(defects, compare_effects(start, again, seed + run));
         }
         add(defects);
     }

@@ -27,6 +27,7 @@ version needy 's,// before,let fee = 7,; s,// after,println(fee),'
 version renamed 's/"reserve"/"book"/'
 version short '/"cooling off"/d'
 version panicky '/let unread/d; s/count \* 2/count * 5/; s,// after,assert(hold == 15),'
+version greedy 's/total \+= 1/total += 2/'
 mkdir clean
 sed '/"release"/d' new/order.jan >clean/order.jan
 
@@ -55,7 +56,7 @@ act new await d $'undo\nCancelled'
 
 rehearse() {
     cp "$1/order.jan" order.jan
-    run test --upgrade-from old --seeds 7 --filter order order.jan
+    run test --upgrade-from old --seeds 10 --filter order order.jan
 }
 rehearse new
 expect_report 0 'check: is a new step.*the upgrade and the rollback passed'
@@ -63,4 +64,6 @@ rehearse needy
 expect_report 1 "is stuck at the step \"approval\": this version needs the variable 'fee'"
 rehearse panicky
 expect_report 1 'is stuck at the step "approval"'
+rehearse greedy
+expect_report 1 'after the pending posts, `total`'
 finish
