@@ -42,7 +42,12 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
     Option<AskError> uncertain; // the error of the last attempt that may have run
     for (RetryBackoff backoff(min_keyed_backoff, max_keyed_backoff);;) {
         auto asking = grain.ask(call, time_left());
-        Result<KeyedReply> const reply = co_await asking;
+        Result<KeyedReply> reply = co_await asking;
+        // A handler can also ask for a repetition. Its turn is then undone, and no reply is stored.
+        if (reply.is_ok() && reply->error.is_some() &&
+            *reply->error == AskError{AskError::Restarting{}}) {
+            reply = Result<KeyedReply>(*reply->error);
+        }
         if (reply.is_ok()) {
             if (reply->error.is_none()) {
                 co_return reply->value;
