@@ -66,6 +66,13 @@ void Segment::check_result() const
     if (has_outcome()) {
         throw WorkflowStuck{"`janus_resume` has neither entered a step nor ended the workflow"};
     }
+    if (checks_encoding) {
+        StateWriter writer;
+        grain_.incarnation().state().object->encode(writer);
+        if (writer.failed()) {
+            throw WorkflowStuck{"a variable or a field nests too deeply to be stored"};
+        }
+    }
     // This throws if the commit would, because the code has changed a value of a newer version.
     grain_.incarnation().state().unknown_fields();
 }

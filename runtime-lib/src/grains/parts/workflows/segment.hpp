@@ -33,6 +33,7 @@ public:
     WorkflowInstance& workflow() const { return workflow_; }
 
     std::unique_ptr<StepEffect> effect; ///< The closure that the code has offered, if any.
+    bool checks_encoding = false;       ///< A state that cannot be stored then counts as a panic.
 
 private:
     void check_result() const;

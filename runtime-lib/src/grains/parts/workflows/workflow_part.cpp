@@ -36,6 +36,7 @@ void WorkflowPart::on_restore(StoreRow const& row)
         return; // a command has reached a version without `on_run`
     }
     active_.emplace(grain_);
+    active_->is_recovering = stored().is_live();
     GrainState const& state = grain_.incarnation().state();
     active_->owes_probe = awaits_condition() && row.next_reminder != state.due_time();
     if (attempt_ && attempt_->belongs_to(stored())) {
@@ -308,6 +309,8 @@ Behaviour WorkflowPart::begin_turn()
     active_->segment = std::make_unique<Segment>(grain_, active_->instance,
                                                  std::exchange(active_->assign_input, {}));
     if (!active_->segment->is_probe()) {
+        active_->segment->checks_encoding =
+            std::exchange(active_->is_recovering, false) || stored().stuck.is_some();
         active_->permission.begin();
         active_->has_progressed = true;
     }

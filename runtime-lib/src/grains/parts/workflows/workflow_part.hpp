@@ -28,7 +28,9 @@ struct ActiveWorkflow {
     /// The row is due only because it has changes that the condition has not seen.
     bool owes_probe = false;
     bool yields_to_messages = false; ///< No message has had its chance since the last segment.
-    bool has_progressed = false;     ///< A segment or an attempt has begun in this incarnation.
+    /// The last incarnation may have ended because it could not store the next segment.
+    bool is_recovering = false;
+    bool has_progressed = false; ///< A segment or an attempt has begun in this incarnation.
 };
 
 class WorkflowPart final : public GrainPart, public Pooled {
