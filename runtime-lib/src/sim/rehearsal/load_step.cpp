@@ -5,6 +5,7 @@
 #include "activation/grain_host.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_state.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "sim/rehearsal/steps.hpp"
 #include "sim/rehearsal/successor.hpp"
@@ -83,6 +84,9 @@ private:
         }
         if (post.error.is_some()) {
             return; // It becomes a dead letter if `on_returned` cannot read it.
+        }
+        if (is_notice(post.message) && receiver.type != nullptr) {
+            return; // A part reads it, and `work` reports it if none does.
         }
         LoadedMessage loaded{nullptr, "this version has no such grain"};
         if (receiver.type != nullptr) {
