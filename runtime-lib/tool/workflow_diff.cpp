@@ -146,6 +146,13 @@ public:
     StepComparison(Schema const& before, Schema const& now) : old_(before), new_(now)
     {
         find_reordered_steps();
+        Type const old_state = before.state();
+        Type const new_state = now.state();
+        for (Member const& field : new_state.members()) {
+            if (member_with(old_state, field.tag) == nullptr) {
+                new_fields_.insert({field.name, field.stored_name});
+            }
+        }
     }
 
     // Returns what can happen to any instance that the old version has started or may be running.
@@ -226,6 +233,26 @@ private:
         }
         check_renamed_options(instance, *step, *step, found);
         check_deferred(instance, *step, found);
+        check_new_fields(instance, *step, found);
+        for (std::string const& name : step->has) {
+            // A `defer` may be running after a `return` that had no value yet.
+            if (name.ends_with(".return.value") && old != nullptr && !old->has.contains(name)) {
+                found.insert(missing_variable(name));
+            }
+        }
+    }
+
+    void check_new_fields(InstancePlace const& instance, ResumePoint const& step,
+                          std::set<Hazard>& found) const
+    {
+        for (std::string const& name : instance.defined) {
+            if (!step.has.contains(name) && std::ranges::count(name, '.') < 2 &&
+                new_fields_.contains(name.substr(name.find_last_of("./") + 1))) {
+                found.insert({"frame." + name,
+                              "has become a field, which would begin with its initial value; keep "
+                              "the variable, and copy it to a field with another name"});
+            }
+        }
     }
 
     Hazard missing_step(std::string const& name) const
@@ -379,6 +406,7 @@ private:
 
     StepGraph const old_;
     StepGraph const new_;
+    NameSet new_fields_;
     std::map<std::string, Hazard> reordered_; // by each step at which it applies
 };
 
