@@ -2,12 +2,13 @@
 # The verdict of `janusc schema diff` for each kind of change to a workflow.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
-cp "$here/workflow_order.jan" order.jan
+cp "$here/workflow_order.jan" released.jan
+cp released.jan order.jan
 "$janusc" schema show order.jan >old.json
 
 verdict() { # CODE PATTERN SED_SCRIPT
-    sed -E "$3" "$here/workflow_order.jan" >order.jan
-    cmp -s order.jan "$here/workflow_order.jan" && fail "$3 changes nothing"
+    sed -E "$3" released.jan >order.jan
+    cmp -s order.jan released.jan && fail "$3 changes nothing"
     run schema diff old.json order.jan
     called=$3
     expect_code "$1"
@@ -43,4 +44,24 @@ unsafe 'pack: was a `step.sleep`, is a `step.run`' 's/sleep\("pack".*/run("pack"
 unsafe 'ship: returned' 's/step.run\("ship".*/_ = step.run("ship", || parcel)?/'
 unsafe 'pack: has changed places with `ship`' '/"pack"/{h;d}; /"ship"/G'
 unsafe 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
+unsafe 'frame.unread: has become a field' '/let unread/d; /var may_go/a var unread := 0'
+
+cat >>released.jan <<'END'
+func refund(fee: i64, amount: i64) do _ = step.sleep("repay", amount.days) end
+func lock() do
+    defer do _ = step.sleep("unlock", 1.days) end
+    return
+end
+END
+sed -i 's,// after,defer refund(count + 1\, count + 2); lock()\
+        var xs := [1]; var ys := [2]\
+        for x in \&mut xs do for y in \&mut ys do step.sleep("both"\, (x + y).days)? end end,' \
+    released.jan
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+safe '^$' 's/fee: i64, //; s/count \+ 1, //'
+unsafe 'frame.refund.argument.tip: is missing' 's/fee: i64/tip: i64/'
+unsafe 'frame.for.ys.1.index: is missing' 's/(x in &mut xs)(.*)(y in &mut ys)/\3\2\1/'
+unsafe 'frame.lock.return.value: is missing' \
+    's/func lock../& -> i64/; s/return$/& 1/; s/; lock/; _ = lock/'
 finish

@@ -54,6 +54,14 @@ expect_report 0 'release: .*no running instance is affected'
 act old cancel d "the instance has registered 'errdefer undo', which this version would not run"
 act new await d $'undo\nCancelled'
 
+# An option keeps its value through a version that lacks it.
+version giftless '/let gift/d; s/ \{gift \?\? 0\}//
+    s/^ *for parcel/panic("paused") when may_go; &/'
+act old start e ''
+run run --store shop.db giftless/order.jan -- go e
+expect_report 0 paused
+act old await e $'ship 1\nship 2\ndone 6 3'
+
 rehearse() {
     cp "$1/order.jan" order.jan
     run test --upgrade-from old --seeds 10 --filter order order.jan

@@ -108,6 +108,7 @@ void Flow::declare(Local* local)
         return prefix.empty() && name == "defined" ? "on_run.defined" : prefix + std::string(name);
     };
     made.origin = Variable::Origin::written;
+    made.is_in_loop = !enclosing<Loop const*>().empty();
     made.name = qualified(local->name);
     made.stored_name = local->stored_as.empty() ? made.name : qualified(local->stored_as);
 }

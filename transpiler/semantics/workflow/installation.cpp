@@ -81,9 +81,20 @@ private:
             checks.push_back(frame_.call("frame_require", place.needs));
         }
         for (std::string const& name : place.optional) {
+            if (is_declared_once(name)) {
+                checks.push_back(frame_.call("frame_restore", {name}));
+            }
             checks.push_back(frame_.call("frame_null_if_missing", {name}));
         }
         return checks;
+    }
+
+    /// Returns whether an instance passes a declaration with this stored name at most once.
+    [[nodiscard]] bool is_declared_once(std::string const& name) const
+    {
+        auto const& all = machine_.variables;
+        return std::ranges::count(all, name, &Variable::stored_name) == 1 &&
+               !std::ranges::find(all, name, &Variable::stored_name)->is_in_loop;
     }
 
     /// Returns whether the state does nothing but pass on to another one.

@@ -32,6 +32,7 @@ struct Variable {
     std::string stored_name = {};
     Home home = Home::state;
     bool may_be_missing = false; ///< It is an option that is null if an instance lacks it.
+    bool is_in_loop = false;
 };
 
 struct State;

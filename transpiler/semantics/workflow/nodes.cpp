@@ -3,8 +3,11 @@
 #include <limits>
 #include <unordered_set>
 
+#include <fmt/format.h>
+
 #include "semantics/analyse/node_effects.hpp"
 #include "semantics/analyse/waits.hpp"
+#include "semantics/program/places.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -28,6 +31,12 @@ Expr* find_node(Stmt* code, std::function<bool(Expr const&)> const& test)
     return finder.found;
 }
 
+Expr* find_node(Expr* code, std::function<bool(Expr const&)> const& test)
+{
+    ExprStmt statement{{StmtKind::expression, {}}, code};
+    return find_node(&statement, test);
+}
+
 std::vector<LocalRef*> free_locals(Expr* code)
 {
     struct Finder final : Visitor {
@@ -46,6 +55,32 @@ std::vector<LocalRef*> free_locals(Expr* code)
     finder.visit(code);
     std::erase_if(finder.found, [&](LocalRef* use) { return finder.bound.contains(use->local); });
     return std::move(finder.found);
+}
+
+Expr const* borrowed_by(For const& loop)
+{
+    return find_node(loop.iterable, [](Expr const& node) {
+        return node.is_matched_in_place && node.kind != ExprKind::range;
+    });
+}
+
+std::string name_of_loop(For const& loop, std::size_t depth)
+{
+    std::vector<Local*> const names = locals_bound_by(*loop.pattern);
+    if (!names.empty() && !names[0]->name.empty()) {
+        return std::string(names[0]->name);
+    }
+    std::string name = names.empty() && depth == 1 ? "_" : std::to_string(depth);
+    for (Expr const* part = borrowed_by(loop); part; part = whole_of(*part)) {
+        if (part->kind == ExprKind::field) {
+            name = fmt::format("{}.{}", as<FieldAccess>(*part).field->name, name);
+        } else if (part->kind == ExprKind::local) {
+            Local const& local = *as<LocalRef>(*part).local;
+            name =
+                fmt::format("{}.{}", local.stored_as.empty() ? local.name : local.stored_as, name);
+        }
+    }
+    return name;
 }
 
 bool needs_coroutine(Expr* code)

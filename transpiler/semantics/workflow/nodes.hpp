@@ -30,12 +30,20 @@ inline Span head_of(Span span)
 
 /// Returns the first node outside closures that passes the test, or null.
 Expr* find_node(Stmt* code, std::function<bool(Expr const&)> const& test);
+Expr* find_node(Expr* code, std::function<bool(Expr const&)> const& test);
 
 /// Returns the first use of each local that the code does not declare itself.
 std::vector<LocalRef*> free_locals(Expr* code);
 
 /// Returns whether the code has a wait or a loop that yields, and so must be a coroutine.
 bool needs_coroutine(Expr* code);
+
+/// Returns the collection of `for … in &mut`, or null.
+Expr const* borrowed_by(For const& loop);
+
+/// Returns the name under which the progress of a loop is stored. A loop without a variable, or one
+/// whose variable the checker has replaced, is known by its depth and by what it borrows.
+std::string name_of_loop(For const& loop, std::size_t depth);
 
 class Nodes {
 public:

@@ -8,6 +8,7 @@
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -241,6 +242,60 @@ void check_condition(Program const& program, Expr* condition, Problems& problems
                        "the condition of `step.until` must not change or send anything"}
                 .note("it is evaluated after every turn of the grain")
                 .suggest("only test here, as in `|| not inbox.is_empty`, and act after the step"));
+    }
+}
+
+void check_borrow(Expr const& place, bool is_matched, Problems& problems)
+{
+    bool may_move = is_matched;
+    for (Expr const* part = &place; part; part = whole_of(*part)) {
+        may_move = may_move || part->kind == ExprKind::call ||
+                   (part->kind == ExprKind::index &&
+                    is_library_type(as<Index>(*part).base->type, {"List", "Deque"}));
+    }
+    Expr const& root = variable_of(place);
+    bool const is_shared =
+        root.kind == ExprKind::global ||
+        (root.kind == ExprKind::local && as<LocalRef>(root).local->kind == LocalKind::state);
+    if (may_move && is_shared && std::ranges::count(problems, place.span, &Diagnostic::span) == 0) {
+        problems.push_back(
+            Diagnostic{Code::S7005, place.span, "this cannot be borrowed during a step"}
+                .note("an arm may run during the step, and put another value in its place")
+                .suggest("work on a copy in a `var`, and store the result after the step"));
+    }
+}
+
+void check_subject(Expr const& subject, Problems& problems)
+{
+    if (subject.kind == ExprKind::tuple) {
+        for (Expr const* const part : as<Many>(subject).elements) {
+            check_subject(*part, problems);
+        }
+    } else if (subject.is_matched_in_place) {
+        check_borrow(subject, true, problems);
+    }
+}
+
+void check_iterable(Expr const& iterable, Problems& problems)
+{
+    auto const is_lazy = [](Expr const& node) {
+        return node.type->kind == TypeKind::range || node.type->kind == TypeKind::function ||
+               is_library_type(node.type, {"Iter"});
+    };
+    std::vector<Expr const*> parts{&iterable};
+    for (std::size_t at = 0; at < parts.size(); ++at) {
+        Expr const& part = *parts[at];
+        if (!is_lazy(part) || (at == 0 && part.kind == ExprKind::range)) {
+            continue;
+        }
+        if (part.kind != ExprKind::call || as<Call>(part).function->module) {
+            return problems.push_back(
+                Diagnostic{Code::S7005, iterable.span,
+                           "this loop has a step, but its lazy sequence cannot be stored"}
+                    .suggest("add `.to_list()` to compute all elements first, or loop over a "
+                             "collection or `a..<b` and do the rest in the body"));
+        }
+        std::ranges::copy(as<Call>(part).arguments, std::back_inserter(parts));
     }
 }
 

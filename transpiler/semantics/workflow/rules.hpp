@@ -18,6 +18,16 @@ void check_effect(Expr* effect, Problems& problems);
 /// Checks the body of the condition of `step.until`.
 void check_condition(Program const& program, Expr* condition, Problems& problems);
 
+/// Checks a place that `&mut` lends to code with steps. `is_matched` says that a pattern or a loop
+/// looks into it.
+void check_borrow(Expr const& place, bool is_matched, Problems& problems);
+
+/// Checks the subject of an `if let`, a `match` or a `for` whose body has steps.
+void check_subject(Expr const& subject, Problems& problems);
+
+/// Checks that a loop with steps can take all its elements before the first iteration.
+void check_iterable(Expr const& iterable, Problems& problems);
+
 /// Checks the types of the input and the result, and that no arm handles their messages.
 void check_protocol(Actor const& grain, Problems& problems);
 

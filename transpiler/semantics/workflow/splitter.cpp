@@ -4,6 +4,7 @@
 
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/workflow/plain_code.hpp"
+#include "semantics/workflow/rules.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -224,6 +225,9 @@ void Splitter::bind(Pattern* pattern, Expr* value)
     if (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner) {
         return bind(as<BindingPattern>(*pattern).local, value);
     }
+    for (Local* const local : locals_bound_by(*pattern)) {
+        local->is_secret = local->is_secret || find_node(value, reveals_secret);
+    }
     Cloner matched(nodes_);
     append_plain(flow_, nodes_.add(Let{
                             {StmtKind::let, {}}, nullptr, matched.copy(pattern), nullptr, value}));
@@ -293,6 +297,9 @@ void Splitter::split_if(If& node, Destination to)
         }
         return join_at(join, first_step);
     }
+    if (users_.find_step(node.then)) {
+        check_subject(*node.condition, machine_.problems);
+    }
     node.condition = adapt_plain(flow_, split_operand(node.condition));
     MatchArm then{{}, node.pattern, nullptr, node.then};
     MatchArm otherwise{{}, nullptr, nullptr, node.otherwise};
@@ -315,6 +322,7 @@ void Splitter::split_match(Match& node, Destination to)
 {
     State* const join = flow_.add_state("after");
     std::size_t const first_step = machine_.steps.size();
+    check_subject(*node.value, machine_.problems);
     node.value = adapt_plain(flow_, split_operand(node.value));
     std::vector<MatchArm> arms(node.arms.begin(), node.arms.end());
     if (!node.exhaustive && has_value(node.type)) {
@@ -399,15 +407,11 @@ void Splitter::split_while(While& loop)
 /// The name comes from the loop's own variable and not from a step, so that steps can be added.
 Local* Splitter::add_loop_variable(For const& loop, std::string_view role, Expr* value)
 {
-    std::vector<Local*> const names = locals_bound_by(*loop.pattern);
-    std::string owner(names.empty() ? "_" : names[0]->name);
-    if (owner.empty()) { // The checker has replaced the variable of a loop over `&mut`.
-        owner = std::to_string(flow_.enclosing<Loop const*>().size() + 1);
-    }
+    std::string const owner = name_of_loop(loop, flow_.enclosing<Loop const*>().size() + 1);
     Variable* const made = flow_.add_control(
         fmt::format("{}for.{}.{}", flow_.routine().variable_prefix, owner, role), value->type);
     made->local->span = loop.pattern->span;
-    made->local->is_secret = reveals_secret(*loop.iterable);
+    made->local->is_secret = find_node(loop.iterable, reveals_secret) != nullptr;
     append_plain(flow_, nodes_.let(made->local, value));
     flow_.push(made);
     return made->local;
@@ -439,6 +443,10 @@ void Splitter::split_for(For& loop)
     if (!users_.find_step(loop.body)) {
         return append_plain(flow_, &loop);
     }
+    check_iterable(*loop.iterable, machine_.problems);
+    if (Expr const* const collection = borrowed_by(loop)) {
+        check_subject(*collection, machine_.problems);
+    }
     std::size_t const outer = flow_.depth();
     TypeRef const element = loop.pattern->type;
     auto* const range = loop.iterable->kind == ExprKind::range && is_integer(element)
@@ -468,7 +476,7 @@ void Splitter::split_for(For& loop)
         if (Variable& last = *flow_.enclosing<Variable*>().back(); last.name.empty()) {
             last.stored_name = last.name =
                 fmt::format("{}for.{}.position", flow_.routine().variable_prefix,
-                            flow_.enclosing<Loop const*>().size());
+                            name_of_loop(loop, flow_.enclosing<Loop const*>().size()));
         }
         split_into(loop.body, Discard{});
     };

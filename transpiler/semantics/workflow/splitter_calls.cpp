@@ -60,6 +60,25 @@ std::vector<std::size_t> evaluation_order(Call const& call)
     return order;
 }
 
+/// Names the arguments that `defer f(…)` has evaluated after the parameters of `f`, so that another
+/// version cannot mistake one for another.
+void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& call)
+{
+    std::size_t const count = std::min(call.arguments.size(), call.function->parameters.size());
+    for (std::size_t at = 0; at < count; ++at) {
+        std::string name = fmt::format("{}{}.argument.{}", flow.routine().step_prefix,
+                                       call.function->name, call.function->parameters[at]->name);
+        std::vector<LocalRef*> const used = free_locals(call.arguments[at]);
+        for (Variable* const variable : flow.enclosing<Variable*>()) {
+            if (std::ranges::count(statement.evaluated, variable->local, &Let::local) != 0 &&
+                std::ranges::count(used, variable->local, &LocalRef::local) != 0) {
+                variable->stored_name = variable->name = name;
+                name += ".index"; // A borrowed place may have several.
+            }
+        }
+    }
+}
+
 /// The checker has turned a `timeout` into milliseconds.
 Expr* as_duration(Nodes& nodes, Expr* time)
 {
@@ -181,6 +200,12 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
     for (std::size_t const at : evaluation_order(call)) {
         Local* const declared = function.parameters[at];
         Expr* const argument = call.arguments[at];
+        if (argument->type->kind == TypeKind::dyn && argument->type->trait->changes_objects) {
+            return refuse(argument->span,
+                          fmt::format("`{}` has steps, so it cannot change a value through `&dyn`",
+                                      function.name),
+                          "make the function generic, with a parameter of the type `&mut T`");
+        }
         if (!declared->reference && !(declared->self && function.mutates_self)) {
             Local* const parameter = parameters.emplace_back(cloner.renew(declared));
             parameter->kind = LocalKind::variable;
@@ -188,6 +213,7 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
             parameter->is_secret = reveals_secret(*argument);
             append_plain(flow_, nodes_.let(parameter, argument));
         } else if (is_fixed_place(*argument)) {
+            check_borrow(*argument, false, machine_.problems);
             cloner.replace(declared, argument);
         } else {
             return refuse(
@@ -221,6 +247,7 @@ void Splitter::split_defer(Defer& statement)
     for (Let* const argument : statement.evaluated) {
         split_statement(*argument);
     }
+    name_deferred_arguments(flow_, statement, as<Call>(*users_.find_step(statement.body)));
     flow_.span = head_of(statement.span);
     Routine& around = flow_.routine();
     if (!statement.on_error && !around.exit) {
@@ -457,10 +484,13 @@ Expr* Splitter::has_outcome(Call& call, Statements& before)
                               boolean);
     }
     check_condition(nodes_.environment.program, closure->body, machine_.problems);
-    Expr* const holds =
-        leaves(*closure->body)
-            ? inline_body({.name = "condition", .result = boolean}, closure->body, {}, false)
-            : adapt_plain(flow_, closure->body);
+    // A condition that panics must not hold up a step that `Cancel` has ended.
+    Expr* const test = nodes_.add(Logical{{ExprKind::and_, {}, boolean},
+                                          nodes_.runtime("workflow_is_waiting", {}, boolean),
+                                          closure->body});
+    Expr* const holds = leaves(*test)
+                            ? inline_body({.name = "condition", .result = boolean}, test, {}, false)
+                            : adapt_plain(flow_, test);
     return nodes_.runtime("workflow_reached", {holds}, boolean);
 }
 

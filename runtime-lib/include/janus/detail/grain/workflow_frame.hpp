@@ -1,7 +1,8 @@
 #pragma once
 // The operations of generated code on a frame, the struct that holds the variables of a workflow.
 // Its member `defined` has the stored names of the variables that have a value, and a mark such as
-// "errdefer refund" for each step in a deferred block that is registered.
+// "errdefer refund" for each step in a deferred block that is registered. A version that lacks a
+// variable leaves its value in the row, and changes its entry to "#name".
 
 #include <initializer_list>
 #include <string_view>
@@ -27,36 +28,57 @@ inline bool is_among(FrameNames names, std::string_view wanted)
     return false;
 }
 
+inline bool is_frame_mark(std::string_view name)
+{
+    return name.starts_with("defer ") || name.starts_with("errdefer ");
+}
+
+inline std::string_view name_in_entry(String const& entry)
+{
+    return entry.view().substr(entry.view().starts_with('#') ? 1 : 0);
+}
+
+inline String set_aside_entry(std::string_view name)
+{
+    return concat("#", String(name));
+}
+
 // An archive that resets the variable with one stored name.
 struct FrameEraser {
-    template <class T> void operator&(boost::serialization::nvp<T> const& field) const
+    template <class T> void operator&(boost::serialization::nvp<T> const& field)
     {
         if (name == field.name()) {
             field.value() = T{};
+            is_found = true;
         }
     }
-    template <class T> void operator&(StoredField<T> const& field) const
+    template <class T> void operator&(StoredField<T> const& field)
     {
         if (name == field.key) {
             field.value() = T{};
+            is_found = true;
         }
     }
 
     std::string_view name;
+    bool is_found = false;
 };
 
 template <class Frame> void keep_in_frame(Frame& frame, FrameNames names)
 {
     List<String> dropped;
     for (String const& name : frame.defined) {
-        if (!is_among(names, name.view())) {
+        if (!is_among(names, name_in_entry(name))) {
             dropped.push(name);
         }
     }
     for (String const& name : dropped) {
-        FrameEraser eraser{name.view()};
+        FrameEraser eraser{name_in_entry(name)};
         frame.serialize(eraser, 0);
         frame.defined.remove(name);
+        if (!eraser.is_found && !is_frame_mark(eraser.name)) {
+            frame.defined.insert(set_aside_entry(eraser.name));
+        }
     }
 }
 
@@ -74,8 +96,7 @@ inline void allow_in_frame(Set<String> const& defined, FrameNames marks)
 {
     for (String const& entry : defined) {
         std::string_view const name = entry.view();
-        if ((name.starts_with("defer ") || name.starts_with("errdefer ")) &&
-            !is_among(marks, name)) {
+        if (is_frame_mark(name) && !is_among(marks, name)) {
             workflow_stuck(concat("the instance has registered '", entry,
                                   "', which this version would not run"));
         }
@@ -84,7 +105,7 @@ inline void allow_in_frame(Set<String> const& defined, FrameNames marks)
 
 } // namespace detail
 
-/// Clears all variables and marks but these, including those of other versions of the program.
+/// Clears all variables and marks but these, and sets the variables of other versions aside.
 template <class Frame, class... Names> void frame_keep(Frame& frame, Names... names)
 {
     detail::keep_in_frame(frame, {names...});
@@ -102,10 +123,27 @@ template <class Frame, class... Marks> void frame_allow(Frame const& frame, Mark
     detail::allow_in_frame(frame.defined, {marks...});
 }
 
-/// Sets an optional variable to null if the instance has not passed its declaration.
+/// Takes back a variable that another version has set aside.
+template <class Frame> void frame_restore(Frame& frame, std::string_view name)
+{
+    if (frame.defined.remove(detail::set_aside_entry(name))) {
+        frame.defined.insert(String(name));
+    }
+}
+
+/// Returns whether `step.until` still needs the value of its condition.
+inline bool workflow_is_waiting()
+{
+    return !detail::has_step_outcome(detail::StepKind::until);
+}
+
+/// Sets an optional variable to null if the instance has not passed its declaration. Makes the
+/// workflow `Stuck` if the variable is set aside, because it may be from an earlier iteration.
 template <class Frame> void frame_null_if_missing(Frame& frame, std::string_view name)
 {
-    if (!frame.defined.contains(String(name))) {
+    if (frame.defined.contains(detail::set_aside_entry(name))) {
+        frame_require(frame, name);
+    } else if (!frame.defined.contains(String(name))) {
         detail::FrameEraser eraser{name};
         frame.serialize(eraser, 0);
         frame.defined.insert(String(name));
