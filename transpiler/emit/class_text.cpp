@@ -148,6 +148,11 @@ std::string view_traits(cpp::Actor const& actor)
                actor.view->name, actor.former_names.empty() ? "" : ", former_names");
 }
 
+std::string inbox_parameter(cpp::Actor const& actor)
+{
+    return fmt::format("janus::Mailbox<{}>& {}", actor.message, actor.inbox);
+}
+
 std::string block(std::string text)
 {
     return text.empty() ? text : std::move(text) + "\n";
@@ -168,8 +173,7 @@ std::string session_fields(std::vector<cpp::Field> state)
 std::string actor_class_text(cpp::Actor const& actor)
 {
     std::string open = block(constructor_text(actor.name, actor.parameters, actor.constants));
-    open +=
-        fmt::format("janus::Behaviour run(janus::Mailbox<{}>& {});\n", actor.message, actor.inbox);
+    open += list_text("janus::Behaviour run(", {inbox_parameter(actor)}, ");", 4);
     for (cpp::Function const& hook : actor.hooks) {
         open += signature_text(hook, false, ";", 4);
     }
@@ -295,11 +299,12 @@ std::string actor_traits_text(cpp::Actor const& actor)
 
 std::string actor_run_text(cpp::Actor const& actor)
 {
-    return render("actor_run.cpp.in", {{"template", actor.template_head},
-                                       {"name", actor.name + actor.template_arguments},
-                                       {"message", actor.message},
-                                       {"inbox", actor.inbox},
-                                       {"loop", body_text(actor.loop)}});
+    std::string const head =
+        fmt::format("janus::Behaviour {}{}::run(", actor.name, actor.template_arguments);
+    return render("actor_run.cpp.in",
+                  {{"template", actor.template_head},
+                   {"signature", list_text(head, {inbox_parameter(actor)}, ")", 0)},
+                   {"loop", body_text(actor.loop)}});
 }
 
 std::string supervisor_class_text(cpp::Supervisor const& supervisor)

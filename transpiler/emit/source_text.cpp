@@ -17,6 +17,40 @@ namespace cpp = lowering::cpp;
 
 namespace {
 
+/// Breaks each long line after a comma, and prefers the commas of the outermost values.
+std::string wrap_json(std::string json)
+{
+    constexpr std::size_t width = 100;
+    constexpr std::string_view continuation = "\n        ";
+    std::size_t line = 0;
+    std::size_t gap = 0; // the best space to replace, if it comes after `line`
+    int depth = 0;
+    int gap_depth = 0;
+    bool is_in_string = false;
+    for (std::size_t at = 0; at < json.size(); ++at) {
+        char const c = json[at];
+        if (is_in_string || c == '"') {
+            is_in_string = is_in_string != (c == '"');
+            at += c == '\\' ? 1 : 0;
+        } else if (c == '\n') {
+            line = at + 1;
+        } else if (c == '[' || c == '{' || c == ']' || c == '}') {
+            depth += c == '[' || c == '{' ? 1 : -1;
+        } else if (c == ' ' && at > line && json[at - 1] == ',' &&
+                   (gap <= line || depth <= gap_depth)) {
+            gap = at;
+            gap_depth = depth;
+        }
+        if (at >= line + width && gap > line) {
+            json.replace(gap, 1, continuation);
+            at = line = gap + 1;
+            depth = gap_depth;
+            is_in_string = false;
+        }
+    }
+    return json;
+}
+
 void define(Writer& writer, cpp::Function const& function)
 {
     writer.blank();
@@ -107,7 +141,7 @@ std::string tables_text(cpp::Unit const& unit)
             text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
                                                           {"grain", actor.name},
                                                           {"name", actor.stored_name},
-                                                          {"schema", actor.schema}});
+                                                          {"schema", wrap_json(actor.schema)}});
         }
     }
     return text;

@@ -163,14 +163,12 @@ TEST_CASE("waiting is in await-normal form")
 
 TEST_CASE("generated lines fit where the source allows")
 {
-    // A comment, an entry of a schema and the type of a mailbox are never broken.
-    std::regex const unbroken(R"(//|^ +\{?"[\w.]+": |janus::Mailbox<)");
     for (std::string const& name : programs()) {
         for (char const* extension : {".jan.hpp", ".jan.cpp"}) {
             std::istringstream text(read(folder / (name + extension)));
             for (std::string line; std::getline(text, line);) {
                 INFO(name << extension << ": " << line);
-                CHECK((line.size() <= 100 || std::regex_search(line, unbroken)));
+                CHECK((line.size() <= 100 || line.find("//") != std::string::npos));
             }
         }
     }

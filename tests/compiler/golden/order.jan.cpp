@@ -146,7 +146,8 @@ void refund_if_paid(janus::String const& order)
 }
 
 // grain Order
-janus::Behaviour Order::run(janus::Mailbox<janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>>& inbox)
+janus::Behaviour Order::run(
+    janus::Mailbox<janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>>& inbox)
 {
     for (;;) {
         janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>& message =
@@ -251,7 +252,7 @@ janus::Task<> Order::janus_resume()
         }
         case OrderPosition::approval: {
             janus::frame_allow(frame, "errdefer release");
-            if (!janus::workflow_reached(approved != janus::none)) {
+            if (!janus::workflow_reached(janus::workflow_is_waiting() && approved != janus::none)) {
                 co_return;
             }
             janus::Result<janus::Unit, janus::Error> step_result =
@@ -568,7 +569,8 @@ janus::GrainSchema const Shipment{"order.Shipment", R"json(
     {"name": "transit", "kind": "sleep", "type": ["tuple"]}], "deferred": []},
   "in_place": [["frame"]],
   "types": {
-    "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"], ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
+    "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
+        ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "order.Parcel": ["struct", ["number", "i64"]],
     "order.ShipmentFrame": ["struct", ["defined", ["set", "String"]]]}
 }
@@ -598,22 +600,54 @@ janus::GrainSchema const Order{"order.Order", R"json(
     ["step", "text", "plain"],
     ["error", "text", "plain"]]},
   "workflow": {"steps": [
-    {"name": "reserve", "kind": "ask", "type": "i64", "next": ["approval", "charge"], "forward": ["approval", "charge"]},
-    {"name": "release", "kind": "ask", "type": ["tuple"], "has": ["hold", "on_run.return.error", "errdefer release"], "needs": ["on_run.return.error"]},
-    {"name": "approval", "kind": "until", "type": ["tuple"], "has": ["hold", "errdefer release"], "next": ["charge", "release"], "forward": ["charge", "release"]},
-    {"name": "refund", "kind": "run", "type": ["tuple"], "has": ["hold", "on_run.return.error", "errdefer release", "errdefer refund"], "needs": ["on_run.return.error"], "next": ["release"], "forward": ["release"]},
-    {"name": "charge", "kind": "run", "type": "String", "has": ["hold", "errdefer release", "errdefer refund"], "next": ["cooling off", "refund", "release"], "forward": ["cooling off", "refund", "release"]},
-    {"name": "cooling off", "kind": "sleep", "type": ["tuple"], "has": ["hold", "receipt", "errdefer release", "errdefer refund"], "needs": ["receipt"], "next": ["shipped", "refund", "release"], "forward": ["shipped", "refund", "release"]},
-    {"name": "recall", "kind": "ask", "type": ["tuple"], "has": ["hold", "receipt", "on_run.return.error", "for.sent.index", "for.sent.items", "sent", "errdefer release", "errdefer refund", "errdefer recall"], "needs": ["on_run.return.error", "for.sent.index", "for.sent.items"], "next": ["recall", "refund", "release"], "forward": ["refund", "release"]},
-    {"name": "shipped", "kind": "join", "type": ["tuple"], "has": ["hold", "receipt", "for.parcel.index", "for.parcel.items", "parcel", "errdefer release", "errdefer refund", "errdefer recall"], "needs": ["receipt", "for.parcel.index", "for.parcel.items"], "next": ["shipped", "recall", "refund", "release"], "forward": ["recall", "refund", "release"]}], "deferred": [
-    {"name": "errdefer release", "kind": "errdefer", "has": ["hold", "on_run.return.error"], "needs": ["hold", "on_run.return.error"], "marks": ["errdefer release"]},
-    {"name": "errdefer refund", "kind": "errdefer", "has": ["hold", "on_run.return.error", "errdefer release"], "needs": ["on_run.return.error"], "marks": ["errdefer refund"]},
-    {"name": "errdefer recall", "kind": "errdefer", "has": ["hold", "receipt", "on_run.return.error", "errdefer release", "errdefer refund"], "needs": ["on_run.return.error"], "marks": ["errdefer recall"]}]},
+    {"name": "reserve", "kind": "ask", "type": "i64", "next": ["approval", "charge"],
+        "forward": ["approval", "charge"]},
+    {"name": "release", "kind": "ask", "type": ["tuple"],
+        "has": ["hold", "on_run.return.error", "errdefer release"],
+        "needs": ["on_run.return.error"]},
+    {"name": "approval", "kind": "until", "type": ["tuple"], "has": ["hold", "errdefer release"],
+        "next": ["charge", "release"], "forward": ["charge", "release"]},
+    {"name": "refund", "kind": "run", "type": ["tuple"],
+        "has": ["hold", "on_run.return.error", "errdefer release", "errdefer refund"],
+        "needs": ["on_run.return.error"], "next": ["release"], "forward": ["release"]},
+    {"name": "charge", "kind": "run", "type": "String",
+        "has": ["hold", "errdefer release", "errdefer refund"],
+        "next": ["cooling off", "refund", "release"],
+        "forward": ["cooling off", "refund", "release"]},
+    {"name": "cooling off", "kind": "sleep", "type": ["tuple"],
+        "has": ["hold", "receipt", "errdefer release", "errdefer refund"], "needs": ["receipt"],
+        "next": ["shipped", "refund", "release"], "forward": ["shipped", "refund", "release"]},
+    {"name": "recall", "kind": "ask", "type": ["tuple"],
+        "has": ["hold", "receipt", "on_run.return.error", "for.sent.index", "for.sent.items",
+        "sent", "errdefer release", "errdefer refund", "errdefer recall"],
+        "needs": ["on_run.return.error", "for.sent.index", "for.sent.items"],
+        "next": ["recall", "refund", "release"], "forward": ["refund", "release"]},
+    {"name": "shipped", "kind": "join", "type": ["tuple"],
+        "has": ["hold", "receipt", "for.parcel.index", "for.parcel.items", "parcel",
+        "errdefer release", "errdefer refund", "errdefer recall"],
+        "needs": ["receipt", "for.parcel.index", "for.parcel.items"],
+        "next": ["shipped", "recall", "refund", "release"],
+        "forward": ["recall", "refund", "release"]}], "deferred": [
+    {"name": "errdefer release", "kind": "errdefer", "has": ["hold", "on_run.return.error"],
+        "needs": ["hold", "on_run.return.error"], "marks": ["errdefer release"]},
+    {"name": "errdefer refund", "kind": "errdefer",
+        "has": ["hold", "on_run.return.error", "errdefer release"],
+        "needs": ["on_run.return.error"], "marks": ["errdefer refund"]},
+    {"name": "errdefer recall", "kind": "errdefer",
+        "has": ["hold", "receipt", "on_run.return.error", "errdefer release", "errdefer refund"],
+        "needs": ["on_run.return.error"], "marks": ["errdefer recall"]}]},
   "in_place": [["frame"]],
   "types": {
-    "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"], ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
-    "order.Cart": ["struct", ["item", "String"], ["count", "i64"], ["total", "i64"], ["parcels", ["list", "order.Parcel"]]],
-    "order.OrderFrame": ["struct", ["defined", ["set", "String"]], ["on_run.return.error", ["struct", ["name", "String"], ["text", "String"]]], ["hold", "i64"], ["receipt", "String"], ["for.sent.index", "i64"], ["for.sent.items", ["list", "order.Parcel"]], ["sent", "order.Parcel"], ["for.parcel.index", "i64"], ["for.parcel.items", ["list", "order.Parcel"]], ["parcel", "order.Parcel"]],
+    "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
+        ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
+    "order.Cart": ["struct", ["item", "String"], ["count", "i64"], ["total", "i64"],
+        ["parcels", ["list", "order.Parcel"]]],
+    "order.OrderFrame": ["struct", ["defined", ["set", "String"]],
+        ["on_run.return.error", ["struct", ["name", "String"], ["text", "String"]]],
+        ["hold", "i64"], ["receipt", "String"], ["for.sent.index", "i64"],
+        ["for.sent.items", ["list", "order.Parcel"]], ["sent", "order.Parcel"],
+        ["for.parcel.index", "i64"], ["for.parcel.items", ["list", "order.Parcel"]],
+        ["parcel", "order.Parcel"]],
     "order.Parcel": ["struct", ["number", "i64"]]}
 }
 )json"};

@@ -328,7 +328,8 @@ class Order {
 public:
     explicit Order(janus::String id_) : id(std::move(id_)) {}
 
-    janus::Behaviour run(janus::Mailbox<janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>>& inbox);
+    janus::Behaviour run(
+        janus::Mailbox<janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>>& inbox);
     janus::Task<> janus_resume();
 
     template <class Archive> void serialize(Archive& archive, unsigned)
