@@ -14,6 +14,10 @@ janus_add_random_workflows(more_random 1000 100 5)
 
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/forms"
   COMMAND janusc test --sim --seeds 5 "${CMAKE_CURRENT_SOURCE_DIR}/forms.jan")
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/crossings" COMMAND janusc test --sim --nodes 3
+  --faults none --seeds 2 --time 1h "${CMAKE_CURRENT_SOURCE_DIR}/crossings.jan")
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/libraries" COMMAND janusc test --sim --seeds 5
+  WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/libraries/shop")
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/random_upgrades"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/random_upgrades.sh" "$<TARGET_FILE:janusc>" 1 4)
 get_property(tests DIRECTORY PROPERTY TESTS)

@@ -1,6 +1,6 @@
 # Hands stores with pending work from one version of a program, or of Janus, to another.
 
-foreach(name fixtures janus_upgrade stranded_work
+foreach(name first_workflow fixtures janus_upgrade stranded_work
     "renames sqlite restore" "renames postgresql" "renames interrupted together fixture earlier")
   separate_arguments(words UNIX_COMMAND "${name}")
   list(POP_FRONT words script)
@@ -10,5 +10,6 @@ foreach(name fixtures janus_upgrade stranded_work
     ENVIRONMENT
     "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
 endforeach()
-# Its first run builds the earlier Janus.
-set_tests_properties("${JANUS_TEST_PREFIX}versions/janus_upgrade" PROPERTIES TIMEOUT 3600)
+# The first run of either builds the earlier Janus.
+set_tests_properties("${JANUS_TEST_PREFIX}versions/janus_upgrade"
+  "${JANUS_TEST_PREFIX}versions/first_workflow" PROPERTIES TIMEOUT 3600)

@@ -9,6 +9,8 @@ set(here "${CMAKE_CURRENT_SOURCE_DIR}")
 foreach(name failures limits orders)
   add_test(NAME "${JANUS_TEST_PREFIX}workflows/${name}" COMMAND ${harness} "${here}/${name}.py")
 endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/orders postgresql"
+  COMMAND ${harness} "${here}/orders.py" 12 postgresql)
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/visibility"
   COMMAND bash "${here}/../net/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/visibility.js")
 get_property(tests DIRECTORY PROPERTY TESTS)

@@ -1,5 +1,5 @@
 """Checks that orders conserve stock and money on three nodes, through kills, a rolling upgrade that
-adds a step, and its rollback. The optional argument is the number of kills."""
+adds a step, and its rollback. The optional arguments are the number of kills, and `postgresql`."""
 
 import http.client
 import http.server
@@ -12,6 +12,7 @@ from contextlib import closing, suppress
 from pathlib import Path
 
 from nodes import Node, configure, request
+from postgresql import Server
 from processes import expect, expect_equal, run, wait_until
 
 KILLS = int(sys.argv[1]) if sys.argv[1:] else 12
@@ -97,6 +98,9 @@ def deploy(program, kills_per_node):
 
 
 def select(query):
+    if server:
+        rows = [line.split("|") for line in server.sql("SELECT " + query).splitlines()]
+        return [[cell if cell.isalpha() else int(cell) for cell in row] for row in rows]
     with closing(sqlite3.connect("shop.db", timeout=60)) as store:
         return store.execute("SELECT " + query).fetchall()
 
@@ -110,7 +114,8 @@ old, new = build("old", ""), build("new", "{}")
 retired = build("retired", "if step.retired do {} end")
 bank = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Bank)
 threading.Thread(target=bank.serve_forever, daemon=True).start()
-configure(store="shop.db")
+server = Server().create().start() if "postgresql" in sys.argv else None
+configure(store=server.url() if server else "shop.db")
 nodes, counts = {}, []
 for member in 1, 2, 3:
     start(member, old)
