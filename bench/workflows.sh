@@ -75,8 +75,12 @@ run_load() { # SYSTEM CONNECTIONS SECONDS
     read -r count wrong < <(wrk -t 1 -c "$2" -d "$3" --timeout 60 \
         -s "$here/workflows/requests.lua" "http://127.0.0.1:$(<service.port)" |
         sed -n 's/^result//p')
-    ((count > 0 && wrong == 0)) || give_up "$wrong of $count workflows on $1 have failed"
+    ((wrong == 0 && $3 < 100)) || give_up "$wrong of $count workflows on $1 have failed"
     sleep 1
+    if ((count < 2 * $2)); then # The interrupted workflows would distort the figure.
+        run_load "$1" "$2" $((2 * $3))
+        return
+    fi
     compute "1000 * ($(cpu_of_servers "$1") - $before) / ($count + $2)" 3
 }
 
