@@ -26,7 +26,7 @@ version new 's/\bhold\b/ticket/g; s/let ticket/@was("hold") &/; /"release"/s/err
 version needy 's,// before,let fee = 7,; s,// after,println(fee),'
 version renamed 's/"reserve"/"book"/'
 version short '/"cooling off"/d'
-version panicky '/let unread/d; s/count \* 2/count * 5/; s,// after,assert(hold == 15),'
+version panicky '/let unread/d; s/count \* 2/count * 5/; s/^ *for parcel/assert(hold == 15); &/'
 version greedy 's/total \+= 1/total += 2/'
 mkdir clean
 sed '/"release"/d' new/order.jan >clean/order.jan
@@ -41,10 +41,10 @@ expect_report 0 'note: order.Order.reserve: .*no running instance is affected'
 compare new clean
 expect_report 1 'release: is a retired step .*\(3 running'
 
-act new go a $'check 103 -1\nship 1\nship 2\ndone 6 3'
-act new cancel b $'release 6\nCancelled'
 act needy go c "this version needs the variable 'fee', which the instance has not set"
 act old await c $'ship 1\nship 2\ndone 6 3'
+act new go a $'check 103 -1\nship 1\nship 2\ndone 6 3'
+act new cancel b $'release 6\nCancelled'
 
 act new start d ''
 run state --store shop.db get order.Order d
@@ -71,7 +71,7 @@ expect_report 0 'check: is a new step.*the upgrade and the rollback passed'
 rehearse needy
 expect_report 1 "is stuck at the step \"approval\": this version needs the variable 'fee'"
 rehearse panicky
-expect_report 1 'is stuck at the step "approval"'
+expect_report 1 'is stuck at the step "cooling off"'
 rehearse greedy
 expect_report 1 'after the pending posts, `total`'
 finish

@@ -272,7 +272,8 @@ editorTest("a rename reaches every use, and expands shorthands", bank, async (ed
 });
 
 const trip = {
-    "main.jan": `struct Leg { miles: i64 }
+    [account]: "",
+    [main]: `struct Leg { miles: i64 }
 grain Trip(id: i64) implements Workflow[Leg, i64] do
     on_run(leg) do
         let fare = leg.miles
@@ -285,7 +286,7 @@ end
 };
 
 editorTest("renaming what a workflow stores strands no instance", trip, async (editor) => {
-    const first = async (...rename) => (await renamed(editor, "main.jan", ...rename))[0];
+    const first = async (...rename) => (await renamed(editor, main, ...rename))[0];
     assert.equal(await first("let ‸fare", "price"), '@was("fare") let price = leg.miles');
     assert.equal(await first("let ‸tip", "extra"), "let extra = price / 10");
     assert.equal(await first("{ ‸miles", "length"), 'struct Leg { @was("miles") length: i64 }');
