@@ -14,7 +14,6 @@
 #include "sql/errors.hpp"
 #include "sql/postgresql_values.hpp"
 #include "sql/session.hpp"
-#include "sql/statement_rules.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -24,13 +23,17 @@ namespace {
 // How long an abandoned statement or its rollback may take before the connection is closed instead.
 constexpr Duration abandoned_statement_grace = milliseconds(100);
 
-constexpr std::array client_settings{
-    // The formats of values must not depend on the defaults of the server or the role.
-    "SET client_encoding = 'UTF8'", "SET DateStyle = 'ISO'", "SET TimeZone = 'UTC'",
-    "SET bytea_output = hex", "SET extra_float_digits = 3",
-    // These free the locks of a dead machine within half a minute instead of two hours.
-    "SET tcp_keepalives_idle = 10", "SET tcp_keepalives_interval = 5",
-    "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"};
+// The formats of values must not depend on the defaults of the server or the role. The settings of
+// TCP free the locks of a dead machine within half a minute instead of two hours.
+constexpr std::string_view client_settings = R"(SELECT
+    set_config('client_encoding', 'UTF8', false) || set_config('DateStyle', 'ISO', false) ||
+    set_config('TimeZone', 'UTC', false) || set_config('bytea_output', 'hex', false) ||
+    set_config('extra_float_digits', '3', false) || set_config('role', NULL, false) ||
+    set_config('tcp_keepalives_idle', '10', false) ||
+    set_config('tcp_keepalives_interval', '5', false) ||
+    set_config('tcp_keepalives_count', '3', false) ||
+    set_config('tcp_user_timeout', '25000', false) ||
+    set_config('statement_timeout', '{}', false))";
 
 /// What the connections of one pool share.
 struct PostgresqlServer {
@@ -144,22 +147,19 @@ private:
 
     void configure(Pipeline& fresh)
     {
-        settings_.assign(client_settings.begin(), client_settings.end());
-        settings_.push_back(
-            fmt::format("SET statement_timeout = {}",
-                        std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX)));
+        settings_ = fmt::format(
+            client_settings, std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX));
         if (server_->is_store) {
             SearchPath(fresh).queue_restriction(fresh);
         }
-        for (std::string const& setting : settings_) {
-            fresh.queue(setting.c_str());
-        }
+        fresh.queue(settings_.c_str());
         fresh.run();
         try { // The server then ends the statement of a connection that `reset` has closed.
-            char const* const setting = "SET client_connection_check_interval = 250";
-            fresh.queue(setting);
+            std::string const extended =
+                settings_ + " || set_config('client_connection_check_interval', '250', false)";
+            fresh.queue(extended.c_str());
             fresh.run();
-            settings_.emplace_back(setting);
+            settings_ = extended;
         } catch (PostgresError const& error) { // Some versions and systems lack the setting.
             if (error.may_have_committed()) {
                 throw;
@@ -221,19 +221,22 @@ private:
             ::close(std::exchange(polled_socket_, -1));
         }
         link_.reset();
-        is_session_changed_ = false;
     }
 
     void send()
     {
         auto const parameters = postgresql_parameters(call_->statement.values);
-        if (is_session_changed_ && !pipeline().is_in_transaction()) {
-            restore_session();
-        }
+        bool const restores_session =
+            !server_->options.read_only && !pipeline().is_in_transaction();
         if (server_->options.read_only) {
             pipeline().queue("BEGIN READ ONLY");
-        } else {
-            is_session_changed_ |= may_change_sql_session(call_->statement.code.view());
+        } else if (restores_session) { // Any statement may have called a function that changes it.
+            pipeline().queue("DISCARD ALL");
+            pipeline().queue("BEGIN");
+            pipeline().queue(settings_.c_str());
+        }
+        if (restores_session) { // Statements such as VACUUM must be alone in their transaction.
+            pipeline().queue("COMMIT");
         }
         // A statement that stayed prepared would keep the types that its parameters once had, and
         // would silently convert their values after an ALTER TABLE.
@@ -245,17 +248,6 @@ private:
             pipeline().queue("SELECT pg_advisory_unlock_all()");
             pipeline().send();
         }
-    }
-
-    void restore_session()
-    {
-        is_session_changed_ = false;
-        pipeline().queue("RESET ALL");
-        pipeline().queue("RESET ROLE");
-        for (std::string const& setting : settings_) {
-            pipeline().queue(setting.c_str());
-        }
-        pipeline().send();
     }
 
     void receive()
@@ -311,8 +303,7 @@ private:
     std::optional<Primary> link_;
     int polled_socket_ = -1;
     std::optional<Call> call_;
-    std::vector<std::string> settings_; // the statements that have configured the session
-    bool is_session_changed_ = false;
+    std::string settings_; // the statement that has configured the session
 };
 
 } // namespace

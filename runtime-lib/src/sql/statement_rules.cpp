@@ -40,17 +40,16 @@ std::string_view skip_sql_spaces(std::string_view text)
     }
 }
 
-bool may_change_sql_session(std::string_view text)
-{
-    String const lower = String(text).to_ascii_lowercase();
-    return lower.contains("set_config") || is_keyword_among(take_sql_keyword(text), {"CALL", "DO"});
-}
-
 void check_sql_statement(std::string_view text, bool is_read_only)
 {
     using Rejected = SqlError::Rejected;
     if (skip_sql_spaces(text).empty() || text.find('\0') != text.npos) {
         throw sql_error<Rejected>("the statement is empty, or contains a NUL character");
+    }
+    if (String const lower = String(text).to_ascii_lowercase();
+        lower.contains("pg_advisory_lock") || lower.contains("pg_try_advisory_lock")) {
+        throw sql_error<Rejected>("a session lock would end when the connection returns to the "
+                                  "pool; use pg_advisory_xact_lock in a transaction");
     }
     String const word = take_sql_keyword(text);
     if (is_keyword_among(word, {"SELECT", "WITH", "VALUES", "TABLE", "EXPLAIN", "SHOW"}) ||
