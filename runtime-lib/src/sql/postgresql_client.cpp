@@ -235,6 +235,7 @@ private:
             pipeline().queue("BEGIN");
             pipeline().queue(settings_.c_str());
         }
+        queue_postgresql_type_check(pipeline(), call_->statement);
         if (restores_session) { // Statements such as VACUUM must be alone in their transaction.
             pipeline().queue("COMMIT");
         }

@@ -126,7 +126,49 @@ std::string message_without_values(PostgresError const& error, List<SqlValue> co
     return PostgresError(text, error.sqlstate()).cause();
 }
 
+// Returns 'b' for a value that only bytea reads unchanged, and 's' for one that bytea would change.
+char bytea_requirement(SqlValue const& value)
+{
+    if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
+        for (SqlValue const& element : *elements) {
+            if (char const requirement = bytea_requirement(element); requirement != ' ') {
+                return requirement;
+            }
+        }
+    }
+    auto const* const text = std::get_if<String>(&value.content);
+    if (text != nullptr && text->contains("\\")) {
+        return 's';
+    }
+    return std::holds_alternative<Bytes>(value.content) ? 'b' : ' ';
+}
+
+// Plain SQL cannot raise an error, so the check reads a setting that does not exist. Its name is
+// this prefix and the number of the parameter.
+constexpr std::string_view wrong_parameter_prefix = "janus_wrong_parameter_";
+
 } // namespace
+
+void queue_postgresql_type_check(Pipeline& server, SqlStatement const& statement)
+{
+    std::string requirements;
+    for (SqlValue const& value : statement.values) {
+        requirements += bytea_requirement(value);
+    }
+    if (requirements.find_first_not_of(' ') == requirements.npos) {
+        return;
+    }
+    server.queue("DEALLOCATE ALL");
+    server.prepare("checked", statement.code.to_std().c_str());
+    // A domain has the send function of its base type.
+    server.queue(R"(
+        SELECT current_setting($1::text || n)
+        FROM pg_prepared_statements, unnest(parameter_types) WITH ORDINALITY AS parameter(type, n)
+        WHERE substr($2::text, n::int, 1) = (
+            SELECT CASE typsend WHEN 'byteasend'::regproc THEN 's' ELSE 'b' END FROM pg_type
+            WHERE oid = (SELECT coalesce(nullif(typelem, 0), oid) FROM pg_type WHERE oid = type)))",
+                 {wrong_parameter_prefix, requirements});
+}
 
 std::vector<std::optional<std::string>> postgresql_parameters(List<SqlValue> const& values)
 {
@@ -157,6 +199,14 @@ SqlRows postgresql_rows(Pipeline::Rows rows)
 SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& parameters)
 {
     std::string const& code = error.sqlstate();
+    if (auto const parts = String(error.what()).split_once(wrong_parameter_prefix);
+        parts && code == "42704") {
+        std::string_view const rest = std::get<1>(*parts).view();
+        return sql_error<SqlError::Rejected>(
+            "the parameter ${} mixes text and binary data; pass `Bytes` for the type bytea, and "
+            "for no other type",
+            rest.substr(0, rest.find_first_not_of("0123456789")));
+    }
     String const message =
         fmt::format("{} (SQLSTATE {})", message_without_values(error, parameters), code);
     if (code == "23505") {

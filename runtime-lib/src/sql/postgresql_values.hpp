@@ -21,4 +21,8 @@ SqlRows postgresql_rows(Pipeline::Rows rows);
 /// Converts an error that the server has reported, and removes the parameters that it quotes.
 SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& parameters);
 
+/// Queues statements that fail if the server would read `Bytes` as text, or the backslashes of a
+/// `String` as the escapes of bytea. Queues nothing unless the statement has such a parameter.
+void queue_postgresql_type_check(Pipeline& server, SqlStatement const& statement);
+
 } // namespace janus::detail
