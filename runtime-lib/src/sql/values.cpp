@@ -42,6 +42,29 @@ std::string_view kind_of_sql_value(SqlValue const& value)
     return kinds[value.content.index()];
 }
 
+// A time that was cut off would no longer equal its column, so a query that continues after it
+// would repeat or skip rows.
+bool has_fraction_of_millisecond(SqlValue const& time)
+{
+    auto const* const text = std::get_if<String>(&time.content);
+    std::size_t const point = text != nullptr ? text->view().find('.') : std::string_view::npos;
+    if (point == std::string_view::npos) {
+        return false;
+    }
+    std::string_view const rest = text->view().substr(point + 1);
+    return rest.find_first_not_of('0', 3) <
+           std::min(rest.find_first_not_of("0123456789"), rest.size());
+}
+
+std::string_view remedy_for(SqlValue const& value, String const& type)
+{
+    if (type.contains("Timestamp") && has_fraction_of_millisecond(value)) {
+        return "a `Timestamp` has only milliseconds, so declare or CAST the column as "
+               "timestamptz(3), or read it as a `String`";
+    }
+    return value == SqlValue() ? "use an option" : "change the type, or use CAST";
+}
+
 using NumberedTexts = std::vector<std::pair<String, std::int64_t>>;
 
 void collect_sql_texts(NumberedTexts& texts, SqlValue const& value, std::int64_t number)
@@ -152,7 +175,7 @@ bool try_read_sql(SqlValue const& from, Timestamp& into)
     for (char const* const ending : {":00", "Z", ""}) {
         if (auto const time = date_parse(text->replace(" ", "T") + ending)) {
             into = *time;
-            return true;
+            return !has_fraction_of_millisecond(from);
         }
     }
     return false;
@@ -208,7 +231,7 @@ void SqlRowReader::refuse_value(std::size_t row, std::size_t column, String cons
     throw sql_error<SqlError::Mismatch>(
         "column {} ('{}') of row {} is {} and does not fit into `{}`; {}", column + 1,
         table_.column_name(column), row + 1, kind_of_sql_value(value), type.view(),
-        value == SqlValue() ? "use an option" : "change the type, or use CAST");
+        remedy_for(value, type));
 }
 
 } // namespace janus::detail
