@@ -196,16 +196,22 @@ private:
         return made;
     }
 
+    // The result resets the statement when it is destroyed.
+    Prepared use(String const& text)
+    {
+        return {prepare(text), [](sqlite3_stmt* ended) {
+                    sqlite3_reset(ended);
+                    return sqlite3_clear_bindings(ended);
+                }};
+    }
+
     Result<SqlRows, SqlError> try_run()
     try {
         restart_timeout();
         if (file_->options.read_only && !file_->is_simulated) {
             let_log_restart();
         }
-        Prepared const running(prepare(statement_.code), [](sqlite3_stmt* ended) {
-            sqlite3_reset(ended);
-            return sqlite3_clear_bindings(ended);
-        });
+        Prepared const running = use(statement_.code);
         if (is_user_read_only && !file_->options.read_only &&
             sqlite3_stmt_readonly(running.get()) == 0 &&
             sqlite3_stmt_isexplain(running.get()) == 0) {
@@ -213,7 +219,20 @@ private:
                 "the database is read-only, so it cannot run a statement that writes");
         }
         bind_sqlite_parameters(running.get(), statement_.values);
-        return read_rows(running.get());
+        // With the conflict clause FAIL, SQLite would commit the rows before the one that fails.
+        // After an error, the pool rolls this transaction back.
+        bool const needs_transaction = !connection_->in_transaction() &&
+                                       !file_->options.read_only &&
+                                       sqlite3_stmt_readonly(running.get()) == 0 &&
+                                       may_change_sql_rows(statement_.code.view());
+        if (needs_transaction) {
+            read_rows(use("BEGIN").get());
+        }
+        SqlRows rows = read_rows(running.get());
+        if (needs_transaction) {
+            read_rows(use("COMMIT").get());
+        }
+        return rows;
     } catch (SqlError const& error) {
         return error;
     } catch (std::bad_alloc const&) {
