@@ -39,8 +39,8 @@ public:
 
     /// Is set from the moment at which the user of the connection has gone until `reset` is called.
     std::atomic<bool> is_abandoned{false};
-    /// Is set before `start`. Readers and writers share the connection of a database in memory.
-    bool is_user_read_only = false;
+    /// Is set before `start`. Users with different options share a database in memory.
+    SqlOptions user_options;
 };
 
 /// Makes a connection that is not open yet.
@@ -51,6 +51,6 @@ SqlConnector postgresql_connector(std::string url, SqlOptions options, bool is_s
                                   std::shared_ptr<Poller> poller);
 SqlConnector sqlite_connector(std::string path, SqlOptions options);
 /// In a simulation, the database takes its time and its random numbers from the calling node.
-SqlConnector memory_connector(SqlOptions options, bool is_simulated);
+SqlConnector memory_connector(bool is_simulated);
 
 } // namespace janus::detail

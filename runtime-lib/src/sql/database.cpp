@@ -180,8 +180,7 @@ void sql_stand_in(SqlDatabase const& database, SqlStandIn stand_in)
 void sql_stand_in_memory(SqlDatabase const& database)
 {
     NodeDatabases& node = NodeDatabases::of_caller();
-    node.stand_ins().set(database.target().address,
-                         node.make_memory_pool(database.target().options.timeout));
+    node.stand_ins().set(database.target().address, node.make_memory_pool());
 }
 
 } // namespace janus

@@ -91,10 +91,10 @@ std::shared_ptr<SqlSource> NodeDatabases::source_of(SqlTarget const& target)
     return found->second.pool;
 }
 
-std::shared_ptr<SqlPool> NodeDatabases::make_memory_pool(Duration timeout) const
+std::shared_ptr<SqlPool> NodeDatabases::make_memory_pool() const
 {
-    return std::make_shared<SqlPool>(memory_connector({.timeout = timeout}, node_.is_simulated()),
-                                     1, node_.is_simulated());
+    return std::make_shared<SqlPool>(memory_connector(node_.is_simulated()), 1,
+                                     node_.is_simulated());
 }
 
 std::shared_ptr<SqlPool> NodeDatabases::make_pool(SqlTarget const& target)
@@ -102,7 +102,7 @@ std::shared_ptr<SqlPool> NodeDatabases::make_pool(SqlTarget const& target)
     bool const is_store = !target.address;
     if (!is_store && parse_sql_address(*target.address).engine.kind == StoreKind::memory) {
         if (memory_pool_ == nullptr) {
-            memory_pool_ = make_memory_pool(target.options.timeout);
+            memory_pool_ = make_memory_pool();
         }
         return memory_pool_;
     }

@@ -36,7 +36,7 @@ public:
     /// Returns the stand-in of the target, or else its pool. Throws SqlError.
     std::shared_ptr<SqlSource> source_of(SqlTarget const& target);
     /// Returns a pool with a new, empty database.
-    std::shared_ptr<SqlPool> make_memory_pool(Duration timeout) const;
+    std::shared_ptr<SqlPool> make_memory_pool() const;
     SqlStandIns& stand_ins() { return *stand_ins_; }
 
     /// Returns whether the store may still be creating its views.

@@ -123,7 +123,7 @@ public:
         if (state_ == State::busy) {
             throw lost_sql_reply(false, "the database has not responded to an earlier statement");
         }
-        slot.load()->connection().is_user_read_only = options_.read_only;
+        slot.load()->connection().user_options = options_;
         Completion<SqlOutcome> const running;
         state_ = State::busy;
         if (Slot* const own = slot; own->connection().start(statement, running.callback())) {

@@ -36,7 +36,10 @@ struct SqliteFile {
 
 class SqliteClient final : public SqlConnection {
 public:
-    explicit SqliteClient(std::shared_ptr<SqliteFile> file) : file_(std::move(file)) {}
+    explicit SqliteClient(std::shared_ptr<SqliteFile> file) : file_(std::move(file))
+    {
+        user_options = file_->options;
+    }
 
     bool is_open() override { return connection_.has_value(); }
 
@@ -99,7 +102,7 @@ private:
 
     void restart_timeout()
     {
-        deadline_ = now() + file_->options.timeout;
+        deadline_ = now() + user_options.timeout;
         is_committing_ = false;
     }
 
@@ -162,7 +165,7 @@ private:
         if (error || size < large_log_bytes || std::exchange(log_bytes_, size) == size) {
             return;
         }
-        for (Duration const end = now() + divide(file_->options.timeout, 4);
+        for (Duration const end = now() + divide(user_options.timeout, 4);
              now() < end && !is_abandoned; nap()) {
             int frames = 0;
             int copied = 0;
@@ -212,7 +215,7 @@ private:
             let_log_restart();
         }
         Prepared const running = use(statement_.code);
-        if (is_user_read_only && !file_->options.read_only &&
+        if (user_options.read_only && !file_->options.read_only &&
             sqlite3_stmt_readonly(running.get()) == 0 &&
             sqlite3_stmt_isexplain(running.get()) == 0) {
             throw sql_error<SqlError::Rejected>(
@@ -276,7 +279,7 @@ private:
                        : SqlError{SqlError::Constraint{message}};
         case SQLITE_INTERRUPT:
             return sql_error<SqlError::Timeout>("the statement has taken more than {} ms",
-                                                file_->options.timeout.millis());
+                                                user_options.timeout.millis());
         case SQLITE_BUSY:
             return sql_error<SqlError::Timeout>("another transaction keeps '{}' locked",
                                                 file_->path);
@@ -317,10 +320,9 @@ SqlConnector sqlite_connector(std::string path, SqlOptions options)
     return connector_of(std::shared_ptr<SqliteFile>(new SqliteFile{std::move(path), options}));
 }
 
-SqlConnector memory_connector(SqlOptions options, bool is_simulated)
+SqlConnector memory_connector(bool is_simulated)
 {
-    return connector_of(
-        std::shared_ptr<SqliteFile>(new SqliteFile{":memory:", options, is_simulated}));
+    return connector_of(std::shared_ptr<SqliteFile>(new SqliteFile{":memory:", {}, is_simulated}));
 }
 
 } // namespace janus::detail
