@@ -170,6 +170,7 @@ TEST_CASE("a request target is a path or a valid URL", "[http]")
     CHECK(response_to("GET //a/b?c=http://d/e").ends_with("GET /a/b 0"));
     CHECK(response_to("GET /%7Ea%20%%41/").ends_with("GET /~a%20%25A/ 0"));
     CHECK(response_to("GET /%c3%a9%2fa/%2e%2e/b").ends_with("GET /%C3%A9%2Fa/../b 0"));
+    CHECK(response_to("GET /%40a%3Ab/@a:b/[%5b").ends_with("GET /@a:b/@a:b/%5B%5B 0"));
     CHECK(response_to("OPTIONS *").ends_with("OPTIONS * 0"));
     for (std::string const target :
          {"a?b=http://x/c", "a/b", "http://x:y/c", "http:///c", "a:/b"}) {

@@ -49,33 +49,30 @@ void resolve_target(HttpRequest& request)
     request.path = String(host.size() == rest.size() ? "/" : rest.substr(host.size()));
 }
 
-// Merges slashes, and decodes the unreserved characters of RFC 3986, section 6.2.2.2. A check of
-// `path` then sees what a route on `segments` sees.
+// Returns whether a segment may contain the character unescaped (RFC 3986, section 3.3).
+bool is_segment_character(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           std::string_view("-._~!$&'()*+,;=:@").find(c) != std::string_view::npos;
+}
+
+// Merges slashes, and gives each character a single spelling. Otherwise a request could pass a
+// check of `path`, and still reach the route on `segments` that the check protects.
 void normalise_path(String& path)
 {
-    std::string_view const raw = path;
-    if (raw.find('%') == raw.npos && raw.find("//") == raw.npos) {
+    auto const is_plain = [](char c) { return c == '/' || is_segment_character(c); };
+    if (std::ranges::all_of(path.view(), is_plain) && !path.contains("//")) {
         return;
     }
-    constexpr std::string_view unreserved =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
     std::string normal;
-    for (std::size_t at = 0; at < raw.size(); ++at) {
-        if (raw[at] == '%') {
-            String const decoded = url_decode(raw.substr(at, 3));
-            if (at + 2 >= raw.size() ||
-                !std::ranges::all_of(raw.substr(at + 1, 2),
-                                     [](unsigned char c) { return std::isxdigit(c) != 0; })) {
-                normal += "%25"; // It must not form an escape with the characters that follow.
-            } else if (unreserved.find(decoded.view()) != unreserved.npos) {
-                normal += decoded.view();
-                at += 2;
-            } else {
-                normal += String(raw.substr(at, 3)).to_ascii_uppercase().view();
-                at += 2;
-            }
-        } else if (raw[at] != '/' || !normal.ends_with('/')) {
-            normal += raw[at];
+    for (String const& segment : path.split("/")) {
+        if (!normal.ends_with('/')) {
+            normal += '/';
+        }
+        for (String const decoded = url_decode(segment); char const c : decoded.view()) {
+            normal += is_segment_character(c)
+                          ? std::string(1, c)
+                          : fmt::format("%{:02X}", static_cast<unsigned char>(c));
         }
     }
     path = String(normal);
