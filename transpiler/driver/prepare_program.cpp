@@ -217,7 +217,7 @@ PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Input
         return {std::nullopt, fail(problem), inputs};
     }
     parts.units = plan_units(*result, line.options.load, pkg_config, inputs);
-    parts.link_flags = find_libraries(packages, pkg_config, toolchain, parts.libraries);
+    add_libraries(parts, packages, pkg_config, toolchain);
     parts.objects = grafts.files();
     parts.generated = result->generated;
     BuiltProgram const built = build_program(toolchain, cache, parts);

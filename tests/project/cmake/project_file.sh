@@ -51,6 +51,12 @@ printf 'import geo.later\nimport geo.added\nprintln(later.later(), added.added()
 "$CMAKE" --build build
 expect "a new import and a new module" 78 "$(build/app)"
 
+echo 'int area(void) { return 0; }' | cc -x c -c -o other.o -
+ar rc libother.a other.o
+sed -i 's|^entry.*|&\nlink = ["./libother.a"]|' janus.toml
+"$CMAKE" --build build >log 2>&1 || true
+expect "a symbol in two packages" 1 "$(grep -c '`area`' log)"
+
 sed -i 's/"pq"/"absent"/' ../geo/janus.toml
 "$CMAKE" --build build >log 2>&1 || true
 expect "a missing library" 1 "$(grep -c "'absent'" log)"

@@ -87,6 +87,11 @@ package other 'link = ["./libother.a"]'
 library other/libother.a 'int from_archive(void) { return 8; }'
 project 'link = ["lib/libarchive.a"]' '[dependencies]' 'other = { path = "other" }'
 run run
-expect_code 2 libother.a 'both define `from_archive`'
+expect_code 1 libother.a 'both define `from_archive`'
+library other/libother.a 'int _helper(void) { return 8; }'
+write c/source.c 'int _helper(void) { return 9; }'
+project 'sources = ["c/source.c"]' '[dependencies]' 'other = { path = "other" }'
+run run
+expect_code 1 source.c libother.a 'both define `_helper`'
 
 finish

@@ -296,6 +296,19 @@ private:
         return "program-" + hash.text();
     }
 
+    [[nodiscard]] std::vector<LinkedFile> compiled_package_files() const
+    {
+        std::vector<LinkedFile> files = parts_.package_files;
+        for (LinkedFile& file : files) {
+            for (Object const& object : objects_) {
+                if (object.unit->source == file.name) {
+                    file.path = object.folder / "module.o";
+                }
+            }
+        }
+        return files;
+    }
+
     void link()
     {
         std::string const entry = program_entry();
@@ -304,6 +317,11 @@ private:
             if ((built_.executable = cached_program(cache_, entry))) {
                 return;
             }
+        }
+        if (auto const clash = find_symbol_clash(compiled_package_files())) {
+            built_.has_mistake = true;
+            built_.messages = failure_message(*clash, "");
+            return;
         }
         fs::path const folder = work_.path() / entry;
         fs::create_directory(folder);

@@ -6,6 +6,7 @@
 #include "driver/building/generated_file.hpp"
 #include "driver/building/header_search.hpp"
 #include "driver/building/process.hpp"
+#include "driver/building/symbol_clashes.hpp"
 #include "driver/building/toolchain.hpp"
 
 #include <optional>
@@ -29,6 +30,8 @@ struct ProgramParts {
     std::vector<std::filesystem::path> objects; ///< Compiled already; the paths are absolute.
     Words link_flags;
     Inputs libraries; ///< The files that `link_flags` depend on.
+    /// The native code of each package. A source has no `path` yet.
+    std::vector<LinkedFile> package_files{};
 };
 
 struct BuiltProgram {

@@ -7,8 +7,6 @@
 
 #include <algorithm>
 #include <fmt/format.h>
-#include <map>
-#include <sstream>
 #include <utility>
 
 namespace janus::driver {
@@ -35,50 +33,6 @@ Words library_folders_of(Package const& package)
         folders.push_back(folder.text);
     }
     return folders;
-}
-
-/// Returns the strong symbols that a library defines, apart from those of the toolchain.
-Words defined_symbols(fs::path const& library)
-{
-    bool const is_shared = library.extension() != ".a" && library.extension() != ".o";
-    ChildProcess nm{{"nm", is_shared ? "-DgP" : "-gP", library.string()}, "."};
-    nm.finish();
-    Words symbols;
-    std::istringstream lines{nm.output()};
-    for (std::string line; std::getline(lines, line);) {
-        std::string name;
-        std::string kind;
-        std::istringstream{line} >> name >> kind;
-        if ((kind == "T" || kind == "D" || kind == "B" || kind == "R") && name != "main" &&
-            (!name.starts_with('_') || name.starts_with("_Z"))) {
-            symbols.push_back(name);
-        }
-    }
-    return symbols;
-}
-
-/// The linker takes the first definition without a word, so one package would call another's code.
-void refuse_shared_symbols(std::vector<Words> files_by_package)
-{
-    std::erase(files_by_package, Words{});
-    if (files_by_package.size() < 2) {
-        return;
-    }
-    std::map<std::string, std::pair<Words const*, std::string>> definitions;
-    for (Words const& files : files_by_package) {
-        for (std::string const& file : files) {
-            for (std::string const& symbol : defined_symbols(file)) {
-                auto const& [package, first] =
-                    definitions.try_emplace(symbol, &files, file).first->second;
-                if (package != &files && std::ranges::count(files, first) == 0) {
-                    throw ProjectError(fmt::format(
-                        "the libraries '{}' and '{}' of two packages both define `{}`; link one "
-                        "copy from a package that both depend on, or rename the symbol",
-                        first, file, symbol));
-                }
-            }
-        }
-    }
 }
 
 class LibrarySearch {
@@ -194,13 +148,13 @@ private:
 
 } // namespace
 
-Words find_libraries(Packages const& packages, PkgConfigResults const& pkg_config,
-                     Toolchain const& toolchain, Inputs& inputs)
+void add_libraries(ProgramParts& parts, Packages const& packages,
+                   PkgConfigResults const& pkg_config, Toolchain const& toolchain)
 {
     Words const folders = joined(packages.empty() ? Words{} : library_folders_of(packages.front()),
                                  library_folders_in(toolchain.user_link_flags));
-    LibrarySearch search{toolchain, joined(folders, folders_in_variable("LIBRARY_PATH")), inputs};
-    std::vector<Words> files_by_package;
+    LibrarySearch search{toolchain, joined(folders, folders_in_variable("LIBRARY_PATH")),
+                         parts.libraries};
     for (Package const& package : packages) {
         Words const own = library_folders_of(package);
         for (auto const& [name, place] : package.native.libraries) {
@@ -209,11 +163,15 @@ Words find_libraries(Packages const& packages, PkgConfigResults const& pkg_confi
         for (auto const& [name, place] : package.native.pkg_config) {
             search.add(pkg_config.at(name).link, own, place);
         }
-        files_by_package.push_back(search.take_own_files());
+        for (std::string const& file : search.take_own_files()) {
+            parts.package_files.push_back({package.name, file, file});
+        }
+        for (ManifestValue const& source : package.native.sources) {
+            parts.package_files.push_back({package.name, source.text, ""});
+        }
     }
-    refuse_shared_symbols(std::move(files_by_package));
     search.add(toolchain.user_link_flags, {}, "JANUS_CXXFLAGS");
-    return std::move(search).finish();
+    parts.link_flags = std::move(search).finish();
 }
 
 } // namespace janus::driver
