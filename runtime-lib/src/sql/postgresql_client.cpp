@@ -14,6 +14,7 @@
 #include "sql/errors.hpp"
 #include "sql/postgresql_values.hpp"
 #include "sql/session.hpp"
+#include "sql/statement_rules.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -23,17 +24,32 @@ namespace {
 // How long an abandoned statement or its rollback may take before the connection is closed instead.
 constexpr Duration abandoned_statement_grace = milliseconds(100);
 
-// The formats of values must not depend on the defaults of the server or the role. The settings of
-// TCP free the locks of a dead machine within half a minute instead of two hours.
-constexpr std::string_view client_settings = R"(SELECT
-    set_config('client_encoding', 'UTF8', false) || set_config('DateStyle', 'ISO', false) ||
-    set_config('TimeZone', 'UTC', false) || set_config('bytea_output', 'hex', false) ||
-    set_config('extra_float_digits', '3', false) || set_config('role', NULL, false) ||
-    set_config('tcp_keepalives_idle', '10', false) ||
-    set_config('tcp_keepalives_interval', '5', false) ||
-    set_config('tcp_keepalives_count', '3', false) ||
-    set_config('tcp_user_timeout', '25000', false) ||
-    set_config('statement_timeout', '{}', false))";
+struct ClientSetting {
+    char const* statement;
+    char const* is_needed; // a condition on a session that has its defaults
+};
+
+// The formats of values must not depend on the defaults of the server or the role.
+constexpr std::array<ClientSetting, 6> client_settings{{
+    {"SET client_encoding = 'UTF8'", "current_setting('client_encoding') <> 'UTF8'"},
+    {"SET DateStyle = 'ISO'", "current_setting('DateStyle') NOT LIKE 'ISO%'"},
+    {"SET TimeZone = 'UTC'", "true"},
+    {"SET bytea_output = hex", "current_setting('bytea_output') <> 'hex'"},
+    {"SET extra_float_digits = 3", "current_setting('extra_float_digits')::int < 1"},
+    {"RESET ROLE", "current_user <> session_user"},
+}};
+
+// These free the locks of a dead machine within half a minute instead of two hours.
+constexpr std::array keepalive_settings{
+    "SET tcp_keepalives_idle = 10", "SET tcp_keepalives_interval = 5",
+    "SET tcp_keepalives_count = 3", "SET tcp_user_timeout = 25000"};
+
+void queue_all(Pipeline& server, auto const& statements)
+{
+    for (std::string_view const statement : statements) {
+        server.queue(statement.data());
+    }
+}
 
 /// What the connections of one pool share.
 struct PostgresqlServer {
@@ -147,19 +163,30 @@ private:
 
     void configure(Pipeline& fresh)
     {
-        settings_ = fmt::format(
-            client_settings, std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX));
+        settings_ = {
+            fmt::format("SET statement_timeout = {}",
+                        std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX))};
+        fresh.queue("RESET ALL");
+        for (ClientSetting const& setting : client_settings) {
+            fresh.queue(fmt::format("SELECT WHERE {}", setting.is_needed).c_str());
+        }
+        std::vector<Pipeline::Rows> const needs = fresh.run();
+        for (std::size_t index = 0; index < client_settings.size(); ++index) {
+            if (needs.at(index + 1).count() != 0) {
+                settings_.emplace_back(client_settings[index].statement);
+            }
+        }
         if (server_->is_store) {
             SearchPath(fresh).queue_restriction(fresh);
         }
-        fresh.queue(settings_.c_str());
+        queue_all(fresh, settings_);
+        queue_all(fresh, keepalive_settings);
         fresh.run();
         try { // The server then ends the statement of a connection that `reset` has closed.
-            std::string const extended =
-                settings_ + " || set_config('client_connection_check_interval', '250', false)";
-            fresh.queue(extended.c_str());
+            char const* const setting = "SET client_connection_check_interval = 250";
+            fresh.queue(setting);
             fresh.run();
-            settings_ = extended;
+            settings_.emplace_back(setting);
         } catch (PostgresError const& error) { // Some versions and systems lack the setting.
             if (error.may_have_committed()) {
                 throw;
@@ -226,17 +253,21 @@ private:
     void send()
     {
         auto const parameters = postgresql_parameters(call_->statement.values);
-        bool const restores_session =
-            !server_->options.read_only && !pipeline().is_in_transaction();
+        bool const is_first = !server_->options.read_only && !pipeline().is_in_transaction();
+        // Statements such as BEGIN and VACUUM must be the first of their transaction.
+        bool const is_separate = is_first && !is_sql_data_statement(call_->statement.code.view());
         if (server_->options.read_only) {
             pipeline().queue("BEGIN READ ONLY");
-        } else if (restores_session) { // Any statement may have called a function that changes it.
+        } else if (is_first) { // Any statement may have called a function that changes the session.
             pipeline().queue("DISCARD ALL");
-            pipeline().queue("BEGIN");
-            pipeline().queue(settings_.c_str());
+            if (is_separate) {
+                pipeline().queue("BEGIN");
+                queue_all(pipeline(), keepalive_settings);
+            }
+            queue_all(pipeline(), settings_);
         }
         queue_postgresql_type_check(pipeline(), call_->statement);
-        if (restores_session) { // Statements such as VACUUM must be alone in their transaction.
+        if (is_separate) {
             pipeline().queue("COMMIT");
         }
         // A statement that stayed prepared would keep the types that its parameters once had, and
@@ -304,7 +335,7 @@ private:
     std::optional<Primary> link_;
     int polled_socket_ = -1;
     std::optional<Call> call_;
-    std::string settings_; // the statement that has configured the session
+    std::vector<std::string> settings_; // the statements that have configured the session
 };
 
 } // namespace

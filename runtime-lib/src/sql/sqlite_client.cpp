@@ -227,7 +227,7 @@ private:
         bool const needs_transaction = !connection_->in_transaction() &&
                                        !file_->options.read_only &&
                                        sqlite3_stmt_readonly(running.get()) == 0 &&
-                                       may_change_sql_rows(statement_.code.view());
+                                       is_sql_data_statement(statement_.code.view());
         if (needs_transaction) {
             read_rows(use("BEGIN").get());
         }

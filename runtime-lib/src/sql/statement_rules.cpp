@@ -40,10 +40,10 @@ std::string_view skip_sql_spaces(std::string_view text)
     }
 }
 
-bool may_change_sql_rows(std::string_view text)
+bool is_sql_data_statement(std::string_view text)
 {
     return is_keyword_among(take_sql_keyword(text),
-                            {"INSERT", "REPLACE", "UPDATE", "DELETE", "WITH"});
+                            {"SELECT", "INSERT", "REPLACE", "UPDATE", "DELETE", "WITH"});
 }
 
 void check_sql_statement(std::string_view text, bool is_read_only)

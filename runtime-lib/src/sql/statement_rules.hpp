@@ -9,8 +9,8 @@ namespace janus::detail {
 /// session. With `is_read_only`, it also throws unless the statement begins like a query.
 void check_sql_statement(std::string_view text, bool is_read_only);
 
-/// Returns whether the statement begins like one that inserts, updates or deletes rows.
-bool may_change_sql_rows(std::string_view text);
+/// Returns whether the statement begins like one that selects, inserts, updates or deletes rows.
+bool is_sql_data_statement(std::string_view text);
 
 /// Returns the text from its first token on, without spaces, semicolons and comments before it.
 std::string_view skip_sql_spaces(std::string_view text);
