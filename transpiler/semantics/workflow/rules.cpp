@@ -265,6 +265,32 @@ void check_borrow(Expr const& place, bool is_matched, Problems& problems)
     }
 }
 
+void check_assignment(Program const& program, Assign& assignment, Problems& problems)
+{
+    std::vector<Local*> const written = written_locals(accesses_of(*assignment.value));
+    auto const may_differ = [&](ReachedNode reached) {
+        Expr const& node = *reached.node;
+        if (node.kind == ExprKind::local) {
+            Local const* const local = as<LocalRef>(node).local;
+            return (local->kind == LocalKind::state && local->mutable_) ||
+                   std::ranges::count(written, local) != 0;
+        }
+        return (node.kind == ExprKind::global && as<GlobalRef>(node).global->mutable_) ||
+               reached.effects.has({EffectKind::clock, EffectKind::io, EffectKind::output,
+                                    EffectKind::sends, EffectKind::unknown});
+    };
+    for (Expr const* part = assignment.target; part; part = whole_of(*part)) {
+        Expr* const index = part->kind == ExprKind::index ? as<Index>(*part).index : nullptr;
+        if (index && (!written_locals(accesses_of(*index)).empty() ||
+                      find_reached({program, Reach::named_calls}, {index}, may_differ))) {
+            problems.push_back(
+                Diagnostic{Code::S7003, index->span,
+                           "this index has an effect, or may change during the step"}
+                    .suggest("write `let index = …` before the assignment, and use `index`"));
+        }
+    }
+}
+
 void check_subject(Expr const& subject, Problems& problems)
 {
     if (subject.kind == ExprKind::tuple) {

@@ -22,6 +22,10 @@ void check_condition(Program const& program, Expr* condition, Problems& problems
 /// looks into it.
 void check_borrow(Expr const& place, bool is_matched, Problems& problems);
 
+/// Checks an assignment whose value has a step. Its target is evaluated after the step, which must
+/// give the same element as before it.
+void check_assignment(Program const& program, Assign& assignment, Problems& problems);
+
 /// Checks the subject of an `if let`, a `match` or a `for` whose body has steps.
 void check_subject(Expr const& subject, Problems& problems);
 

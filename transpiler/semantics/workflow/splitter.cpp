@@ -206,7 +206,9 @@ void Splitter::split_statement(Stmt& statement)
     case StmtKind::for_:
         return split_for(as<For>(statement));
     case StmtKind::assign:
-        refuse_steps(as<Assign>(statement).target);
+        if (!refuse_steps(as<Assign>(statement).target)) {
+            check_assignment(nodes_.environment.program, as<Assign>(statement), machine_.problems);
+        }
         as<Assign>(statement).value = split_operand(as<Assign>(statement).value);
         return append_plain(flow_, &statement);
     default:
