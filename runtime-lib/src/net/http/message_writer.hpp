@@ -17,6 +17,9 @@ struct StreamedBody {
     std::function<std::unique_ptr<Framing>(bool is_chunked)> framing = {};
     SocketSettings settings = {};
     NetAccept accept = {};
+
+    // A small file is not streamed. This copy shows whether `body` still holds that file.
+    std::optional<String> whole_file = {};
 };
 
 // Returns whether all names are valid and no value has a line break, which could inject a header.

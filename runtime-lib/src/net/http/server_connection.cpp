@@ -155,6 +155,13 @@ private:
     // A wrapper may have given a streamed response a body, or have turned it into an error.
     static void drop_replaced_stream(HttpResponse& response)
     {
+        if (response.streamed_body != nullptr && response.streamed_body->whole_file) {
+            if (response.status >= 400 && response.body == *response.streamed_body->whole_file) {
+                response.body = String();
+            } else {
+                response.streamed_body = nullptr;
+            }
+        }
         if (response.streamed_body == nullptr ||
             (response.body.is_empty() &&
              (response.status < 400 || response.streamed_body->is_error))) {

@@ -123,6 +123,7 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
     }
     if (first->len() == range.end - range.first) {
         made.body = *first;
+        made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{.whole_file = *first});
     } else {
         made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{
             [range](HttpBody body) { return send_file(range, body); }, range.end - range.first});
