@@ -5,6 +5,7 @@
 #include <janus/actor_ref.hpp>
 #include <janus/cluster.hpp>
 #include <janus/detail/node/run_on.hpp>
+#include <janus/workflow.hpp>
 
 #include "admin/api_error.hpp"
 #include "admin/grain_json.hpp"
@@ -151,7 +152,7 @@ Task<> command_workflow(Inspector& inspector, StoreKey workflow, std::string act
     } else if (action != "retry") {
         throw ApiError(ApiError::bad_request, "the action must be retry, cancel or terminate");
     }
-    if (find_grain_type(here.grains, workflow.type)->workflow == nullptr) {
+    if (workflow_type_of(*find_grain_type(here.grains, workflow.type)) == nullptr) {
         throw ApiError(ApiError::not_found, "grains of this type are not workflows");
     }
     ActionOutcome const outcome;

@@ -16,11 +16,9 @@
 #include "parts/keys/keyed_calls.hpp"
 #include "parts/posts/posts_part.hpp"
 #include "parts/purge/purge_scan.hpp"
-#include "parts/queries/backfill.hpp"
 #include "parts/queries/columns_part.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "parts/session/grain_session.hpp"
-#include "parts/workflows/effect_gate.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "quarantine/quarantine.hpp"
 #include "quarantine/quarantine_part.hpp"
@@ -71,19 +69,26 @@ public:
     // The time for stopping the actors counts towards --drain.
     Duration begin_draining() override
     {
-        effects().close();
+        for (PartKind const* const kind : part_kinds()) {
+            kind->begin_draining(node_.runtime());
+        }
         Duration const left = has_drained() ? Duration() : node_.drain_time_left();
         return std::max(left - node_.options().shutdown, milliseconds(left.millis() / 2));
     }
-    bool has_drained() override { return effects().running_count() == 0; }
+    bool has_drained() override { return drain_problems().empty(); }
     std::vector<std::string> drain_problems() override
     {
-        return {"--drain is over, and effects of workflows are still running; their attempts count "
-                "as failed. Increase --drain"};
+        std::vector<std::string> problems;
+        for (PartKind const* const kind : part_kinds()) {
+            if (std::string_view const problem = kind->drain_problem(node_.runtime());
+                !problem.empty()) {
+                problems.emplace_back(problem);
+            }
+        }
+        return problems;
     }
 
 private:
-    EffectGate& effects() const { return node_.runtime().get<EffectGate>(); }
     Quarantine* quarantine() const { return node_.runtime().find<Quarantine>(); }
 
     void attach_host()
@@ -91,8 +96,9 @@ private:
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
         runtime.slots.emplace<LayoutInference>(runtime.clock());
-        attach_column_encoders(runtime);
-        attach_workflows(runtime);
+        for (PartKind const* const kind : part_kinds()) {
+            kind->attach(runtime);
+        }
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
         runtime.slots.emplace<Renames>(*host_);
@@ -118,7 +124,9 @@ private:
             start_due_scan(*host_);
         }
         if (!node_.is_simulated()) {
-            start_backfills(*host_);
+            for (PartKind const* const kind : part_kinds()) {
+                kind->start_background_work(*host_);
+            }
         }
     }
 

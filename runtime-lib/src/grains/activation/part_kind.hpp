@@ -10,6 +10,8 @@
 
 namespace janus::detail {
 
+class GrainHost;
+
 /// Says what a request of the runtime needs from its grain.
 enum class RequestRole : std::uint8_t {
     none,     ///< The request belongs to another kind of part, or to none.
@@ -63,6 +65,16 @@ public:
     /// Returns how much due work of the node waits for this kind of part, which delays further
     /// work.
     virtual std::size_t queued_work(Runtime&) const { return 0; }
+
+    // -- The life of a node, on the thread that starts or stops it
+    /// Adds to the runtime's slots what the parts of one node share.
+    virtual void attach(Runtime&) const {}
+    /// Starts the kind's own background work on a real node that hosts grains.
+    virtual void start_background_work(GrainHost&) const {}
+    /// Makes the parts begin no further work that the node would have to wait for.
+    virtual void begin_draining(Runtime&) const {}
+    /// Returns an error for the log while such work is unfinished, and otherwise an empty string.
+    virtual std::string_view drain_problem(Runtime&) const { return {}; }
 
 protected:
     ~PartKind() = default;

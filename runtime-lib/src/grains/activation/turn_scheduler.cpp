@@ -223,6 +223,21 @@ TurnScheduler::Step TurnScheduler::step_to_request()
     return Step::yield;
 }
 
+TurnScheduler::Step TurnScheduler::step_for_deactivation()
+{
+    if (grain_.parts.any(&GrainPart::prevents_leaving)) {
+        return Step::proceed;
+    }
+    // Grains with pending work could activate each other without end, and without any turn.
+    if (!idle_.is_deactivation_requested() &&
+        grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
+        (has_had_turn_ || !grain_.parts.any(&GrainPart::keeps_active))) {
+        idle_.set_reason(DeactivationReason::memory);
+        return Step::sleep;
+    }
+    return idle_.step_for_deactivation();
+}
+
 TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
 {
     // The budget is one message, so that every message passes through here. After `turn_budget`
@@ -249,16 +264,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (grain_.parts.any(&GrainPart::has_requests) && is_between_handlers()) {
         return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
     }
-    // Grains with pending work could activate each other without end, and without any turn.
-    if (!idle_.is_deactivation_requested() &&
-        grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
-        (has_had_turn_ || !grain_.parts.any(&GrainPart::keeps_active)) &&
-        !grain_.parts.any(&GrainPart::prevents_leaving)) {
-        idle_.set_reason(DeactivationReason::memory);
-        return Step::sleep;
-    }
-    if (Step const step = idle_.step_for_deactivation();
-        step != Step::proceed && !grain_.parts.any(&GrainPart::prevents_leaving)) {
+    if (Step const step = step_for_deactivation(); step != Step::proceed) {
         return step;
     }
     Step const step =

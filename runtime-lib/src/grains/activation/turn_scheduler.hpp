@@ -37,6 +37,7 @@ private:
     Step step_for_parts(Moment moment, bool is_committing);
     Step step_during_commit(Moment moment);
     Step step_to_request();
+    Step step_for_deactivation();
     Step step_to_next_message(bool may_hibernate);
     bool awaits_only_messages() const;
 

@@ -43,7 +43,6 @@ class GrainActivation;
 struct GrainId;
 class PartVisitor;
 class StateParts;
-struct WorkflowType;
 
 // A grain's object outside any activation, into which a row is decoded to compute its columns. The
 // methods do what those of `Grain` do.
@@ -62,6 +61,11 @@ struct ExposedType {
     GrainView const& view;
     // Constructs an object in its initial state. Returns null if `key` is not a key of this type.
     std::unique_ptr<DetachedGrain> (*make_detached)(std::string const& key);
+};
+
+// The base of a table through which a part of the runtime reaches generated code; see PartCodeOf.
+struct PartCode {
+    std::string_view part; // identifies the derived class
 };
 
 // The runtime's description of a grain class.
@@ -101,8 +105,15 @@ struct GrainType {
     bool initial_state_varies = false;  // if the grain has no stored state
     bool upgraded_state_varies = false; // if that state lacks a field or has an older revision
     bool has_migration_hook = false;
-    bool has_deactivation_hook = false;     // `on_deactivate` or `on_stop`
-    WorkflowType const* workflow = nullptr; // null unless the type has `on_run`
+    bool has_deactivation_hook = false; // `on_deactivate` or `on_stop`
+    PartCode const* part_code = nullptr;
+};
+
+// A part that needs code of the grain class `T` specialises this template in its own header.
+template <class T> struct PartCodeOf {
+    static constexpr PartCode const* table = nullptr;
+    // Returns a stored field that can no longer change, or null.
+    static void const* constant_field(T&) { return nullptr; }
 };
 
 // Waits until the grain's row has been loaded. Throws if it cannot be loaded.

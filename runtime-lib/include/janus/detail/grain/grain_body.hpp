@@ -79,11 +79,8 @@ public:
     }
     void show([[maybe_unused]] StateParts& parts) override
     {
-        if constexpr (requires { actor_->janus_workflow(); }) {
-            auto const& input = std::get<3>(actor_->janus_workflow());
-            parts.skip_constant(input.is_some() ? &input : nullptr);
-        }
         if constexpr (is_durable<T>() && Record<T>) {
+            parts.skip_constant(PartCodeOf<T>::constant_field(*actor_));
             actor_->serialize(parts, 0u);
         }
     }
@@ -319,17 +316,6 @@ template <class Key> void show_default_key(PartVisitor& visitor)
     visitor.element(&key, wire_type<Key>);
 }
 
-template <class T> struct WorkflowTable; // see workflow_type.hpp
-
-template <class T> constexpr WorkflowType const* workflow_type_of()
-{
-    if constexpr (requires { typename actor_traits<T>::workflow; }) {
-        return &WorkflowTable<T>::type;
-    } else {
-        return nullptr;
-    }
-}
-
 template <class T>
 inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          revision_of<T>(),
@@ -362,7 +348,7 @@ inline constexpr GrainType grain_type_of{actor_traits<T>::name,
                                          UpgradedStateVaries<T>,
                                          HasMigrationHook<T>,
                                          HasDeactivationHook<T>,
-                                         workflow_type_of<T>()};
+                                         PartCodeOf<T>::table};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

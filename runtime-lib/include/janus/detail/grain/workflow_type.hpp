@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
+#include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -97,7 +99,9 @@ struct WorkflowFields {
     void const* result; ///< The value in `output`, or null.
 };
 
-struct WorkflowType {
+struct WorkflowType : PartCode {
+    static constexpr std::string_view part_name = "workflows";
+
     WireType const& input;
     WireType const& output;
     WorkflowFields (*fields)(Grain& body);
@@ -105,9 +109,20 @@ struct WorkflowType {
     // These two take over a sending reference to the slot of a request for the result.
     void (*send_result)(ReplySlot* request, void const* result);
     void (*ask_again)(Address grain, ReplySlot* request);
+    std::span<std::string_view const> condition_steps; ///< The names of its `step.until`s.
 };
 
-template <class T> struct WorkflowTable {
+/// Returns null unless the type has `on_run`.
+inline WorkflowType const* workflow_type_of(GrainType const& type)
+{
+    return type.part_code != nullptr && type.part_code->part == WorkflowType::part_name
+               ? static_cast<WorkflowType const*>(type.part_code)
+               : nullptr;
+}
+
+template <class T>
+    requires requires { typename actor_traits<T>::workflow; }
+struct PartCodeOf<T> {
     template <std::size_t index>
     using Content = typename std::remove_cvref_t<
         std::tuple_element_t<index, decltype(std::declval<T&>().janus_workflow())>>::value_type;
@@ -141,8 +156,29 @@ template <class T> struct WorkflowTable {
         ActorRef<Protocol>(grain).send(typename Protocol::Result{Reply<Out>::adopt(request)});
     }
 
-    static constexpr WorkflowType type{wire_type<In>, wire_type<Out>, &fields,
-                                       &resume,       &send_result,   &ask_again};
+    static constexpr std::span<std::string_view const> condition_steps()
+    {
+        if constexpr (requires { actor_traits<T>::condition_steps; }) {
+            return actor_traits<T>::condition_steps;
+        } else {
+            return {};
+        }
+    }
+    static void const* constant_field(T& grain)
+    {
+        auto const& input = std::get<3>(grain.janus_workflow());
+        return input.is_some() ? &input : nullptr;
+    }
+
+    static constexpr WorkflowType type{{WorkflowType::part_name},
+                                       wire_type<In>,
+                                       wire_type<Out>,
+                                       &fields,
+                                       &resume,
+                                       &send_result,
+                                       &ask_again,
+                                       condition_steps()};
+    static constexpr PartCode const* table = &type;
 };
 
 // These return the `Option` in the running grain, and panic unless its content has that type.

@@ -4,6 +4,7 @@
 
 #include "activation/incarnation.hpp"
 #include "message/runtime.hpp"
+#include "parts/queries/backfill.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
@@ -55,14 +56,11 @@ public:
         return grain.parts.ensure<ColumnsPart>(grain);
     }
     bool belongs_to(GrainType const& type) const override { return type.exposed != nullptr; }
+    void attach(Runtime& runtime) const override { runtime.slots.emplace<ColumnEncoders>(); }
+    void start_background_work(GrainHost& host) const override { start_backfills(host); }
 };
 
 } // namespace
-
-void attach_column_encoders(Runtime& runtime)
-{
-    runtime.slots.emplace<ColumnEncoders>();
-}
 
 PartKind const& columns_kind()
 {

@@ -5,8 +5,6 @@
 
 namespace janus::detail {
 
-/// Call it before the node activates a grain.
-void attach_column_encoders(Runtime& runtime);
 PartKind const& columns_kind();
 
 } // namespace janus::detail

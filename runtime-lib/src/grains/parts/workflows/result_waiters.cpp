@@ -50,7 +50,7 @@ void ResultWaiters::reply(WorkflowInstance const& workflow)
         return fail(error.is_some() ? to_ask_error(*error) : AskError{AskError::NoReply{}});
     }
     for (Request& request : std::exchange(requests_, {})) {
-        grain_.type().workflow->send_result(request.release(), result);
+        workflow_type_of(grain_.type())->send_result(request.release(), result);
     }
 }
 
@@ -58,7 +58,7 @@ void ResultWaiters::ask_again()
 {
     remove_unwanted();
     for (Request& request : std::exchange(requests_, {})) {
-        grain_.type().workflow->ask_again(address_of(grain_.cell()), request.release());
+        workflow_type_of(grain_.type())->ask_again(address_of(grain_.cell()), request.release());
     }
 }
 

@@ -40,7 +40,7 @@ Task<> Segment::run()
         if (std::optional<SpanContext> const span = trace_of_workflow(grain_, before_)) {
             scope.emplace(*span);
         }
-        Task<> code = grain_.type().workflow->resume(*grain_.incarnation().state().object);
+        Task<> code = workflow_type_of(grain_.type())->resume(*grain_.incarnation().state().object);
         co_await code;
         check_result();
     } catch (...) {

@@ -82,7 +82,7 @@ void WorkflowInstance::count(std::string_view event) const
 
 WorkflowFields WorkflowInstance::object_fields() const
 {
-    return grain_.type().workflow->fields(*grain_.incarnation().state().object);
+    return workflow_type_of(grain_.type())->fields(*grain_.incarnation().state().object);
 }
 
 void WorkflowInstance::update_columns() const
@@ -390,7 +390,7 @@ void WorkflowInstance::notify_joiners()
     }
     StepOutcome outcome{stored().error};
     if (void const* const result = object_fields().result) {
-        outcome = encode_outcome(result, grain_.type().workflow->output);
+        outcome = encode_outcome(result, workflow_type_of(grain_.type())->output);
     }
     auto const joiners = stored().joiners;
     for (auto const& [parent, step_id] : joiners) {

@@ -32,7 +32,7 @@ bool is_scanned(GrainContext const& grain)
 
 void WorkflowPart::on_restore(StoreRow const& row)
 {
-    if (grain_.type().workflow == nullptr) {
+    if (workflow_type_of(grain_.type()) == nullptr) {
         return; // a command has reached a version without `on_run`
     }
     active_.emplace(grain_);
@@ -364,7 +364,7 @@ void WorkflowPart::add_to_commit(Commit& commit)
 bool WorkflowPart::accept(Envelope& request, bool)
 {
     auto& command = *static_cast<WorkflowCommand*>(request.payload());
-    if (grain_.type().workflow != nullptr) {
+    if (workflow_type_of(grain_.type()) != nullptr) {
         commands_.push_back(std::move(command));
     } else {
         command.reply.send(false);

@@ -25,7 +25,10 @@ public:
     {
         return grain.parts.ensure<WorkflowPart>(grain);
     }
-    bool belongs_to(GrainType const& type) const override { return type.workflow != nullptr; }
+    bool belongs_to(GrainType const& type) const override
+    {
+        return workflow_type_of(type) != nullptr;
+    }
     void read_fields(StateReader& reader, GrainState& state) const override
     {
         Option<StoredWorkflow> stored;
@@ -55,12 +58,26 @@ public:
         return std::max(runtime.get<EffectGate>().waiting_count(), max_unpaced_effects) -
                max_unpaced_effects;
     }
+
+    void attach(Runtime& runtime) const override
+    {
+        runtime.slots.emplace<EffectGate>();
+        runtime.slots.emplace<WorkflowMetrics>(runtime.metrics.registry());
+    }
+    void begin_draining(Runtime& runtime) const override { runtime.get<EffectGate>().close(); }
+    std::string_view drain_problem(Runtime& runtime) const override
+    {
+        return runtime.get<EffectGate>().running_count() == 0
+                   ? ""
+                   : "--drain is over, and effects of workflows are still running; their attempts "
+                     "count as failed. Increase --drain";
+    }
 };
 
 WorkflowPart& own_workflow_part()
 {
     GrainActivation& grain = own_activation();
-    if (grain.type().workflow == nullptr) {
+    if (workflow_type_of(grain.type()) == nullptr) {
         panic("P004",
               fmt::format("{} is not a workflow, because it has no `on_run`", grain.text()));
     }
@@ -110,12 +127,6 @@ PartKind const& workflows_kind()
     return kind;
 }
 
-void attach_workflows(Runtime& runtime)
-{
-    runtime.slots.emplace<EffectGate>();
-    runtime.slots.emplace<WorkflowMetrics>(runtime.metrics.registry());
-}
-
 StepOutcome encode_outcome(void const* value, WireType const& type)
 {
     if (&type == &wire_type<Unit>) {
@@ -134,7 +145,7 @@ Task<StepOutcome> ready_outcome(StepOutcome outcome)
 void* workflow_input_field(WireType const& type)
 {
     WorkflowInstance const& workflow = own_workflow_part().active().instance;
-    if (&type != &own_activation().type().workflow->input) {
+    if (&type != &workflow_type_of(own_activation().type())->input) {
         panic("P004",
               "the argument of `workflow_start` must have the type of the workflow's input");
     }
@@ -144,7 +155,7 @@ void* workflow_input_field(WireType const& type)
 void* workflow_output_field(WireType const& type)
 {
     WorkflowInstance const& workflow = advancing_workflow();
-    if (&type != &own_activation().type().workflow->output) {
+    if (&type != &workflow_type_of(own_activation().type())->output) {
         panic("P004",
               "the argument of `workflow_return` must have the type of the workflow's result");
     }
@@ -154,7 +165,7 @@ void* workflow_output_field(WireType const& type)
 void start_workflow(void const* input, std::function<void()> assign)
 {
     ActiveWorkflow& active = own_workflow_part().active();
-    if (encode_outcome(input, own_activation().type().workflow->input).error.is_some()) {
+    if (encode_outcome(input, workflow_type_of(own_activation().type())->input).error.is_some()) {
         return refuse_start(message_too_large());
     }
     assign();

@@ -11,8 +11,6 @@
 namespace janus::detail {
 
 PartKind const& workflows_kind();
-/// Attaches what the workflows of one node share.
-void attach_workflows(Runtime& runtime);
 
 /// The request of an operator. It never reaches the grain's own code.
 struct WorkflowCommand {
