@@ -241,6 +241,7 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
 void GrainActivation::begin_message() noexcept
 {
     if (!has_yet_to_run(cell())) {
+        incarnation_->scheduler().count_taken_message();
         turn_metrics_.begin(*this);
     }
 }
@@ -295,8 +296,11 @@ ExitReason GrainActivation::exit_reason() const
 // A grain that has hibernated must first run to its receive, and then gets this step again.
 Behaviour GrainActivation::begin_turn()
 {
-    begin_message();
-    return has_yet_to_run(cell()) ? Behaviour() : incarnation_->scheduler().begin_turn();
+    if (has_yet_to_run(cell())) {
+        return {};
+    }
+    turn_metrics_.begin(*this);
+    return incarnation_->scheduler().begin_turn();
 }
 
 bool GrainActivation::repeats_turn() const

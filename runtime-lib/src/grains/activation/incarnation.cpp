@@ -193,7 +193,14 @@ bool Incarnation::try_intercept(Envelope& request)
     if (is_for_maintenance() && role != RequestRole::query && role != RequestRole::command) {
         return false;
     }
-    return kind->ensure(grain_).accept(request, may_requests_stay_);
+    if (may_requests_stay_ && grain_.parts.any(&GrainPart::defers_requests)) {
+        return false;
+    }
+    bool const is_taken = kind->ensure(grain_).accept(request, may_requests_stay_);
+    if (is_taken) {
+        scheduler_.count_taken_message();
+    }
+    return is_taken;
 }
 
 Incarnation::Step Incarnation::before_wait(Activation::Wait wait)

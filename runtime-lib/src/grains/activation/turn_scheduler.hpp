@@ -27,6 +27,10 @@ public:
     /// Implements `Activation::begin_turn`.
     Behaviour begin_turn() { return turn_owner_->begin_turn(); }
 
+    /// Counts the messages and requests that have been taken from the mailbox. It wraps around.
+    std::uint32_t taken_messages() const { return taken_messages_; }
+    void count_taken_message() { ++taken_messages_; }
+
     bool has_tasks() const;
     bool is_between_handlers() const;
     bool may_leave() const;
@@ -47,6 +51,7 @@ private:
     IdleTracker& idle_;
     GrainPart* turn_owner_ = nullptr; // the part for which the step `begin_turn` was last returned
     std::uint32_t messages_ = 0;
+    std::uint32_t taken_messages_ = 0;
     bool has_had_turn_ = false;
 };
 

@@ -83,6 +83,8 @@ public:
     /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
     /// may return false instead, and take the request from the mailbox in `before_commit`.
     virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }
+    /// Returns true if requests must stay in the mailbox until the offered turns have run.
+    virtual bool defers_requests() const { return false; }
     /// These two return true if the part has taken what the next commit removes from an outbox or
     /// acknowledges. They are called between two handlers; see delivery/durable_call.hpp.
     virtual bool accept_reply(std::int64_t /*call*/, AskError const& /*outcome*/) { return false; }

@@ -160,12 +160,24 @@ bool WorkflowPart::extends_commit()
     if (!active_ || active_->has_just_run || !is_between_turns()) {
         return false;
     }
+    active_->times_out = try_time_out();
     if (awaits_condition()) {
         return !has_only_own_changes() || active_->owes_probe || stored().stuck.is_some() ||
-               active_->instance.is_due();
+               active_->times_out;
     }
     return active_->instance.field().is_changed() && has_only_own_changes() &&
            try_prepare_segment();
+}
+
+// Returns true if a condition is past its deadline, and no earlier message can still fulfil it.
+bool WorkflowPart::try_time_out()
+{
+    std::optional<EarlierMessages>& earlier = active_->before_timeout;
+    if (!awaits_condition() || !active_->instance.is_due()) {
+        earlier.reset();
+        return false;
+    }
+    return (earlier ? *earlier : earlier.emplace(grain_)).try_finish();
 }
 
 bool WorkflowPart::has_waiting_message() const
@@ -331,6 +343,10 @@ Behaviour WorkflowPart::run_segment()
         active_->yields_to_messages = true;
         end_with_turn(grain_, active_->permission);
     }
+    if (!segment->is_probe() || !awaits_condition()) {
+        active_->before_timeout.reset();
+    }
+    active_->times_out = false;
     active_->has_just_run = true;
     grain_.incarnation().state().must_write |= std::exchange(active_->owes_probe, false);
 }
@@ -370,6 +386,12 @@ bool WorkflowPart::accept(Envelope& request, bool)
         command.reply.send(false);
     }
     return true;
+}
+
+// A stream of posts or of calls with a key could otherwise delay a timeout forever.
+bool WorkflowPart::defers_requests() const
+{
+    return active_ && active_->before_timeout && active_->before_timeout->are_taken();
 }
 
 bool WorkflowPart::accept_reply(std::int64_t call, AskError const& outcome)

@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "parts/workflows/earlier_messages.hpp"
 #include "parts/workflows/effect_attempt.hpp"
 #include "parts/workflows/result_waiters.hpp"
 #include "parts/workflows/segment.hpp"
@@ -22,7 +23,9 @@ struct ActiveWorkflow {
     Attempt permission;                 ///< For a segment that may have ended a process.
     std::optional<Countdown> timer;
     std::int64_t timer_due_at = 0;
-    std::optional<Countdown> quiet_time; ///< Until the grain leaves memory.
+    std::optional<Countdown> quiet_time;           ///< Until the grain leaves memory.
+    std::optional<EarlierMessages> before_timeout; ///< While a condition is past its deadline.
+    bool times_out = false; ///< The probe that is about to run fails the step, or ends it.
     /// The workflow's code has been the last to run, and the commit has yet to follow.
     bool has_just_run = false;
     /// The row is due only because it has changes that the condition has not seen.
@@ -54,6 +57,7 @@ public:
     void on_message_end() override;
     void add_to_commit(Commit& commit) override;
     bool accept(Envelope& request, bool) override;
+    bool defers_requests() const override;
     bool accept_reply(std::int64_t call, AskError const& outcome) override;
     bool accept_notice(StoredMessage const& notice) override;
 
@@ -73,6 +77,7 @@ private:
     bool has_waiting_message() const;
     bool try_prepare_segment();
     bool try_get_permission();
+    bool try_time_out();
     void collect_outcome();
     void set_timer();
     void leave_memory_if_quiet();

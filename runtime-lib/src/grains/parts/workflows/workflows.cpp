@@ -332,7 +332,7 @@ bool workflow_reached(bool condition)
     }
     detail::WorkflowInstance& workflow = detail::own_segment().workflow();
     if (workflow.stored().step.phase == detail::StepPhase::waiting &&
-        (condition || workflow.is_due())) {
+        (condition || detail::own_workflow_part().active().times_out)) {
         workflow.end_step(
             {condition ? Option<Error>() : Option<Error>(Error(AskError{AskError::Timeout{}}))});
     }
