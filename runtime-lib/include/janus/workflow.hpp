@@ -124,6 +124,9 @@ template <class T> Result<T, Error> workflow_outcome()
 /// Implements `step.id()`, which is the same in all attempts at one step and differs between all
 /// others. Panics unless the caller is the effect of `step.run`, or one of its tasks.
 String workflow_step_id();
+/// Ends an iteration of a `loop` or a `while` that has steps. Makes the workflow `Stuck` if such
+/// loops have caught `Cancelled` 1,000 times, because they would commit without end.
+void workflow_repeat();
 
 // -- Ending
 

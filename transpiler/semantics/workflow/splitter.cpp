@@ -403,7 +403,8 @@ void Splitter::split_while(While& loop)
         body = nodes_.if_(loop.condition, loop.body, stop);
         as<If>(*body).pattern = loop.pattern;
     }
-    split_loop(loop, [&](Loop const&) { split_into(body, Discard{}); }, [](Loop const&) {});
+    auto const advance = [&](Loop const&) { flow_.append(nodes_.runtime("workflow_repeat", {})); };
+    split_loop(loop, [&](Loop const&) { split_into(body, Discard{}); }, advance);
 }
 
 /// The name comes from the loop's own variable and not from a step, so that steps can be added.

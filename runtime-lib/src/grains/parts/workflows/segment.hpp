@@ -33,7 +33,8 @@ public:
     WorkflowInstance& workflow() const { return workflow_; }
 
     std::unique_ptr<StepEffect> effect; ///< The closure that the code has offered, if any.
-    bool checks_encoding = false;       ///< A state that cannot be stored then counts as a panic.
+    bool has_repeated = false;    ///< The code has ended an iteration of a `loop` or a `while`.
+    bool checks_encoding = false; ///< A state that cannot be stored then counts as a panic.
 
 private:
     void check_result() const;

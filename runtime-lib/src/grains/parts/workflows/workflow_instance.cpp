@@ -8,6 +8,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/history_event.hpp"
 #include "parts/workflows/effect_attempt.hpp"
+#include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
 #include "spans/span_recorder.hpp"
@@ -19,6 +20,11 @@ namespace {
 constexpr std::string_view join_protocol = "@Workflow";
 // The quarantine also gives up after so many processes.
 constexpr std::int64_t max_lost_attempts = 3;
+// This is enough for a loop that skips its remaining items, and takes a store a few seconds.
+constexpr std::int64_t max_ignored_cancellations = 1'000;
+constexpr std::string_view endless_loop_reason =
+    "it is cancelled, but a loop keeps catching `Cancelled`; let that error leave the loop, or end "
+    "the workflow on the dashboard";
 
 // The content of the notices `Join`, which has the parent, and `Joined`, which has the outcome.
 struct JoinNotice {
@@ -73,7 +79,11 @@ WorkflowMetrics::WorkflowMetrics(MetricFamily::Registry& registry)
 
 WorkflowInstance::WorkflowInstance(GrainActivation& grain)
     : grain_(grain), field_(grain.incarnation().state().ensure_field<WorkflowField>())
-{}
+{
+    if (stored().stuck.is_some() && stored().stuck->reason.view() == endless_loop_reason) {
+        ignored_cancellations_ = max_ignored_cancellations;
+    }
+}
 
 void WorkflowInstance::count(std::string_view event) const
 {
@@ -109,6 +119,7 @@ void WorkflowInstance::start()
     if (stored().status() != WorkflowStatus::New) {
         return;
     }
+    ignored_cancellations_ = 0;
     StoredWorkflow& workflow = field_.edit();
     workflow.started_at = workflow.step.entered_at = workflow.step.due_at = now();
     workflow.run = grain_.runtime().random().next();
@@ -161,6 +172,7 @@ bool WorkflowInstance::handle_command(std::uint8_t action)
         field_.edit().step.outcome = {error};
         finish(error);
     } else if (action == WorkflowCommand::retry && stored().is_paused()) {
+        ignored_cancellations_ = 0;
         resume(true);
     } else if (action == WorkflowCommand::retry &&
                stored().is_at(StepKind::run, StepPhase::waiting)) {
@@ -274,6 +286,14 @@ void WorkflowInstance::trace_wait() const
     describe_step(span, grain_, step);
     if (step.outcome.error.is_some()) {
         span.fail(step.outcome.error->name().view());
+    }
+}
+
+void WorkflowInstance::check_repetition()
+{
+    if (stored().is_cancelled && !stored().step.is_deferred &&
+        ++ignored_cancellations_ > max_ignored_cancellations) {
+        throw WorkflowStuck{std::string(endless_loop_reason)};
     }
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// WorkflowInstance has the transitions of a StoredWorkflow. It runs none of the program's code and
-// keeps nothing outside the row. Only the turns of an active grain use it.
+// WorkflowInstance has the transitions of a StoredWorkflow. It runs none of the program's code.
+// Only the turns of an active grain use it.
 
 #include "activation/grain_activation.hpp"
 #include "observe/metrics.hpp"
@@ -42,6 +42,9 @@ public:
     void call(StoredPost post);
     void join(GrainId const& child);
     void end_step(StepOutcome outcome);
+    /// Throws WorkflowStuck if the loop that is about to repeat keeps ignoring a cancellation. Call
+    /// it at most once in a segment, before the next step is entered.
+    void check_repetition();
     void finish(Option<Error> error);
     /// Pauses the workflow after a segment has been undone.
     void get_stuck(std::string_view reason, bool is_deferred_error = false);
@@ -65,6 +68,7 @@ private:
 
     GrainActivation& grain_;
     WorkflowField& field_;
+    std::int64_t ignored_cancellations_ = 0;
 };
 
 } // namespace janus::detail

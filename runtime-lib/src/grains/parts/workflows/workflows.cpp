@@ -344,6 +344,13 @@ bool workflow_joined()
     return detail::has_step_outcome(detail::StepKind::join);
 }
 
+void workflow_repeat()
+{
+    if (!std::exchange(detail::own_segment().has_repeated, true)) {
+        detail::advancing_workflow().check_repetition();
+    }
+}
+
 void workflow_fail(Error error)
 {
     detail::advancing_workflow().finish(std::move(error));
