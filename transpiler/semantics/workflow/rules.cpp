@@ -6,6 +6,7 @@
 #include "semantics/analyse/node_effects.hpp"
 #include "semantics/analyse/reached_code.hpp"
 #include "semantics/analyse/waits.hpp"
+#include "semantics/environment/environment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -55,6 +56,42 @@ void check_segment_call(Program const& program, Call& call, Problems& problems)
             Diagnostic{Code::S7003, call.span, "`step.id()` has a value only while an effect runs"}
                 .suggest("call it in the closure: `step.run(\"charge\", || charge(step.id()))`"));
     }
+}
+
+/// Returns whether a value of the type consists of nothing but connections and similar resources.
+bool is_resource(TypeTable& types, TypeRef type)
+{
+    return !find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
+        if (is_local_object(part.type) || (is_handle(part.type) && why_not_storable(part.type))) {
+            return AcceptPart{};
+        }
+        return why_not_storable(part.type) ? PartVerdict(InspectPart{}) : RejectPart{"is data"};
+    });
+}
+
+/// Returns whether a `let` field holds data that two activations may compute differently.
+bool may_change_on_activation(Environment& environment, Actor const& grain, Local const& local)
+{
+    auto const found = std::ranges::find(grain.state_locals, &local);
+    if (found == grain.state_locals.end()) {
+        return false;
+    }
+    Field const& field = grain.state[static_cast<std::size_t>(found - grain.state_locals.begin())];
+    if (!field.transient || !field.initial || is_resource(environment.types, field.type)) {
+        return false;
+    }
+    auto const varies = [&](ReachedNode reached) {
+        Expr const& node = *reached.node;
+        if (node.kind == ExprKind::local) {
+            Local const& other = *as<LocalRef>(node).local;
+            return other.kind == LocalKind::state && &other != &local &&
+                   (other.mutable_ || may_change_on_activation(environment, grain, other));
+        }
+        return (node.kind == ExprKind::global && as<GlobalRef>(node).global->mutable_) ||
+               reached.effects.has(
+                   {EffectKind::clock, EffectKind::random, EffectKind::io, EffectKind::unknown});
+    };
+    return bool(find_reached({environment.program, Reach::named_calls}, {field.initial}, varies));
 }
 
 /// Finds the calls and operations that need the grain itself.
@@ -196,7 +233,7 @@ void check_step(Call const& call, Step const& step, Machine& machine)
     }
 }
 
-void check_effect(Expr* effect, Problems& problems)
+void check_effect(Environment& environment, Actor const& grain, Expr* effect, Problems& problems)
 {
     GrainUseFinder(problems).visit(effect);
 
@@ -221,6 +258,16 @@ void check_effect(Expr* effect, Problems& problems)
                     .suggest(
                         fmt::format("write `let current = {}` before the step, and use `current`",
                                     local.name)));
+        } else if (local.kind == LocalKind::state &&
+                   may_change_on_activation(environment, grain, local)) {
+            problems.push_back(Diagnostic{
+                Code::S7006, use->span,
+                fmt::format("the closure of `step.run` cannot use the field `{}`", local.name)}
+                                   .note("the field is not stored, so after a crash the next "
+                                         "attempt could send another value")
+                                   .suggest(fmt::format("write `let current = {}` before the step, "
+                                                        "or read a credential inside the closure",
+                                                        local.name)));
         }
     }
 }

@@ -13,7 +13,7 @@ void check_segment_statement(Stmt const& statement, Problems& problems);
 void check_step(Call const& call, Step const& step, Machine& machine);
 
 /// Checks the closure that `step.run` is given.
-void check_effect(Expr* effect, Problems& problems);
+void check_effect(Environment& environment, Actor const& grain, Expr* effect, Problems& problems);
 
 /// Checks the body of the condition of `step.until`.
 void check_condition(Program const& program, Expr* condition, Problems& problems);

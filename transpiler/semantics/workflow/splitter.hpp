@@ -67,6 +67,7 @@ private:
     Nodes& nodes_;
     StepUsers const& users_;
     Flow flow_;
+    Actor const* grain_ = nullptr; // set by `split_hook`
     bool is_retired_ = false;
 };
 

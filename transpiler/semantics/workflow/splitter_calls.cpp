@@ -93,6 +93,7 @@ Expr* as_duration(Nodes& nodes, Expr* time)
 
 void Splitter::split_hook(Actor const& grain, Hook const& hook)
 {
+    grain_ = &grain;
     Environment& environment = nodes_.environment;
     TypeRef const output = grain.workflow->protocol->arguments[1];
     Cloner cloner(nodes_);
@@ -479,7 +480,7 @@ Expr* Splitter::has_outcome(Call& call, Statements& before)
         return nodes_.boolean(false); // `StepUsers` reports the step.
     }
     if (kind == "run") {
-        check_effect(call.arguments[1], machine_.problems);
+        check_effect(nodes_.environment, *grain_, call.arguments[1], machine_.problems);
         return nodes_.runtime("workflow_ran", {detach_effect(nodes_, call.arguments[1], before)},
                               boolean);
     }
