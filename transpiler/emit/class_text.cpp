@@ -121,6 +121,9 @@ std::string post_traits(cpp::Actor const& actor)
     if (!actor.workflow.empty()) {
         facts += fmt::format("using workflow = {};\n", actor.workflow);
     }
+    if (!actor.condition_steps.empty()) {
+        facts += names_text("condition_steps", actor.condition_steps);
+    }
     if (!actor.returned.empty()) {
         facts += fmt::format("using returned = {};\n", actor.returned);
     }

@@ -3,7 +3,8 @@
 // member `janus_resume` runs one segment: it takes the outcome of the step at which the workflow
 // is, and continues until it enters the next step or ends. The member `janus_workflow` ties the
 // stored fields for the status, the step, the error, the input and the output, and `actor_traits`
-// names the protocol as `workflow`. See docs/internals/workflow-runtime.md.
+// names the protocol as `workflow` and lists the names of the `condition_steps`. See
+// docs/internals/workflow-runtime.md.
 //
 // These functions are used by generated code. They act on the running grain, and never wait.
 

@@ -409,6 +409,7 @@ template <> struct janus::actor_traits<order::Order> {
     static constexpr std::uint32_t revision = 1;
     static constexpr bool posts = true;
     using workflow = janus::Workflow<order::Cart, janus::String>;
+    static constexpr std::array<std::string_view, 1> condition_steps{"approval"};
     static constexpr std::array<janus::ViewColumn, 4> columns{{
         {"id", janus::ColumnType::text, janus::ColumnRole::key},
         {"status", janus::ColumnType::text, janus::ColumnRole::indexed},

@@ -113,6 +113,28 @@ def cluster():
     expect_equal(result.result(), effect)
 
 
+def changed_condition():
+    """More workflows than one page of the scan wait, and none of them gets a message."""
+    old = Service("gate")
+    old.get("start/g/gate/300")
+    wait_until(lambda: old.metric(r'workflow_events_total\S*event="started"') == 300, "all start")
+    old.drain()
+    new = Service("gate", "lenient")
+    wait_until(lambda: len(new.logged(r"(g\d+) has passed")) == 300, "all continue")
+
+
+def changed_condition_in_cluster():
+    """The node that scans has the new version before the host of the workflow has left."""
+    new = Service("gates", "lenient", node="new")
+    new.await_up()
+    old = Service("gates", node="old")
+    old.await_up()
+    old.get("migrate/late/old")
+    old.get("start/late/gate")
+    old.drain()
+    new.await_log("late has passed")
+
+
 def lost_commits():
     """The dump stands for an asynchronous standby, which lacks the commits that follow it."""
     primary = Service("primary")
@@ -131,6 +153,7 @@ def lost_commits():
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits]
+checks += [changed_condition, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:
     running.result()

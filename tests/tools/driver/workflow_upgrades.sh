@@ -62,6 +62,11 @@ run run --store shop.db giftless/order.jan -- go e
 expect_report 0 paused
 act old await e $'ship 1\nship 2\ndone 6 3'
 
+# A condition that the new version finds true needs no message.
+version lenient 's/\|\| may_go/|| true/'
+act old start f ''
+act lenient watch f $'ship 1\nship 2\ndone 6 3'
+
 rehearse() {
     cp "$1/order.jan" order.jan
     run test --upgrade-from old --seeds 10 --filter order order.jan

@@ -421,6 +421,11 @@ private:
             auto const field = std::ranges::find(actor_.state_locals, name, &Local::name);
             made_.workflow_members.push_back(module_.names.member(*field));
         }
+        for (WorkflowPlace const& step : actor_.workflow->steps) {
+            if (step.kind == "until") {
+                made_.condition_steps.push_back(step.name);
+            }
+        }
     }
 
     void post_traits()

@@ -43,6 +43,7 @@ public:
 
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     bool scans_reminders_of(GrainType const&) override { return false; }
+    std::uint64_t membership_version() override { return 0; }
     bool holds_lease() const override { return false; }
     OwnerKind kind_of_owner(std::uint64_t) override { return OwnerKind::live_member; }
 

@@ -22,6 +22,7 @@ public:
 
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     bool scans_reminders_of(GrainType const& type) override;
+    std::uint64_t membership_version() override { return membership()->view; }
     bool holds_lease() const override { return lease.is_held(); }
     OwnerKind kind_of_owner(std::uint64_t owner) override;
 

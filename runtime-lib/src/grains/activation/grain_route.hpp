@@ -94,6 +94,8 @@ public:
     /// Returns whether this node should now scan the store for overdue reminders of the type. It is
     /// harmless if several nodes do. Any thread may call it.
     virtual bool scans_reminders_of(GrainType const& type) = 0;
+    /// Returns a number that changes when a member joins or leaves. Any thread may call it.
+    virtual std::uint64_t membership_version() = 0;
     /// Returns whether this node is sure to be a member now. Any thread may call it.
     virtual bool holds_lease() const = 0;
     /// Classifies the owner of a row. The result is reliable if this node has held its lease since

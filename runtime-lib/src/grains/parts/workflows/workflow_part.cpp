@@ -163,7 +163,7 @@ bool WorkflowPart::extends_commit()
     active_->times_out = try_time_out();
     if (awaits_condition()) {
         return !has_only_own_changes() || active_->owes_probe || stored().stuck.is_some() ||
-               active_->times_out;
+               active_->times_out || !active_->has_probed;
     }
     return active_->instance.field().is_changed() && has_only_own_changes() &&
            try_prepare_segment();
@@ -347,7 +347,7 @@ Behaviour WorkflowPart::run_segment()
         active_->before_timeout.reset();
     }
     active_->times_out = false;
-    active_->has_just_run = true;
+    active_->has_probed = active_->has_just_run = true;
     grain_.incarnation().state().must_write |= std::exchange(active_->owes_probe, false);
 }
 

@@ -30,6 +30,7 @@ struct ActiveWorkflow {
     bool has_just_run = false;
     /// The row is due only because it has changes that the condition has not seen.
     bool owes_probe = false;
+    bool has_probed = false;         ///< This version of the condition has been tested.
     bool yields_to_messages = false; ///< No message has had its chance since the last segment.
     /// The last incarnation may have ended because it could not store the next segment.
     bool is_recovering = false;

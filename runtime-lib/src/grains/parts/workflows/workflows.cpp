@@ -9,6 +9,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "parts/workflows/condition_scan.hpp"
 #include "parts/workflows/workflow_part.hpp"
 #include "values/error_text.hpp"
 
@@ -64,6 +65,7 @@ public:
         runtime.slots.emplace<EffectGate>();
         runtime.slots.emplace<WorkflowMetrics>(runtime.metrics.registry());
     }
+    void start_background_work(GrainHost& host) const override { start_condition_scans(host); }
     void begin_draining(Runtime& runtime) const override { runtime.get<EffectGate>().close(); }
     std::string_view drain_problem(Runtime& runtime) const override
     {

@@ -12,12 +12,13 @@ namespace janus::detail {
 
 PartKind const& workflows_kind();
 
-/// The request of an operator. It never reaches the grain's own code.
+/// The request of an operator or of a scan. It never reaches the grain's own code.
 struct WorkflowCommand {
     enum Action : std::uint8_t {
-        retry,    ///< Ends the backoff of a stuck workflow or of an effect.
-        cancel,   ///< Does what the message `Cancel` does.
-        terminate ///< Ends the workflow at once, without its deferred code.
+        retry,         ///< Ends the backoff of a stuck workflow or of an effect.
+        cancel,        ///< Does what the message `Cancel` does.
+        terminate,     ///< Ends the workflow at once, without its deferred code.
+        test_condition ///< Only activates the workflow, which then tests its condition.
     };
 
     std::uint8_t action = retry;
