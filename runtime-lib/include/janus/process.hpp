@@ -11,7 +11,8 @@
 
 namespace janus {
 
-/// Returns the command-line arguments that follow the runtime's own options.
+/// Returns the command-line arguments that follow the runtime's own options. Panics
+/// unless the caller is `main`, a test, an actor or a task.
 List<String> args();
 /// Returns the value of an environment variable, or null if it is not set.
 Option<String> env(String const& name);

@@ -42,7 +42,11 @@ List<String> args()
 {
     detail::require(Pledge::sys_args);
     detail::Cell const* const cell = detail::current().cell;
-    return cell != nullptr ? cell->runtime->arguments : List<String>();
+    if (cell == nullptr) {
+        panic("P004", "only `main`, a test, an actor or a task can call `args()`; a module-level "
+                      "variable is computed before the command line has been read");
+    }
+    return cell->runtime->arguments;
 }
 
 Option<String> env(String const& name)

@@ -127,9 +127,8 @@ void KeyedCalls::expire_replies()
 void KeyedCalls::take_from_mailbox()
 {
     Cell& cell = grain_.cell();
-    auto const has_requests = [this] { return grain_.parts.any(&GrainPart::has_requests); };
-    if (!has_requests() && has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
-        !has_requests()) {
+    if (has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
+        !grain_.parts.any(&GrainPart::has_requests)) {
         refuse_late_writes(grain_, committer().has_unstored_turns());
         wants_call_ = true;
         has_message(cell);
