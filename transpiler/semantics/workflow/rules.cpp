@@ -5,6 +5,7 @@
 #include "semantics/analyse/accesses.hpp"
 #include "semantics/analyse/node_effects.hpp"
 #include "semantics/analyse/reached_code.hpp"
+#include "semantics/analyse/repeatable_values.hpp"
 #include "semantics/analyse/waits.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/places.hpp"
@@ -77,21 +78,8 @@ bool may_change_on_activation(Environment& environment, Actor const& grain, Loca
         return false;
     }
     Field const& field = grain.state[static_cast<std::size_t>(found - grain.state_locals.begin())];
-    if (!field.transient || !field.initial || is_resource(environment.types, field.type)) {
-        return false;
-    }
-    auto const varies = [&](ReachedNode reached) {
-        Expr const& node = *reached.node;
-        if (node.kind == ExprKind::local) {
-            Local const& other = *as<LocalRef>(node).local;
-            return other.kind == LocalKind::state && &other != &local &&
-                   (other.mutable_ || may_change_on_activation(environment, grain, other));
-        }
-        return (node.kind == ExprKind::global && as<GlobalRef>(node).global->mutable_) ||
-               reached.effects.has(
-                   {EffectKind::clock, EffectKind::random, EffectKind::io, EffectKind::unknown});
-    };
-    return bool(find_reached({environment.program, Reach::named_calls}, {field.initial}, varies));
+    return field.transient && !is_resource(environment.types, field.type) &&
+           !has_repeatable_initial_value(environment.program, grain, field);
 }
 
 /// Finds the calls and operations that need the grain itself.
