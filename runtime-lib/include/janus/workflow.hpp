@@ -108,6 +108,8 @@ template <class F> bool workflow_ran(F effect)
 bool workflow_replied();
 /// Returns whether `step.sleep` has ended.
 bool workflow_slept();
+/// Returns whether `step.until` still needs the value of its condition.
+bool workflow_is_waiting();
 /// Returns whether `step.until` has ended, given the present value of its condition.
 bool workflow_reached(bool condition);
 /// Returns whether `step.join` has ended.

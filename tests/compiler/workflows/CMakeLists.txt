@@ -14,6 +14,8 @@ janus_add_random_workflows(more_random 1000 100 5)
 
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/forms"
   COMMAND janusc test --sim --seeds 5 "${CMAKE_CURRENT_SOURCE_DIR}/forms.jan")
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/slow_commits" COMMAND janusc test --sim --seeds 20
+  --inject store "${CMAKE_CURRENT_SOURCE_DIR}/slow_commits.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/crossings" COMMAND janusc test --sim --nodes 3
   --faults none --seeds 2 --time 1h "${CMAKE_CURRENT_SOURCE_DIR}/crossings.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/libraries" COMMAND janusc test --sim --seeds 5

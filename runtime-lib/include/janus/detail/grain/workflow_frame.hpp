@@ -131,12 +131,6 @@ template <class Frame> void frame_restore(Frame& frame, std::string_view name)
     }
 }
 
-/// Returns whether `step.until` still needs the value of its condition.
-inline bool workflow_is_waiting()
-{
-    return !detail::has_step_outcome(detail::StepKind::until);
-}
-
 /// Sets an optional variable to null if the instance has not passed its declaration. Makes the
 /// workflow `Stuck` if the variable is set aside, because it may be from an earlier iteration.
 template <class Frame> void frame_null_if_missing(Frame& frame, std::string_view name)

@@ -115,6 +115,11 @@ void refuse_start(AskError const& error)
     }
 }
 
+bool has_timed_out(StoredStep const& step)
+{
+    return step.outcome.error.is_some() && step.outcome.error->name().view() == "Timeout";
+}
+
 // A wait must not end early, so the time is rounded up.
 std::int64_t whole_milliseconds(Duration time)
 {
@@ -327,12 +332,22 @@ bool workflow_slept()
     return detail::has_step_outcome(detail::StepKind::sleep);
 }
 
+// A message can come between the timeout and the segment, which must not see a true condition then.
+bool workflow_is_waiting()
+{
+    return !detail::has_step_outcome(detail::StepKind::until) ||
+           detail::has_timed_out(detail::own_segment().workflow().stored().step);
+}
+
 bool workflow_reached(bool condition)
 {
+    detail::WorkflowInstance& workflow = detail::own_segment().workflow();
     if (detail::has_step_outcome(detail::StepKind::until)) {
+        if (condition && detail::has_timed_out(workflow.stored().step)) {
+            workflow.field().edit().step.outcome = {};
+        }
         return true;
     }
-    detail::WorkflowInstance& workflow = detail::own_segment().workflow();
     if (workflow.stored().step.phase == detail::StepPhase::waiting &&
         (condition || detail::own_workflow_part().active().times_out)) {
         workflow.end_step(
