@@ -123,6 +123,19 @@ def changed_condition():
     wait_until(lambda: len(new.logged(r"(g\d+) has passed")) == 300, "all continue")
 
 
+def changed_condition_in_other_process():
+    """Without a cluster, the old version starts a workflow while the new one is already running."""
+    old = Service("overlap")
+    old.get("start/early/gate")
+    old.drain()
+    new = Service("overlap", "lenient", name="overlap-new")
+    new.await_log("early has passed")
+    old = Service("overlap")
+    old.get("start/late/gate")
+    old.drain()
+    new.await_log("late has passed")
+
+
 def changed_condition_in_cluster():
     """The node that scans has the new version before the host of the workflow has left."""
     new = Service("gates", "lenient", node="new")
@@ -153,7 +166,7 @@ def lost_commits():
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits]
-checks += [changed_condition, changed_condition_in_cluster]
+checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:
     running.result()

@@ -11,13 +11,13 @@ from processes import run
 class Service(Node):
     """A single process, or with `node` a member of a cluster."""
 
-    def __init__(self, store, *words, node=None):
+    def __init__(self, store, *words, node=None, name=None):
         self.store = store + ".db"
         options = ["--store", self.store, "--admin", ANY_PORT]
         if node:
             options += ["--cluster", store, "--listen", ANY_PORT]
         env = {"JANUS_NODE": node, "TMPDIR": Path.cwd()}
-        super().__init__(node or store, "workflow_service", *options, *words, env=env)
+        super().__init__(name or node or store, "workflow_service", *options, *words, env=env)
 
     def get(self, path):
         port = self.await_log(r"^port (\d+)")

@@ -24,6 +24,9 @@ constexpr Duration max_condition_retry_delay = minutes(10);
 constexpr Duration condition_test_timeout = seconds(10);
 // The scan leaves the cluster at least this many times as long as it takes itself.
 constexpr std::int64_t condition_scan_pause_factor = 3;
+// Repeated passes rarely find anything, so they get only about one per cent of the time.
+constexpr std::int64_t condition_repeat_factor = 25;
+constexpr Duration max_condition_repeat_interval = minutes(1);
 
 Behaviour request_condition_test(Address target, std::function<void(bool)> report)
 {
@@ -43,11 +46,7 @@ public:
     {
         while (!host_.is_stopping() && !has_nothing_to_find()) {
             Duration const start = now();
-            if (!is_responsible()) {
-                pass_.reset();
-            } else if (!pass_ || (pass_->is_complete && pass_->membership != membership())) {
-                pass_.emplace(Pass{membership()});
-            }
+            choose_pass();
             bool has_advanced = false;
             if (pass_ && host_.runtime().congested_store.load() == nullptr) {
                 Task<bool> advancing = advance(*pass_);
@@ -64,6 +63,10 @@ public:
 private:
     struct Pass {
         std::uint64_t membership;
+        Duration started_at;
+        std::vector<std::size_t> tested_before = {}; // the sorted hashes of keys that need no test
+        std::vector<std::size_t> seen = {};
+        Duration repeat_at = {};
         Option<ViewRow> last_row = {};
         bool is_complete = false;
         std::deque<std::string> failed_keys = {};
@@ -93,6 +96,23 @@ private:
         std::span const columns = type_.exposed->view.columns;
         return static_cast<std::size_t>(std::ranges::find(columns, name, &ViewColumn::name) -
                                         columns.begin());
+    }
+
+    // Without a cluster, another version may use the store unnoticed, so the passes repeat. It
+    // cannot change the rows of an earlier pass, because this process owns them.
+    void choose_pass()
+    {
+        if (!is_responsible()) {
+            pass_.reset();
+        } else if (!pass_ || (pass_->is_complete && pass_->membership != membership())) {
+            pass_.emplace(Pass{membership(), now()});
+        } else if (host_.routes == nullptr && pass_->is_complete && now() >= pass_->repeat_at) {
+            pass_->started_at = now();
+            pass_->is_complete = false;
+            pass_->last_row = none;
+            pass_->tested_before = std::exchange(pass_->seen, {});
+            std::ranges::sort(pass_->tested_before);
+        }
     }
 
     // Handles one batch, and yields whether the next may follow soon.
@@ -127,12 +147,20 @@ private:
         std::span const conditions = workflow_type_of(type_)->condition_steps;
         for (ViewRow const& row : *page) {
             auto const* const step = std::get_if<std::string>(&row.values[column_named("step")]);
-            if (step != nullptr && std::ranges::count(conditions, *step) != 0) {
+            if (step == nullptr || std::ranges::count(conditions, *step) == 0) {
+                continue;
+            }
+            pass.seen.push_back(std::hash<std::string>()(row.key));
+            if (!std::ranges::binary_search(pass.tested_before, pass.seen.back())) {
                 keys.push_back(row.key);
             }
         }
         pass.is_complete = page->size() < due_batch_size;
-        if (!pass.is_complete) {
+        if (pass.is_complete) {
+            pass.tested_before = std::vector<std::size_t>();
+            pass.repeat_at = now() + std::max(repetitions_.next_without_jitter(),
+                                              (now() - pass.started_at) * condition_repeat_factor);
+        } else {
             pass.last_row = page->back();
         }
         co_return true;
@@ -179,6 +207,7 @@ private:
     GrainHost& host_;
     GrainType const& type_;
     std::optional<Pass> pass_; // empty while another node is responsible
+    RetryBackoff repetitions_{condition_scan_interval, max_condition_repeat_interval};
 };
 
 } // namespace

@@ -8,7 +8,8 @@ class GrainHost;
 
 /// Starts a scan for each grain type that has `step.until`. It makes a pass when this node begins
 /// to scan the type's reminders, and after each change of the membership, because the version of
-/// any host may have changed then. It ends when the node stops its grains. Call it once.
+/// any host may have changed then. Without a cluster it repeats the pass for new rows. It ends when
+/// the node stops its grains. Call it once.
 void start_condition_scans(GrainHost& host);
 
 } // namespace janus::detail
