@@ -19,6 +19,7 @@ struct JsonPlace {
     std::string_view key = {};
     std::int64_t index = -1; // -1 if the value is reached by `key`
     bool is_secret = false;  // errors must not show this value or any part of it
+    bool is_for_api = false; // in the root, it selects the numbers of docs/internals/api.md
 
     static JsonPlace root(String const& text);
     JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
@@ -38,6 +39,9 @@ struct JsonPlace {
     /// Reads the bits of a 128-bit integer from a number or from a string of digits.
     u128 wide_integer(bool is_signed) const;
     Duration duration() const;
+    double number() const;
+    /// Returns whether the root `is_for_api`.
+    bool has_api_numbers() const;
 };
 
 template <class T> void read_json_into(T& into, JsonPlace const& from);
@@ -176,11 +180,16 @@ template <class T> void read_json_tagged(T& into, JsonPlace const& from)
     }
 }
 
+template <class K> inline constexpr bool is_json_integer = Integer<K>;
+template <class K, class Tag>
+inline constexpr bool is_json_integer<Unique<K, Tag>> = is_json_integer<K>;
+
 /// Returns the JSON value that `write_json_map` made the key from.
-template <class K> JsonValue read_json_key(String const& key)
+template <class K> JsonValue read_json_key(String const& key, JsonPlace const& map)
 {
-    bool const is_text =
-        is_json_text<K> || (Sum<K> && !key.starts_with("{")) || (Integer<K> && sizeof(K) > 8);
+    bool const is_text = is_json_text<K> || (Sum<K> && !key.starts_with("{")) ||
+                         (Integer<K> && sizeof(K) > 8) ||
+                         (is_json_integer<K> && map.has_api_numbers());
     return is_text ? to_json(key) : json_parse(key).unwrap_or(to_json(key));
 }
 
@@ -189,7 +198,7 @@ void read_json_entries(Map<K, V>& into, JsonPlace const& from)
 {
     into.clear();
     for (auto const& [key, value] : from.expect(from.value.as_object(), "an object")) {
-        K const known = read_json_as<K>({read_json_key<K>(key), &from, key});
+        K const known = read_json_as<K>({read_json_key<K>(key, from), &from, key});
         into.set(known, read_json_as<V>({value, &from, key}));
     }
 }
@@ -220,7 +229,7 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
         List<char32_t> const letters = read_json_as<String>(from).chars();
         into = from.expect(letters.len() == 1 ? letters.get(0) : none, "one character");
     } else if constexpr (std::is_floating_point_v<T>) {
-        into = static_cast<T>(from.expect(from.value.as_number(), "a number"));
+        into = static_cast<T>(from.number());
     } else if constexpr (std::is_same_v<T, i128> || std::is_same_v<T, u128>) {
         into = static_cast<T>(from.wide_integer(is_signed<T>));
     } else if constexpr (Number<T>) {

@@ -205,6 +205,7 @@ http: spans message
 regex: values
 passwords: values seams message task wire encoding
 jwt: values scheduler message task wire node net http encoding
+api: values json encoding seams observe message actor task wire node store grain net http
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec task wire session roles program
@@ -241,6 +242,7 @@ http: http http_events http_handlers
 regex: regex
 passwords: passwords
 jwt: jwt
+api: api api_json caller
 node: client cluster options system
 remote: remote
 sim: sim

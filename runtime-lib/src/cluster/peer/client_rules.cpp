@@ -51,10 +51,12 @@ bool may_client_send(PeerContext const& context, Frame const& frame)
     }
 }
 
+// A higher component gives its requests names that begin with `@Client` to allow them here.
 bool may_client_send(MessageHead const& head, WireMessage const* type)
 {
     return !head.is_transferred &&
-           (type == nullptr || !type->payload.is_for_runtime || type->name == "@KeyedCall");
+           (type == nullptr || !type->payload.is_for_runtime || type->name == "@KeyedCall" ||
+            type->name.starts_with("@Client"));
 }
 
 void drop_client(PeerContext const& context, std::string_view what)

@@ -242,6 +242,7 @@ void GrainActivation::begin_message() noexcept
 {
     if (!has_yet_to_run(cell())) {
         turn_metrics_.begin(*this);
+        ++incarnation_->state().turns_begun;
     }
 }
 

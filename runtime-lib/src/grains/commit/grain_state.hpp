@@ -102,6 +102,8 @@ public:
     /// The revision of a state that a newer program has written, or 0. Writes keep it, because that
     /// program would otherwise migrate the state a second time.
     std::uint32_t newer_revision = 0;
+    /// Counts the messages and other turns that have begun, and wraps around.
+    std::uint32_t turns_begun = 0;
     /// True if a part has changed the user's state in a way that a crash must not lose. Only
     /// `@persist(.manual)` may then delay the next write.
     bool must_write = false;

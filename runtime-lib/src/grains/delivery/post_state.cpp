@@ -200,6 +200,10 @@ void PostState::prune_mark(PostOrigin const& origin, PostNumber clock)
 
 void PostState::add_reply(String const& key, StoredReply reply)
 {
+    // A replaced reply moves to the end, because the replies expire in their order.
+    if (Option<StoredReply> const former = stored_.replies.remove(key)) {
+        reply_bytes_ -= size_of(key, *former);
+    }
     reply_bytes_ += size_of(key, reply);
     stored_.replies.set(key, std::move(reply));
     is_changed_ = true;

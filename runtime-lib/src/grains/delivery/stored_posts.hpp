@@ -104,6 +104,9 @@ struct KeyedReply {
     }
 };
 
+/// Begins the keys under which other parts store replies, which an `ask` with a key must not reach.
+inline constexpr std::string_view reserved_key_prefix = "\x7F@";
+
 struct StoredReply {
     std::uint64_t message_hash = 0; ///< Of the encoded message; earlier versions have only this.
     Timestamp expires_at;

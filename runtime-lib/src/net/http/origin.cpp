@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "http/authority.hpp"
+
 namespace janus::detail {
 
 std::string origin_of(Url const& url)
@@ -20,6 +22,29 @@ Option<String> parse_origin(String const& text)
         return none;
     }
     return String(origin_of(url));
+}
+
+bool is_same_origin(HttpRequest const& request, String const& origin)
+{
+    List<String> const parts = origin.to_ascii_lowercase().split("://");
+    if (parts.len() != 2) {
+        return false;
+    }
+    bool const is_secure = parts[0] == "https";
+    String const& scheme = request.forwarded_scheme;
+    if (!scheme.is_empty() && is_secure != (scheme == "https" || scheme == "wss")) {
+        return false;
+    }
+    String const page_host = parts[1];
+    String const own_host = request.forwarded_host.is_empty() ? request.header("host").unwrap_or("")
+                                                              : request.forwarded_host;
+    std::optional<Authority> const page = parse_authority(page_host);
+    std::optional<Authority> const own = parse_authority(own_host);
+    auto const port_of = [is_secure](Authority const& site) {
+        return !site.port.empty() ? site.port : is_secure ? "443" : "80";
+    };
+    return page && own && String(page->host).eq_ignore_ascii_case(own->host) &&
+           port_of(*page) == port_of(*own);
 }
 
 bool is_loopback_name(String const& host)

@@ -2,6 +2,7 @@
 // The origin of a URL (RFC 6454).
 
 #include <janus/encoding.hpp>
+#include <janus/http.hpp>
 
 namespace janus::detail {
 
@@ -9,6 +10,9 @@ namespace janus::detail {
 std::string origin_of(Url const& url);
 /// Returns the origin of a URL that has nothing else but a final slash, or else null.
 Option<String> parse_origin(String const& text);
+/// Returns whether the origin names the site that the request was sent to (RFC 6454). The scheme
+/// is compared only if a trusted proxy reports it, because an unknown proxy may have ended TLS.
+bool is_same_origin(HttpRequest const& request, String const& origin);
 bool is_loopback_name(String const& host);
 
 } // namespace janus::detail

@@ -5,9 +5,9 @@
 
 #include <janus/values/prelude.hpp>
 
-#include "http/authority.hpp"
 #include "http/client_exchange.hpp"
 #include "http/header_values.hpp"
+#include "http/origin.hpp"
 #include "http/websocket_deflate.hpp"
 #include "http/websocket_frames.hpp"
 #include "net/socket_body.hpp"
@@ -25,31 +25,6 @@ String websocket_accept_key(String const& key)
     SHA1(reinterpret_cast<unsigned char const*>(text.data()), text.size(),
          reinterpret_cast<unsigned char*>(digest.data()));
     return base64_encode(String(digest), false);
-}
-
-// Returns whether the origin names the site that the request was sent to (RFC 6454). The scheme
-// is compared only if a trusted proxy reports it, because an unknown proxy may have ended TLS.
-bool is_same_origin(HttpRequest const& request, String const& origin)
-{
-    List<String> const parts = origin.to_ascii_lowercase().split("://");
-    if (parts.len() != 2) {
-        return false;
-    }
-    bool const is_secure = parts[0] == "https";
-    String const& scheme = request.forwarded_scheme;
-    if (!scheme.is_empty() && is_secure != (scheme == "https" || scheme == "wss")) {
-        return false;
-    }
-    String const page_host = parts[1];
-    String const own_host = request.forwarded_host.is_empty() ? request.header("host").unwrap_or("")
-                                                              : request.forwarded_host;
-    std::optional<Authority> const page = parse_authority(page_host);
-    std::optional<Authority> const own = parse_authority(own_host);
-    auto const port_of = [is_secure](Authority const& site) {
-        return !site.port.empty() ? site.port : is_secure ? "443" : "80";
-    };
-    return page && own && String(page->host).eq_ignore_ascii_case(own->host) &&
-           port_of(*page) == port_of(*own);
 }
 
 // The origin must be checked, because a browser sends the user's cookies with a handshake that any

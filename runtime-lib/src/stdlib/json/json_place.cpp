@@ -55,10 +55,31 @@ std::int64_t JsonPlace::length(std::int64_t exactly) const
     return value.len();
 }
 
+bool JsonPlace::has_api_numbers() const
+{
+    return parent != nullptr ? parent->has_api_numbers() : is_for_api;
+}
+
+double JsonPlace::number() const
+{
+    if (Option<String> const name = value.as_string(); name && has_api_numbers()) {
+        using Limits = std::numeric_limits<double>;
+        if (*name == "NaN") {
+            return Limits::quiet_NaN();
+        }
+        if (*name == "Infinity" || *name == "-Infinity") {
+            return *name == "Infinity" ? Limits::infinity() : -Limits::infinity();
+        }
+    }
+    return expect(value.as_number(), "a number");
+}
+
 i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
 {
     i128 number = value.as_int().unwrap_or(0);
-    if (value.as_int().is_none()) {
+    if (has_api_numbers()) {
+        number = static_cast<i128>(wide_integer(true));
+    } else if (value.as_int().is_none()) {
         std::string const text = value.to_text().to_std();
         std::uint64_t large = 0;
         auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), large);

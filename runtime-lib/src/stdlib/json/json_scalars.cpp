@@ -73,6 +73,10 @@ void write_json_duration(std::string& out, Duration duration)
 
 u128 JsonPlace::wide_integer(bool is_signed) const
 {
+    // JavaScript may already have rounded such a number.
+    if (std::abs(value.as_number().unwrap_or(0)) >= 0x1p53 && has_api_numbers()) {
+        is_not("a string of digits for an integer of this size");
+    }
     // `as_int` also takes a whole number that is written like `1.0`.
     String const digits = value.as_int().is_some() ? to_text(*value.as_int())
                                                    : value.as_string().unwrap_or(value.to_text());

@@ -171,6 +171,9 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
     if (call.key.view().size() > max_call_key_bytes) {
         return call.reply.send(rejection("KeyTooLong"));
     }
+    if (call.key.view().starts_with(reserved_key_prefix)) {
+        return call.reply.send(rejection("KeyReused"));
+    }
     LoadedMessage loaded =
         load_message(grain_.runtime(), call.message, protocols_of(*grain_.type().kind));
     if (Option<StoredReply> const known = state().stored().replies.get(call.key);

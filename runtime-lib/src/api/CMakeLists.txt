@@ -1,0 +1,1 @@
+janus_add_component(api ON_DEMAND USES grains net)

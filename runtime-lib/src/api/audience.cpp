@@ -1,0 +1,288 @@
+#include "api/audience.hpp"
+
+#include <fmt/format.h>
+
+#include "api/api_bugs.hpp"
+#include "api/front_end.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A client that has lost its connection is usually back long before this time has passed.
+constexpr Duration max_absence = seconds(30);
+constexpr std::int64_t service_restart = 1'012; // the WebSocket close code
+
+} // namespace
+
+Audience::Audience(Runtime& runtime, Feeds& feeds, Feed const& feed)
+    : runtime_(runtime), feeds_(feeds), feed_(feed),
+      message_memory_(feeds, 2 * feed.target.message.bytes.view().size())
+{}
+
+Audience::~Audience()
+{
+    for (auto const& [number, viewer] : viewers_) {
+        viewer.link->socket.close(service_restart);
+    }
+}
+
+void Audience::handle(FeedCommand command)
+{
+    if (auto* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
+        return join(command.viewer, std::move(*joining));
+    }
+    auto const viewer = viewers_.find(command.viewer);
+    if (viewer == viewers_.end()) {
+        return;
+    }
+    if (auto const* const leaving = std::get_if<FeedCommand::Leave>(&command.action)) {
+        leave(viewer, leaving->may_return);
+    } else if (auto const* const refresh = std::get_if<FeedCommand::Refresh>(&command.action)) {
+        viewer->second.refresh_wanted = refresh->number;
+        needs_fresh_value_ = true;
+    } else if (viewer->second.is_admitted && !runtime_.should_inject(bugs::forgets_slow_viewer)) {
+        Deltas deltas;
+        update(viewer->second, deltas);
+    }
+}
+
+// A new viewer never gets `latest_`, which it may not be allowed to see, and which may be older
+// than what it has seen through another node.
+void Audience::join(std::uint64_t number, FeedCommand::Join joining)
+{
+    Viewer viewer{std::move(joining.link), joining.id, joining.may_be_invented};
+    if (joining.resumes) {
+        viewer.base = find_base(*joining.resumes, viewer.link->caller.id);
+    }
+    viewer.position.tag = fmt::format("{:016x}", runtime_.random().next());
+    if (latest_ != nullptr && runtime_.should_inject(bugs::serves_cached_view)) {
+        Deltas deltas;
+        update(viewer, deltas);
+    }
+    viewers_.emplace(number, std::move(viewer));
+    have_callers_changed_ = needs_fresh_value_ = true;
+}
+
+// The server may not yet have noticed that the former connection has broken.
+Audience::Base Audience::find_base(ViewPosition const& position, String const& caller)
+{
+    auto const matches = [&](ViewPosition const& known, String const& known_caller) {
+        return known.tag == position.tag && known_caller == caller &&
+               (known.frames == position.frames ||
+                runtime_.should_inject(bugs::resumes_wrong_base));
+    };
+    for (Departed& departed : departed_) {
+        if (matches(departed.position, departed.caller)) {
+            return std::exchange(departed.base, nullptr);
+        }
+    }
+    for (auto const& [number, viewer] : viewers_) {
+        if (matches(viewer.position, viewer.link->caller.id)) {
+            return viewer.base;
+        }
+    }
+    return nullptr;
+}
+
+void Audience::leave(Viewers::iterator viewer, bool may_return)
+{
+    Viewer const& leaving = viewer->second;
+    if (may_return && leaving.position.frames != 0) {
+        departed_.push_back({leaving.link->caller.id, leaving.position, leaving.base,
+                             front_end_time() + max_absence});
+    }
+    viewers_.erase(viewer);
+    have_callers_changed_ = true;
+    if (viewers_.empty()) {
+        latest_ = nullptr;
+        callers_ = {};
+    }
+}
+
+Option<Duration> Audience::expire_departed()
+{
+    if (departed_.empty()) {
+        return none;
+    }
+    Duration const now = front_end_time();
+    while (!departed_.empty() && departed_.front().expires_at <= now) {
+        departed_.pop_front();
+    }
+    return departed_.empty() ? none : Option<Duration>(departed_.front().expires_at - now);
+}
+
+List<Caller> const& Audience::begin_poll()
+{
+    if (std::exchange(needs_fresh_value_, false)) {
+        for (auto& [number, viewer] : viewers_) {
+            if (viewer.refresh_wanted) {
+                viewer.refresh_polled = std::exchange(viewer.refresh_wanted, none);
+            }
+        }
+    }
+    if (std::exchange(have_callers_changed_, false)) {
+        callers_ = {};
+        for (auto& [number, viewer] : viewers_) {
+            if (callers_.is_empty() || !feed_.target.has_caller) {
+                callers_.push(viewer.link->caller);
+            }
+            viewer.caller_index = callers_.len() - 1;
+        }
+    }
+    return callers_;
+}
+
+// Ends the subscriptions that the poll was made for, or only those of the callers at `only`.
+void Audience::fail_polled(ApiFailure const& failure, List<std::int64_t> const* only)
+{
+    for (auto next = viewers_.begin(); next != viewers_.end();) {
+        auto const entry = next++;
+        Viewer const& viewer = entry->second;
+        if (viewer.caller_index < 0 ||
+            (only != nullptr &&
+             !std::binary_search(only->begin(), only->end(), viewer.caller_index))) {
+            continue;
+        }
+        if (only != nullptr && viewer.may_be_invented && !viewer.is_admitted) {
+            own_front_end().limits->note_invented_key(viewer.link->caller.id, front_end_time());
+        }
+        viewer.link->fail(viewer.id, entry->first, failure);
+        leave(entry, false);
+    }
+}
+
+bool Audience::end_poll(PollReply const& reply)
+{
+    if (!reply.denied.is_empty()) {
+        fail_polled(ApiFailure::forbidden(), &reply.denied);
+    }
+    if (viewers_.empty() || reply.result.outcome == ApiOutcome::denied) {
+        return true;
+    }
+    Deltas deltas;
+    try {
+        set_latest(value_in(reply, *feed_.target.api_case), deltas);
+    } catch (ApiFailure const& failure) {
+        if (failure.is_transient()) {
+            return false;
+        }
+        fail_polled(failure, nullptr);
+        latest_ = nullptr;
+        return true;
+    }
+    for (auto& [number, viewer] : viewers_) {
+        if (viewer.caller_index >= 0) {
+            viewer.is_admitted = true;
+            if (viewer.refresh_polled) {
+                viewer.refresh_covered = std::exchange(viewer.refresh_polled, none);
+            }
+            update(viewer, deltas);
+        }
+    }
+    return true;
+}
+
+// Whatever a value gains appears in its delta. The whole JSON is therefore needed only when the
+// deltas add up to the limit, and every number in `latest_` has been checked once.
+void Audience::set_latest(ApiValue value, Deltas& deltas)
+{
+    ApiCase const& api_case = *feed_.target.api_case;
+    std::string delta;
+    try {
+        if (latest_ != nullptr &&
+            !api_case.reply->write_delta(delta, latest_->content.get(), value.get())) {
+            return;
+        }
+    } catch (...) {
+        latest_ = nullptr; // `json_of` reports the problem
+    }
+    max_json_bytes_ += delta.size();
+    if (latest_ == nullptr || max_json_bytes_ > max_api_bytes) {
+        std::string whole = json_of(value, api_case);
+        max_json_bytes_ = whole.size();
+        make_replacement(whole, 0);
+        deltas.emplace_back(nullptr, std::move(whole));
+    }
+    std::int64_t const former_size = latest_ != nullptr ? latest_->memory.size : 0;
+    if (latest_ != nullptr) {
+        deltas.emplace_back(std::move(latest_), std::move(delta));
+    }
+    std::size_t const size = api_case.reply->memory(value.get());
+    latest_ = Base(new Value{std::move(value), {feeds_, size}});
+    if (feeds_.retained_bytes.load(std::memory_order_relaxed) - former_size > feed_.memory_budget) {
+        deltas.clear();
+        enforce_budget(former_size);
+    }
+}
+
+// A base only saves bytes, because a viewer without one gets the whole value. A view that has not
+// grown continues, so that a newcomer cannot end the subscriptions of others.
+void Audience::enforce_budget(std::int64_t former_size)
+{
+    departed_.clear();
+    for (auto& [number, viewer] : viewers_) {
+        viewer.base = nullptr;
+    }
+    if (latest_->memory.size > former_size &&
+        feeds_.retained_bytes.load(std::memory_order_relaxed) > feed_.memory_budget) {
+        throw ApiFailure::too_many("the views of this node have reached their memory limit");
+    }
+}
+
+// Every value here has passed `set_latest`, so writing it cannot fail.
+std::string const& Audience::delta_from(Base const& base, Deltas& deltas) const
+{
+    if (auto const known = std::ranges::find(deltas, base, &Deltas::value_type::first);
+        known != deltas.end()) {
+        return known->second;
+    }
+    ApiValueType const& type = *feed_.target.api_case->reply;
+    std::string delta;
+    if (base == nullptr) {
+        type.write(delta, latest_->content.get());
+        make_replacement(delta, 0);
+    } else if (base != latest_) {
+        type.write_delta(delta, base->content.get(), latest_->content.get());
+    }
+    return deltas.emplace_back(base, std::move(delta)).second;
+}
+
+void Audience::update(Viewer& viewer, Deltas& deltas)
+{
+    if (viewer.base != latest_ || !viewer.is_live) {
+        if (!viewer.link->has_capacity(viewer.id)) {
+            return;
+        }
+        std::string const& delta = delta_from(viewer.base, deltas);
+        viewer.base = latest_;
+        if (!delta.empty() || !viewer.is_live) {
+            fmt::memory_buffer frame;
+            fmt::format_to(fmt::appender(frame), "[{},{}", viewer.id,
+                           delta.empty() ? std::string_view("{}") : delta);
+            if (viewer.position.frames++ == 0) {
+                fmt::format_to(fmt::appender(frame), ",\"{}\"", viewer.position.tag.view());
+            }
+            frame.push_back(']');
+            viewer.link->send_data(String(std::string_view(frame.data(), frame.size())));
+            viewer.is_live = true;
+        }
+    }
+    if (Option<std::int64_t> const number = std::exchange(viewer.refresh_covered, none)) {
+        viewer.link->socket.send(String(fmt::format(R"(["fresh",{},{}])", viewer.id, *number)));
+    }
+}
+
+// A blocked viewer must wait for the next poll too, because a data frame would make it live.
+void Audience::mark_stale()
+{
+    for (auto& [number, viewer] : viewers_) {
+        viewer.is_admitted = false;
+        if (std::exchange(viewer.is_live, false)) {
+            viewer.link->socket.send(String(fmt::format(R"(["stale",{}])", viewer.id)));
+        }
+    }
+}
+
+} // namespace janus::detail

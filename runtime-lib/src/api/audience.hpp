@@ -1,0 +1,101 @@
+#pragma once
+// Audience holds the viewers of one feed, and the value that each of them has. It sends each viewer
+// the difference to the latest value. Only the feed's actor uses it.
+
+#include "api/feeds.hpp"
+
+namespace janus::detail {
+
+/// Counts against the memory budget of the node until it is destroyed.
+class RetainedBytes {
+public:
+    RetainedBytes(Feeds& feeds, std::size_t bytes)
+        : size(static_cast<std::int64_t>(bytes)), total_(feeds.retained_bytes)
+    {
+        total_.fetch_add(size, std::memory_order_relaxed);
+    }
+    RetainedBytes(RetainedBytes const&) = delete;
+    RetainedBytes& operator=(RetainedBytes const&) = delete;
+    ~RetainedBytes() { total_.fetch_sub(size, std::memory_order_relaxed); }
+
+    std::int64_t const size;
+
+private:
+    std::atomic<std::int64_t>& total_;
+};
+
+class Audience {
+public:
+    /// All arguments must outlive the audience.
+    Audience(Runtime& runtime, Feeds& feeds, Feed const& feed);
+    Audience(Audience const&) = delete;
+    Audience& operator=(Audience const&) = delete;
+    /// Closes the sockets of the remaining viewers, so that they subscribe elsewhere.
+    ~Audience();
+
+    void handle(FeedCommand command);
+    bool has_viewers() const { return !viewers_.empty(); }
+    /// Returns true if a viewer waits for a value that is read after its request.
+    bool needs_fresh_value() const { return needs_fresh_value_; }
+    /// Forgets the values of viewers that have not returned in time. Returns the time until the
+    /// next one expires, or nothing if none is left.
+    Option<Duration> expire_departed();
+
+    /// Returns the callers for a poll that begins now.
+    List<Caller> const& begin_poll();
+    /// Handles the reply to that poll. Returns false if it must be repeated.
+    bool end_poll(PollReply const& reply);
+    void mark_stale();
+
+private:
+    struct Value {
+        ApiValue content;
+        RetainedBytes memory;
+    };
+    using Base = std::shared_ptr<Value const>;
+
+    struct Viewer {
+        std::shared_ptr<ClientLink> link;
+        std::int64_t id;
+        bool may_be_invented;
+        Base base = nullptr;            // the client's value, or null if it is unknown
+        ViewPosition position = {};     // of `base`
+        std::int64_t caller_index = -1; // in the poll, or -1 if the viewer has joined since
+        bool is_admitted = false;       // the hook has allowed it to see `latest_`
+        bool is_live = false;           // it has had a frame since it joined or became stale
+        // The numbers of its last refresh, and of those that a poll and a value have covered.
+        Option<std::int64_t> refresh_wanted = {}, refresh_polled = {}, refresh_covered = {};
+    };
+    using Viewers = std::map<std::uint64_t, Viewer>;
+
+    struct Departed {
+        String caller;
+        ViewPosition position;
+        Base base;
+        Duration expires_at;
+    };
+    using Deltas = std::vector<std::pair<Base, std::string>>; // from each base to `latest_`
+
+    void join(std::uint64_t number, FeedCommand::Join joining);
+    Base find_base(ViewPosition const& position, String const& caller);
+    void leave(Viewers::iterator viewer, bool may_return);
+    void fail_polled(ApiFailure const& failure, List<std::int64_t> const* only);
+    void set_latest(ApiValue value, Deltas& deltas);
+    void enforce_budget(std::int64_t former_size);
+    std::string const& delta_from(Base const& base, Deltas& deltas) const;
+    void update(Viewer& viewer, Deltas& deltas);
+
+    Runtime& runtime_;
+    Feeds& feeds_;
+    Feed const& feed_;
+    RetainedBytes const message_memory_;
+    Viewers viewers_;
+    std::deque<Departed> departed_; // the oldest is first
+    Base latest_;
+    std::size_t max_json_bytes_ = 0; // the JSON of `latest_` is no longer than this
+    List<Caller> callers_;
+    bool have_callers_changed_ = false;
+    bool needs_fresh_value_ = false;
+};
+
+} // namespace janus::detail

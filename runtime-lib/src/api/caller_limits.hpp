@@ -1,0 +1,42 @@
+#pragma once
+// CallerLimits counts what each caller uses on one node. It forgets a caller whose counts are back
+// at their initial values. Any thread may use it.
+
+#include <unordered_map>
+
+#include <janus/api.hpp>
+
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+class CallerLimits : public std::enable_shared_from_this<CallerLimits> {
+public:
+    enum class Resource : std::uint8_t { subscription, connection };
+    /// Counts as one of a caller's resources until it is destroyed.
+    using Permit = std::shared_ptr<void const>;
+
+    // These three throw ApiFailure if the caller has reached the limit.
+    void admit_request(String const& caller, HttpApiOptions const& options, Duration now);
+    Permit acquire(String const& caller, Resource resource, HttpApiOptions const& options);
+    /// Admits a request for a grain that may not exist, and that only its activation can deny.
+    void admit_unknown_grain(String const& caller, Duration now);
+    /// Reports that such a request was denied.
+    void note_invented_key(String const& caller, Duration now);
+
+    std::size_t caller_count();
+
+private:
+    // Each time is when a token bucket will be full again (the generic cell rate algorithm).
+    struct Usage {
+        Duration requests_until;
+        Duration invented_keys_until;
+        std::array<std::int64_t, 2> held{}; // by Resource
+    };
+
+    Lock lock_;
+    std::unordered_map<String, Usage> callers_;
+    std::size_t next_sweep_ = 0;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,115 @@
+#include "api/client_link.hpp"
+
+#include <fmt/format.h>
+
+#include "api/feeds.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A client acknowledges every eighth frame, so a fast one never makes the server wait.
+constexpr std::size_t window_frames = 16;
+
+} // namespace
+
+void ClientLink::add(std::int64_t id, Subscription subscription)
+{
+    LockGuard const guard(lock_);
+    subscriptions_.emplace(id, std::move(subscription));
+}
+
+std::optional<ClientLink::Subscription> ClientLink::find(std::int64_t id)
+{
+    LockGuard const guard(lock_);
+    auto const found = subscriptions_.find(id);
+    return found != subscriptions_.end() ? std::optional(found->second) : std::nullopt;
+}
+
+std::optional<ClientLink::Subscription> ClientLink::remove(std::int64_t id)
+{
+    LockGuard const guard(lock_);
+    blocked_.erase(id);
+    auto removed = subscriptions_.extract(id);
+    return removed ? std::optional(std::move(removed.mapped())) : std::nullopt;
+}
+
+std::map<std::int64_t, ClientLink::Subscription> ClientLink::remove_all()
+{
+    LockGuard const guard(lock_);
+    blocked_.clear();
+    return std::exchange(subscriptions_, {});
+}
+
+// A client that breaks the protocol may have given the id to another subscription.
+void ClientLink::fail(std::int64_t id, std::uint64_t viewer, ApiFailure const& failure)
+{
+    LockGuard const guard(lock_);
+    if (auto const found = subscriptions_.find(id);
+        found != subscriptions_.end() && found->second.viewer == viewer) {
+        subscriptions_.erase(found);
+        blocked_.erase(id);
+        send_error(id, failure);
+    }
+}
+
+void ClientLink::send_error(std::int64_t id, ApiFailure const& failure) const
+{
+    socket.send(String(fmt::format(R"(["error",{},{},{}])", id, failure.status, failure.json())));
+}
+
+bool ClientLink::has_capacity(std::int64_t id)
+{
+    LockGuard const guard(lock_);
+    if (unacknowledged_.size() < window_frames * subscriptions_.size() &&
+        unacknowledged_bytes_ < max_api_bytes) {
+        return true;
+    }
+    if (subscriptions_.contains(id)) {
+        blocked_.insert(id);
+    }
+    return false;
+}
+
+void ClientLink::send_data(String const& frame)
+{
+    LockGuard const guard(lock_);
+    unacknowledged_.push_back(frame.view().size());
+    unacknowledged_bytes_ += frame.view().size();
+    socket.send(frame);
+}
+
+bool ClientLink::acknowledge(std::int64_t total)
+{
+    std::vector<Subscription> resumed;
+    {
+        LockGuard const guard(lock_);
+        if (total < acknowledged_ || total - acknowledged_ > std::ssize(unacknowledged_)) {
+            return false;
+        }
+        if (total == acknowledged_) {
+            return true;
+        }
+        for (; acknowledged_ < total; ++acknowledged_) {
+            unacknowledged_bytes_ -= unacknowledged_.front();
+            unacknowledged_.pop_front();
+        }
+        for (std::int64_t const id : std::exchange(blocked_, {})) {
+            resumed.push_back(subscriptions_.at(id));
+        }
+    }
+    for (Subscription const& subscription : resumed) {
+        subscription.feed->post({subscription.viewer, FeedCommand::Unblock{}});
+    }
+    return true;
+}
+
+bool ClientLink::check_for_stall()
+{
+    LockGuard const guard(lock_);
+    std::int64_t const before =
+        std::exchange(acknowledged_at_check_, blocked_.empty() ? -1 : acknowledged_);
+    return !blocked_.empty() && before == acknowledged_;
+}
+
+} // namespace janus::detail

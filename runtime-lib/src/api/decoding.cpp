@@ -1,0 +1,249 @@
+#include "api/decoding.hpp"
+
+#include <charconv>
+
+#include <fmt/format.h>
+
+#include "delivery/stored_message.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t max_key_bytes = 256;
+constexpr int max_levels = 64;
+
+// The text need not be valid JSON.
+int count_levels(std::string_view text)
+{
+    int level = 0;
+    int deepest = 0;
+    bool is_in_string = false;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        if (text[i] == '"') {
+            is_in_string = !is_in_string;
+        } else if (is_in_string) {
+            i += text[i] == '\\' ? 1U : 0U;
+        } else if (text[i] == '[' || text[i] == '{') {
+            deepest = std::max(deepest, ++level);
+        } else if (text[i] == ']' || text[i] == '}') {
+            --level;
+        }
+    }
+    return deepest;
+}
+
+ApiFailure arguments_too_large()
+{
+    return {413, "TooLarge", "the arguments have more than 1 MiB"};
+}
+
+template <class Decode> auto decode_part(std::string_view subject, Decode decode)
+try {
+    return decode();
+} catch (DecodeError const& error) {
+    throw ApiFailure::bad_request(fmt::format("in {}: {}", subject, error.message().view()));
+} catch (Panic const&) { // the encoding of messages has a limit of its own
+    throw ApiFailure::bad_request(fmt::format("in {}: the value is nested too deeply", subject));
+}
+
+JsonValue parse_part(std::string_view subject, String const& text)
+{
+    if (text.view().size() > max_api_bytes) {
+        throw arguments_too_large();
+    }
+    if (count_levels(text.view()) > max_levels) {
+        throw ApiFailure::bad_request(fmt::format("in {}: there are more than 64 levels", subject));
+    }
+    return decode_part(subject, [&] { return JsonPlace::root(text).value; });
+}
+
+ApiTarget find_case(ApiTypes types, std::string_view type_name, std::string_view case_name)
+{
+    for (ApiType const* const type : types) {
+        auto const found = std::ranges::find(type->cases, case_name, &ApiCase::name);
+        if (type->name == type_name && found != type->cases.end()) {
+            return {type, &*found};
+        }
+    }
+    throw ApiFailure::not_found();
+}
+
+void decode_key(ApiTarget& target, JsonValue const& parts, bool is_text)
+{
+    std::size_t bytes = 0;
+    for (JsonValue const& part : parts.as_array().unwrap_or(List<JsonValue>())) {
+        Option<String> const text = part.as_string();
+        bytes += text ? text->view().size() : part.to_text().view().size();
+    }
+    if (bytes > max_key_bytes) {
+        throw ApiFailure::bad_request("the grain's key has more than 256 bytes");
+    }
+    target.key = decode_part("the grain's key", [&] {
+        return target.type->encode_key({.value = parts, .is_for_api = true}, is_text);
+    });
+    if (target.type->grain().key_text(target.key).empty()) {
+        throw ApiFailure::bad_request("the grain's key is invalid");
+    }
+}
+
+void decode_arguments(ApiTarget& target, JsonValue const& arguments)
+{
+    decode_part("the arguments", [&] {
+        JsonPlace const place{.value = arguments, .is_for_api = true};
+        if (arguments.kind() != "object") {
+            place.is_not("an object");
+        }
+        OwnedEnvelope const envelope(target.api_case->decode(place));
+        target.has_caller = target.api_case->set_caller(envelope->payload(), {});
+        target.message = store_message(*envelope, SIZE_MAX);
+    });
+    // Defaults can make a message much larger than its JSON.
+    if (target.message.bytes.view().size() > max_stored_message_bytes) {
+        throw arguments_too_large();
+    }
+}
+
+// A page of another site can send the other types without a preflight request.
+void check_content_type(HttpRequest const& request)
+{
+    String const type = request.header("content-type").unwrap_or("");
+    if (!String(type.view().substr(0, type.view().find(';')))
+             .trim_ascii()
+             .eq_ignore_ascii_case("application/json")) {
+        throw ApiFailure{415, "UnsupportedMediaType", "a call needs the type application/json"};
+    }
+}
+
+[[noreturn]] void refuse_frame()
+{
+    throw ApiFailure::bad_request("the frame is malformed");
+}
+
+std::int64_t number_at(JsonValue const& frame, std::int64_t position)
+{
+    constexpr std::int64_t limit = std::int64_t{1} << 53;
+    std::int64_t const number = frame.at(position).unwrap_or(JsonValue()).as_int().unwrap_or(-1);
+    if (number < 0 || number >= limit) {
+        refuse_frame();
+    }
+    return number;
+}
+
+String text_at(JsonValue const& frame, std::int64_t position)
+{
+    Option<String> text = frame.at(position).unwrap_or(JsonValue()).as_string();
+    if (!text) {
+        refuse_frame();
+    }
+    return *std::move(text);
+}
+
+} // namespace
+
+ApiRoute find_route(ApiTypes types, std::string_view path, HttpRequest const& request)
+{
+    List<String> const segments = String(path).split("/").map(&url_decode);
+    if (segments.len() < 2 || segments.contains("")) {
+        throw ApiFailure::not_found();
+    }
+    ApiTarget const found =
+        find_case(types, segments[0].view(), segments[segments.len() - 1].view());
+    ApiRoute route{found.type, found.api_case, {}, none};
+    for (std::int64_t i = 1; i + 1 < segments.len(); ++i) {
+        route.key_parts.push(segments[i]);
+    }
+    if (route.key_parts.is_empty()) {
+        route.key_parameter = request.param("key");
+    }
+    if (!route.key_parameter && std::cmp_not_equal(route.key_parts.len(), found.type->key_parts)) {
+        throw ApiFailure::not_found();
+    }
+    return route;
+}
+
+ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request)
+{
+    ApiTarget target{route.type, route.api_case};
+    if (!target.is_view()) {
+        check_content_type(request);
+    }
+    if (route.key_parameter) {
+        decode_key(target, parse_part("the grain's key", *route.key_parameter), false);
+    } else if (std::ranges::all_of(route.key_parts, &String::is_valid_utf8)) {
+        decode_key(target, to_json(route.key_parts), true);
+    } else {
+        throw ApiFailure::bad_request("the grain's key is not UTF-8");
+    }
+    String const text = target.is_view() ? request.param("args").unwrap_or("") : request.body;
+    decode_arguments(target, parse_part("the arguments", text.is_empty() ? String("{}") : text));
+    return target;
+}
+
+void decode_call_headers(HttpRequest const& request, ApiCall& call)
+{
+    Option<String> const key = request.headers.get("idempotency-key");
+    Option<String> const client = request.headers.get("janus-client");
+    Option<String> const sequence = request.headers.get("janus-sequence");
+    if (client.is_some() != sequence.is_some() || (key && client)) {
+        throw ApiFailure::bad_request(
+            "send either Idempotency-Key, or both Janus-Client and Janus-Sequence");
+    }
+    call.key = key.unwrap_or(client.unwrap_or(""));
+    if ((key || client) && (call.key.is_empty() || call.key.view().size() > max_key_bytes ||
+                            !call.key.is_valid_utf8())) {
+        throw ApiFailure::bad_request("the key of a call must have 1 to 256 bytes of UTF-8");
+    }
+    if (sequence) {
+        char const* const end = sequence->view().data() + sequence->view().size();
+        auto const read = std::from_chars(sequence->view().data(), end, call.sequence);
+        if (read.ec != std::errc() || read.ptr != end || call.sequence == 0) {
+            throw ApiFailure::bad_request("Janus-Sequence must be a whole number from 1");
+        }
+    }
+    call.is_repeated = request.headers.contains("janus-retry");
+}
+
+ClientFrame decode_client_frame(String const& text)
+{
+    Result<JsonValue, JsonError> const parsed = json_parse(text);
+    if (parsed.is_error()) {
+        refuse_frame();
+    }
+    JsonValue const& frame = *parsed;
+    String const kind = text_at(frame, 0);
+    if (kind == "ack") {
+        return frames::Ack{number_at(frame, 1)};
+    }
+    if (kind == "hello" && frame.len() >= 2) {
+        return frames::Hello{frame.at(1)->is_null() ? none : Option<String>(text_at(frame, 1))};
+    }
+    if (kind == "unsubscribe") {
+        return frames::Unsubscribe{number_at(frame, 1)};
+    }
+    if (kind == "refresh") {
+        return frames::Refresh{number_at(frame, 1), number_at(frame, 2)};
+    }
+    if ((kind != "subscribe" && kind != "call") || frame.len() < 6) {
+        refuse_frame();
+    }
+    frames::Request request{number_at(frame, 1), kind == "subscribe", frame, none};
+    if (Option<JsonValue> const position = frame.at(6); position && !position->is_null()) {
+        request.resumes = ViewPosition{text_at(*position, 0), number_at(*position, 1)};
+    }
+    return request;
+}
+
+ApiTarget decode_target(ApiTypes types, frames::Request const& request)
+{
+    JsonValue const& frame = request.frame;
+    ApiTarget target = find_case(types, text_at(frame, 2).view(), text_at(frame, 4).view());
+    if (target.is_view() != request.is_view) {
+        throw ApiFailure::not_found();
+    }
+    decode_key(target, parse_part("the grain's key", frame.at(3)->to_text()), false);
+    decode_arguments(target, parse_part("the arguments", frame.at(5)->to_text()));
+    return target;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,74 @@
+#pragma once
+// Decodes what a client sends: HTTP requests and the frames of a WebSocket. These functions use no
+// actor and no grain, and throw ApiFailure for any input that they refuse.
+
+#include <variant>
+
+#include "api/failure.hpp"
+
+namespace janus::detail {
+
+using ApiTypes = std::span<ApiType const* const>;
+
+/// A message for one grain.
+struct ApiTarget {
+    ApiType const* type = nullptr;
+    ApiCase const* api_case = nullptr;
+    std::string key = {}; ///< Encoded.
+    StoredMessage message = {};
+    bool has_caller = false; ///< The message has a field for the caller.
+
+    bool is_view() const { return api_case->read != nullptr; }
+};
+
+struct ApiRoute {
+    ApiType const* type;
+    ApiCase const* api_case;
+    List<String> key_parts;
+    Option<String> key_parameter;
+};
+
+/// `path` is what follows the prefix and its slash.
+ApiRoute find_route(ApiTypes types, std::string_view path, HttpRequest const& request);
+ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request);
+/// Sets the members of `call` that the headers determine.
+void decode_call_headers(HttpRequest const& request, ApiCall& call);
+
+/// Names the value that a client has from an earlier subscription.
+struct ViewPosition {
+    String tag;
+    std::int64_t frames = 0;
+};
+
+namespace frames {
+
+struct Hello {
+    Option<String> token;
+};
+/// A call or a subscription, whose content `decode_target` decodes.
+struct Request {
+    std::int64_t id;
+    bool is_view;
+    JsonValue frame;
+    Option<ViewPosition> resumes;
+};
+struct Unsubscribe {
+    std::int64_t id;
+};
+struct Refresh {
+    std::int64_t id;
+    std::int64_t number;
+};
+struct Ack {
+    std::int64_t total;
+};
+
+} // namespace frames
+
+using ClientFrame =
+    std::variant<frames::Hello, frames::Request, frames::Unsubscribe, frames::Refresh, frames::Ack>;
+
+ClientFrame decode_client_frame(String const& text);
+ApiTarget decode_target(ApiTypes types, frames::Request const& request);
+
+} // namespace janus::detail

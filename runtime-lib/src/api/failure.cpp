@@ -1,0 +1,133 @@
+#include "api/failure.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/keyed_ask.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+// Any other error comes from an ask that the handler has made. If the handler's turn was kept, then
+// a repetition would only get the same stored error.
+ApiFailure failure_of_handler(AskError const& error, bool is_view)
+{
+    if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error)) {
+        return {409, error.name(), "the grain has refused the message",
+                error.maybe_executed() && !is_view};
+    }
+    return error.maybe_executed() ? ApiFailure::internal(!is_view) : ApiFailure::of_ask(error);
+}
+
+} // namespace
+
+ApiFailure ApiFailure::forbidden()
+{
+    return {403, "Forbidden", "the caller may not send this message to this grain"};
+}
+
+ApiFailure ApiFailure::not_found()
+{
+    return {404, "NotFound", "no such case of a grain is exposed"};
+}
+
+ApiFailure ApiFailure::internal(bool maybe_executed)
+{
+    return {500, "Internal", "the server has failed; its log has the reason", maybe_executed};
+}
+
+ApiFailure ApiFailure::unsafe_number(bool maybe_executed)
+{
+    return {500, "UnsafeNumber",
+            "the reply has a number that JavaScript would round; give it the type u64 or i128",
+            maybe_executed};
+}
+
+ApiFailure ApiFailure::view_too_large()
+{
+    return {500, "ViewTooLarge", "the view has more than 1 MiB; divide it into pages"};
+}
+
+ApiFailure ApiFailure::of_ask(AskError const& error)
+{
+    if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
+        return internal(true);
+    }
+    return {503, "Unavailable", fmt::format("the grain is unavailable: {}", error.name().view()),
+            error.maybe_executed()};
+}
+
+std::string ApiFailure::json() const
+{
+    return fmt::format(R"({{"error":{},"message":{},"maybeExecuted":{}}})",
+                       json_stringify(name).view(), json_stringify(message).view(), maybe_executed);
+}
+
+HttpResponse ApiFailure::response() const
+{
+    HttpResponse made = http_response(status, json(), "application/json");
+    if (status == 429 || status == 503) {
+        made.headers.set("retry-after", "1");
+    } else if (status == 401) {
+        made.headers.set("www-authenticate", "Bearer");
+    }
+    return made;
+}
+
+ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
+{
+    bool const is_view = api_case.read != nullptr;
+    switch (reply.outcome) {
+    case ApiOutcome::replied:
+        break;
+    case ApiOutcome::denied:
+        throw ApiFailure::forbidden();
+    case ApiOutcome::key_reused:
+        throw ApiFailure{422, "KeyReused", "the key was used for another message"};
+    case ApiOutcome::stale_sequence:
+        throw ApiFailure{422, "StaleSequence", "this client has used a higher number", true};
+    case ApiOutcome::over_quota:
+        throw ApiFailure::too_many("the grain stores 64 KiB of replies for this caller");
+    case ApiOutcome::key_not_supported:
+        throw ApiFailure::bad_request(
+            "this grain is not stored after every turn, so call it without a key");
+    case ApiOutcome::too_large:
+        throw ApiFailure::view_too_large();
+    case ApiOutcome::unknown_case:
+        throw ApiFailure{503, "Unavailable", "the grain's node runs a version without this case"};
+    default:
+        throw ApiFailure::internal(!is_view);
+    }
+    if (reply.reply.error) {
+        throw failure_of_handler(*reply.reply.error, is_view);
+    }
+    std::shared_ptr<void> value = api_case.reply->make();
+    if (!load_reply(reply.reply.value.view(), value.get(), api_case.reply->wire)) {
+        throw ApiFailure{500, "Internal", "another version has made the reply", !is_view};
+    }
+    return value;
+}
+
+ApiValue value_in(PollReply const& reply, ApiCase const& api_case)
+{
+    return reply.value != nullptr ? reply.value : value_in(reply.result, api_case);
+}
+
+std::string json_of(ApiValue const& value, ApiCase const& api_case)
+{
+    bool const is_view = api_case.read != nullptr;
+    std::string text;
+    try {
+        api_case.reply->write(text, value.get());
+    } catch (UnsafeNumber const&) {
+        throw ApiFailure::unsafe_number(!is_view);
+    } catch (Panic const&) {
+        throw ApiFailure{500, "Internal", "the reply is nested too deeply", !is_view};
+    }
+    if (is_view && text.size() > max_api_bytes) {
+        throw ApiFailure::view_too_large();
+    }
+    return text;
+}
+
+} // namespace janus::detail

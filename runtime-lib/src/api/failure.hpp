@@ -1,0 +1,41 @@
+#pragma once
+// ApiFailure is what a client gets instead of a value. The front end throws it.
+
+#include <janus/http.hpp>
+
+#include "api/part/requests.hpp"
+
+namespace janus::detail {
+
+/// The limit of the arguments of a request, and of the JSON of a view.
+inline constexpr std::size_t max_api_bytes = 1024 * 1024;
+
+struct ApiFailure {
+    std::int64_t status;
+    String name;
+    String message;
+    bool maybe_executed = false;
+
+    static ApiFailure bad_request(String message) { return {400, "BadRequest", message}; }
+    static ApiFailure forbidden();
+    static ApiFailure not_found();
+    static ApiFailure too_many(String message) { return {429, "TooManyRequests", message}; }
+    static ApiFailure internal(bool maybe_executed);
+    static ApiFailure unsafe_number(bool maybe_executed);
+    static ApiFailure view_too_large();
+    /// Describes the failure of an ask, as opposed to an error that a handler has replied with.
+    static ApiFailure of_ask(AskError const& error);
+
+    /// Returns true if the client should try again.
+    bool is_transient() const { return status == 503; }
+    std::string json() const;
+    HttpResponse response() const;
+};
+
+/// Returns the value in a grain's reply. Throws ApiFailure if there is none.
+ApiValue value_in(ApiReply const& reply, ApiCase const& api_case);
+ApiValue value_in(PollReply const& reply, ApiCase const& api_case);
+/// Returns the JSON of such a value. Throws ApiFailure.
+std::string json_of(ApiValue const& value, ApiCase const& api_case);
+
+} // namespace janus::detail

@@ -1,0 +1,87 @@
+#pragma once
+// A feed follows one view of one grain for all of its viewers on this node. Feed is the handle
+// through which sockets command the feed's actor, and Feeds finds the feed of a view. Any thread
+// may use both.
+
+#include <atomic>
+#include <map>
+#include <variant>
+
+#include "api/client_link.hpp"
+#include "api/decoding.hpp"
+
+namespace janus::detail {
+
+struct FeedCommand {
+    struct Join {
+        std::shared_ptr<ClientLink> link;
+        std::int64_t id;
+        Option<ViewPosition> resumes;
+        bool may_be_invented; ///< See `check_unknown_grain`.
+    };
+    struct Leave {
+        bool may_return; ///< The connection has broken, so the viewer's value is kept for a while.
+    };
+    struct Refresh {
+        std::int64_t number;
+    };
+    struct Unblock {};
+
+    std::uint64_t viewer;
+    std::variant<Join, Leave, Refresh, Unblock> action;
+};
+
+class Feed {
+public:
+    /// Viewers with the same name share a feed.
+    using Name = std::tuple<ApiCase const*, std::string, std::string, std::string>;
+
+    Feed(Name feed_name, ApiTarget feed_target, std::int64_t budget)
+        : name(std::move(feed_name)), target(std::move(feed_target)), memory_budget(budget)
+    {}
+
+    /// Returns false if the feed has ended.
+    bool post(FeedCommand command);
+
+    // -- For the feed's actor
+    void attach(Cell& cell);
+    bool has_commands() const noexcept { return has_commands_.load(std::memory_order_acquire); }
+    std::vector<FeedCommand> take_commands();
+    /// Ends the feed, unless a command has arrived and `is_forced` is false.
+    bool try_close(bool is_forced);
+
+    Name const name;
+    ApiTarget const target;
+    std::int64_t const memory_budget; ///< For the whole node.
+
+private:
+    Lock lock_;
+    std::vector<FeedCommand> commands_;
+    std::atomic<bool> has_commands_{false};
+    Cell* cell_ = nullptr;
+    bool is_closed_ = false;
+};
+
+class Feeds : public std::enable_shared_from_this<Feeds> {
+public:
+    /// Adds a viewer to the feed of the target, and starts that feed if necessary. Call it from an
+    /// actor. The id must not be in use.
+    void join(ApiTarget target, FeedCommand::Join viewer, CallerLimits::Permit permit,
+              std::int64_t memory_budget);
+    /// Ends a feed like `Feed::try_close`, and forgets it.
+    bool try_close(Feed& feed, bool is_forced);
+    std::size_t count();
+
+    /// The estimated size of the values and messages that the feeds keep.
+    std::atomic<std::int64_t> retained_bytes{0};
+
+private:
+    Lock lock_;
+    std::map<Feed::Name, std::shared_ptr<Feed>> feeds_;
+    std::uint64_t last_viewer_ = 0;
+};
+
+/// Starts the actor of a new feed.
+void spawn_feed_actor(std::shared_ptr<Feeds> feeds, std::shared_ptr<Feed> feed);
+
+} // namespace janus::detail

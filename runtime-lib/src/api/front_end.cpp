@@ -1,0 +1,112 @@
+#include "api/front_end.hpp"
+
+#include <janus/spawn.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/type_names.hpp"
+#include "api/part/exposed_message.hpp"
+#include "http/handler_failure.hpp"
+#include "message/node_directory.hpp"
+#include "task/completion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// `JwtError` belongs to a component that this one does not use.
+ApiFailure failure_to_identify(Error const& error)
+{
+    auto const* const ask_error = error.as<AskError>();
+    if ((ask_error != nullptr && !holds<AskError::Failed>(*ask_error) &&
+         !holds<AskError::Unhandled>(*ask_error) && !holds<AskError::ActorCrashed>(*ask_error)) ||
+        error.name() == "Unavailable") {
+        return {503, "Unavailable", "the caller cannot be identified at present"};
+    }
+    return {401, "Unauthenticated", "the request does not identify a caller"};
+}
+
+// A row without a state counts too, because its owner may have the grain in memory.
+Task<bool> has_row(GrainHost& host, StoreKey key)
+{
+    Completion<LoadResult> const locating;
+    host.store().locate(std::move(key), locating.callback());
+    auto waiting = locating.wait(deadline_in(default_ask_timeout.millis()));
+    bool const is_done = co_await waiting;
+    if (!is_done || locating.result().status != StoreStatus::done) {
+        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{false}});
+    }
+    StoreRow const& row = locating.result().row;
+    co_return row.has_state || row.etag != 0 || row.owner != 0;
+}
+
+} // namespace
+
+FrontEnd& own_front_end()
+{
+    return current_runtime().get<FrontEnd>();
+}
+
+Duration front_end_time()
+{
+    return nanoseconds(current_runtime().elapsed_nanoseconds());
+}
+
+Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request)
+{
+    Option<Result<Caller, Error>> found;
+    try {
+        auto identifying = identify(request);
+        Result<Caller, Error> result = co_await identifying;
+        found.emplace(std::move(result));
+    } catch (...) {
+        report_handler_exception(request.method, request.path);
+        throw ApiFailure::internal(false);
+    }
+    if (found->is_error()) {
+        throw failure_to_identify(found->error());
+    }
+    co_return *std::move(*found);
+}
+
+Task<bool> check_unknown_grain(ApiTarget const& target, Caller const& caller)
+{
+    Runtime& runtime = current_runtime();
+    GrainHost& host = host_of(runtime);
+    GrainType const& type = target.type->grain();
+    auto const is_known = [&] {
+        return host.inspect(type, target.key,
+                            [](NameRecord const* name) { return name != nullptr; });
+    };
+    if (is_known()) {
+        co_return false;
+    }
+    if (target.type->make_initial != nullptr) {
+        auto message = ExposedMessage::load(runtime, type, target.message, target.is_view());
+        if (message && message->authorize_initial(target.key, caller)) {
+            co_return false;
+        }
+    }
+    if (!is_client(runtime) && (type.persist != Persist::never || host.routes != nullptr)) {
+        std::vector<std::string> const names = stored_names_of(host, type.name);
+        for (std::string const& name : names) {
+            StoreKey key{name, target.key};
+            auto looking = has_row(host, std::move(key));
+            bool const exists = co_await looking;
+            if (exists || is_known()) {
+                co_return false;
+            }
+        }
+    }
+    if (target.type->make_initial != nullptr && !is_client(runtime)) {
+        throw ApiFailure::forbidden();
+    }
+    own_front_end().limits->admit_unknown_grain(caller.id, front_end_time());
+    co_return true;
+}
+
+Address address_of_target(ApiTarget const& target)
+{
+    return find_grain(current_runtime(), target.type->grain(), target.key);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,50 @@
+#pragma once
+// ExposedMessage is a decoded message of an exposed case, with which the hook and the arm of a view
+// can be run outside a turn.
+
+#include <optional>
+
+#include "api/part/requests.hpp"
+#include "message/owned_envelope.hpp"
+
+namespace janus::detail {
+
+class GrainActivation;
+class PartKind;
+
+class ExposedMessage {
+public:
+    /// Returns nothing unless this program can read the message, and exposes it in that role.
+    static std::optional<ExposedMessage> load(Runtime& runtime, GrainType const& grain,
+                                              StoredMessage const& message, bool is_view);
+
+    /// Fills in the caller, and runs `on_authorize` of the active grain. A panic denies.
+    bool authorize(GrainActivation& grain, Caller const& caller);
+    /// Does the same with a new object in its initial state. The type must have `make_initial`.
+    bool authorize_initial(std::string const& key, Caller const& caller);
+    /// Runs the arm of a view for the last caller. Returns nothing if the arm panics.
+    std::optional<Result<ApiValue>> read(GrainActivation& grain);
+
+    ApiCase const& api_case() const { return *case_; }
+    Envelope& envelope() const { return *envelope_; }
+    OwnedEnvelope release() { return std::move(envelope_); }
+
+private:
+    ExposedMessage(ApiType const& type, ApiCase const& api_case, OwnedEnvelope envelope)
+        : type_(&type), case_(&api_case), envelope_(std::move(envelope))
+    {}
+
+    void report_panic(std::string_view subject) const;
+
+    ApiType const* type_;
+    ApiCase const* case_;
+    OwnedEnvelope envelope_;
+};
+
+/// Returns the description of a grain type's exposed cases, or null if it has none.
+ApiType const* find_api_type(GrainType const& grain);
+
+PartKind const& calls_kind();
+PartKind const& views_kind();
+
+} // namespace janus::detail

@@ -1,0 +1,122 @@
+#pragma once
+// The requests that a front end sends to a grain. The grain's own code never sees them. Their
+// messages lack the callers, which the grain's part fills in.
+
+#include <janus/detail/api/api_table.hpp>
+#include <janus/detail/wire/wire_message.hpp>
+
+#include "delivery/stored_posts.hpp"
+
+namespace janus::detail {
+
+/// Says how the grain has dealt with a call or a poll. The values travel between nodes.
+enum class ApiOutcome : std::uint8_t {
+    replied, ///< The arm has replied with a value or an error, now or in an earlier attempt.
+    denied,
+    key_reused,
+    stale_sequence,
+    over_quota,
+    key_not_supported,
+    panicked,
+    too_large,
+    unknown_case, ///< The host runs a version that cannot read the message or does not expose it.
+};
+
+struct ApiReply {
+    ApiOutcome outcome = ApiOutcome::replied;
+    KeyedReply reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("outcome", outcome, "#1");
+        archive& stored_field("reply", reply, "#2");
+    }
+};
+
+struct ApiCall {
+    Caller caller;
+    StoredMessage message;
+    String key = {};            ///< The idempotency key or the client's id, or empty for neither.
+    std::uint64_t sequence = 0; ///< 0 unless `key` is a client's id.
+    bool is_repeated = false;   ///< An earlier attempt may have ended the process of the grain.
+    Reply<ApiReply> reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("caller", caller, "#1");
+        archive& stored_field("message", message, "#2");
+        archive& stored_field("key", key, "#3");
+        archive& stored_field("sequence", sequence, "#4");
+        archive& stored_field("is_repeated", is_repeated, "#5");
+        archive& stored_field("reply", reply, "#6");
+    }
+};
+
+/// Identifies a state of one activation. The activation 0 stands for no version.
+struct ViewVersion {
+    std::uint64_t activation = 0;
+    std::uint64_t changes = 0;
+
+    friend bool operator==(ViewVersion const&, ViewVersion const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("activation", activation, "#1");
+        archive& stored_field("changes", changes, "#2");
+    }
+};
+
+struct PollReply {
+    ApiReply result = {}; ///< Its outcome is `denied` only if all callers are denied.
+    ViewVersion version = {};
+    List<std::int64_t> denied = {}; ///< Positions in `ApiPoll::callers`, in ascending order.
+    ApiValue value = {};            ///< Replaces the encoded value for a poll that `is_local`.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("result", result, "#1");
+        archive& stored_field("version", version, "#2");
+        archive& stored_field("denied", denied, "#3");
+    }
+};
+
+/// Asks for the value of a view. The grain keeps the poll while `version` is current.
+struct ApiPoll {
+    /// A grain replies after this time even if nothing has changed.
+    static constexpr Duration max_wait = seconds(20);
+
+    List<Caller> callers;
+    StoredMessage message;
+    ViewVersion version = {};
+    bool is_subscription = false; ///< The poll is repeated even if it ends a process.
+    Reply<PollReply> reply = {};
+    bool is_local = false; ///< It is not encoded, so it is true only on the node of the sender.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("callers", callers, "#1");
+        archive& stored_field("message", message, "#2");
+        archive& stored_field("version", version, "#3");
+        archive& stored_field("is_subscription", is_subscription, "#4");
+        archive& stored_field("reply", reply, "#5");
+    }
+};
+
+} // namespace janus::detail
+
+template <> struct janus::reply_field<janus::detail::ApiCall> {
+    static constexpr auto pointer = &janus::detail::ApiCall::reply;
+};
+template <> struct janus::reply_field<janus::detail::ApiPoll> {
+    static constexpr auto pointer = &janus::detail::ApiPoll::reply;
+};
+
+template <> struct janus::type_info<janus::detail::ApiCall> {
+    static constexpr std::string_view name = "@ClientCall";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
+template <> struct janus::type_info<janus::detail::ApiPoll> {
+    static constexpr std::string_view name = "@ClientPoll";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};

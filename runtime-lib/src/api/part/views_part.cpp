@@ -1,0 +1,292 @@
+// The part of a grain that keeps the polls of live views, and replies to them after a change. Its
+// replies are effects like any other, so they wait for the commit of the state that they show.
+
+#include <list>
+
+#include <fmt/format.h>
+
+#include "activation/incarnation.hpp"
+#include "activation/part_kind.hpp"
+#include "actor/cold_state.hpp"
+#include "api/api_bugs.hpp"
+#include "api/part/exposed_message.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/countdown.hpp"
+#include "quarantine/attempt.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Tasks can change the state at any time, so a grain with tasks counts as changing this often.
+constexpr Duration task_check_interval = milliseconds(100);
+// Feeds and clients have subscribed again within this time after the loss of a process.
+constexpr Duration resubscription_time = seconds(30);
+
+struct AcceptedPoll : ApiPoll {
+    Duration kept_until = {};
+    Attempt attempt = {};
+};
+
+class ViewsPart final : public GrainPart {
+public:
+    // It is last, so that it shows what the other parts have changed.
+    static constexpr int rank = 90;
+
+    explicit ViewsPart(GrainActivation& grain) : grain_(grain) {}
+
+    bool accept(Envelope& request, bool) override;
+    void before_commit(Moment) override;
+    void add_to_commit(Commit& commit) override;
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+    bool has_requests() const override { return !due_.empty(); }
+    bool keeps_active() const override { return !kept_.empty() || !parked_.empty(); }
+    bool needs_cell() const override { return has_requests() || keeps_active(); }
+
+private:
+    // What the part knows of the present activation.
+    struct Changes {
+        ViewVersion version;
+        std::uint32_t turns_seen = 0;
+        bool is_expected = false; // code has run, or is about to run, outside any turn
+        bool is_counted = false;  // the version covers the changes in the next commit
+    };
+
+    bool may_have_changed();
+    void keep_current_polls();
+    bool try_reply(AcceptedPoll& poll);
+    AttemptVerdict request_attempt(AcceptedPoll& poll);
+    void read_into(PollReply& reply, ExposedMessage& message, bool is_local);
+
+    GrainActivation& grain_;
+    std::list<AcceptedPoll> due_;
+    std::list<AcceptedPoll> kept_;   // their version is current; the oldest is first
+    std::list<AcceptedPoll> parked_; // these wait for their Attempt
+    std::size_t next_sweep_ = 0;     // the length of `kept_` at which abandoned polls are dropped
+    Changes changes_;
+    std::optional<Countdown> expiry_; // of the first kept poll, or of an earlier one
+    std::optional<Countdown> task_check_;
+};
+
+bool ViewsPart::accept(Envelope& request, bool)
+{
+    AcceptedPoll poll{std::move(*static_cast<ApiPoll*>(request.payload()))};
+    if (poll.reply) {
+        due_.push_back(std::move(poll));
+    }
+    return true;
+}
+
+bool ViewsPart::may_have_changed()
+{
+    GrainState const& state = grain_.incarnation().state();
+    GrainType const& type = grain_.type();
+    // A turn's promise to change nothing covers only the stored fields.
+    bool const is_untouched = state.is_untouched && type.persist == Persist::turn &&
+                              !type.has_transient_state && !type.has_session;
+    bool const has_had_turn =
+        std::exchange(changes_.turns_seen, state.turns_begun) != state.turns_begun;
+    ColdState const& cold_state = *grain_.cell().cold_state;
+    bool const has_notices = !cold_state.postponed.empty() || !cold_state.pending_callbacks.empty();
+    bool const was_expected = std::exchange(changes_.is_expected, has_notices);
+    bool const has_checked_tasks = task_check_ && task_check_->has_ended();
+    if (has_checked_tasks) {
+        task_check_.reset();
+    }
+    return (has_had_turn && !is_untouched) || was_expected || has_checked_tasks;
+}
+
+void ViewsPart::before_commit(Moment)
+{
+    TurnScheduler const& scheduler = grain_.incarnation().scheduler();
+    changes_.is_counted = false;
+    if (grain_.phase() != Phase::running || !grain_.is_in_use() ||
+        !scheduler.is_between_handlers()) {
+        return;
+    }
+    has_message(grain_.cell()); // passes the polls at the front of the mailbox to `accept`
+    while (changes_.version.activation == 0) {
+        changes_.version.activation = grain_.runtime().random().next();
+    }
+    if (may_have_changed()) {
+        ++changes_.version.changes;
+        changes_.is_counted = true;
+        due_.splice(due_.end(), kept_);
+    }
+    if (scheduler.has_tasks() && !task_check_) {
+        if (needs_cell()) {
+            task_check_.emplace(grain_.cell(), task_check_interval);
+        } else {
+            changes_.is_expected = true; // a grain without polls needs no timer
+        }
+    }
+    keep_current_polls();
+    due_.splice(due_.end(), parked_);
+    while (!due_.empty()) {
+        if (try_reply(due_.front())) {
+            due_.pop_front();
+        } else {
+            parked_.splice(parked_.end(), due_, due_.begin());
+        }
+    }
+}
+
+// Leaves in `due_` the polls that need a reply now.
+void ViewsPart::keep_current_polls()
+{
+    Duration const now = grain_.now();
+    for (auto next = due_.begin(); next != due_.end();) {
+        auto const poll = next++;
+        bool const is_missed = poll->version.activation == changes_.version.activation &&
+                               poll->kept_until == Duration() &&
+                               grain_.runtime().should_inject(bugs::misses_view_change);
+        if (poll->version == changes_.version || is_missed) {
+            poll->kept_until = now + ApiPoll::max_wait;
+            kept_.splice(kept_.end(), due_, poll);
+        }
+    }
+    if (kept_.size() > next_sweep_) {
+        kept_.remove_if(
+            [](ApiPoll const& poll) { return poll.reply.reply_slot()->is_abandoned(); });
+        next_sweep_ = 2 * kept_.size() + 16;
+    }
+    while (!kept_.empty() && kept_.front().kept_until <= now) {
+        due_.splice(due_.end(), kept_, kept_.begin());
+    }
+    if (expiry_ && expiry_->has_ended()) {
+        expiry_.reset();
+    }
+    if (!expiry_ && !kept_.empty()) {
+        expiry_.emplace(grain_.cell(), kept_.front().kept_until - now);
+    }
+}
+
+// Returns false if the poll must wait for its Attempt.
+bool ViewsPart::try_reply(AcceptedPoll& poll)
+{
+    Runtime& runtime = grain_.runtime();
+    if (poll.attempt.is_waiting() || poll.reply.reply_slot()->is_abandoned()) {
+        return poll.reply.reply_slot()->is_abandoned();
+    }
+    PollReply reply{.version = changes_.version};
+    auto message = ExposedMessage::load(runtime, grain_.type(), poll.message, true);
+    bool const skips_hook =
+        poll.version.activation != 0 && runtime.should_inject(bugs::authorizes_view_once);
+    for (std::int64_t i = 0; message && i < poll.callers.len(); ++i) {
+        if (!message->authorize(grain_, std::as_const(poll.callers)[i]) && !skips_hook) {
+            reply.denied.push(i);
+        }
+    }
+    if (!message) {
+        reply.result.outcome = ApiOutcome::unknown_case;
+    } else if (reply.denied.len() == poll.callers.len()) {
+        reply.result.outcome = ApiOutcome::denied;
+    } else if (AttemptVerdict const verdict = request_attempt(poll);
+               verdict < AttemptVerdict::run) {
+        return false;
+    } else if (verdict != AttemptVerdict::run) {
+        reply.result.outcome = ApiOutcome::panicked;
+    } else {
+        poll.attempt.begin();
+        read_into(reply, *message, poll.is_local);
+    }
+    EffectBuffer* const effects = current().effects;
+    current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
+    poll.reply.send(std::move(reply));
+    current().effects = effects;
+    return true;
+}
+
+// A feed repeats its poll on one node after another, so a view that ends them must be stopped.
+AttemptVerdict ViewsPart::request_attempt(AcceptedPoll& poll)
+{
+    if (!poll.attempt.is_empty() || poll.version.activation == changes_.version.activation) {
+        return poll.attempt.verdict();
+    }
+    std::string const name = fmt::format("view {} {:x}", poll.message.case_name.view(),
+                                         checksum_of(poll.message.bytes.view()));
+    auto const listed = listed_state(grain_, WorkKind::keyed_call, name);
+    if (listed == LedgerEntry::quarantined) {
+        return AttemptVerdict::quarantined;
+    }
+    if (listed ||
+        (poll.is_subscription && is_recovered(grain_, wall_time(grain_) - resubscription_time))) {
+        poll.attempt =
+            Attempt(grain_, {WorkKind::keyed_call, name,
+                             fmt::format("the view {} of", text_of_message(poll.message))});
+    }
+    return poll.attempt.verdict();
+}
+
+void ViewsPart::read_into(PollReply& reply, ExposedMessage& message, bool is_local)
+{
+    std::optional<Result<ApiValue>> value = message.read(grain_);
+    if (!value) {
+        reply.result.outcome = ApiOutcome::panicked;
+    } else if (value->is_error()) {
+        reply.result.reply.error = value->error();
+    } else if (is_local) {
+        reply.value = *std::move(*value);
+    } else if (Option<Bytes> bytes =
+                   try_store_reply((*value)->get(), message.api_case().reply->wire)) {
+        reply.result.reply.value = *std::move(bytes);
+    } else {
+        reply.result.outcome = ApiOutcome::too_large;
+    }
+}
+
+// A part can change the state without a turn, as when a workflow gets stuck.
+void ViewsPart::add_to_commit(Commit& commit)
+{
+    if (!std::exchange(changes_.is_counted, false) && commit.row) {
+        changes_.is_expected = true;
+        if (!kept_.empty()) {
+            wake(grain_.cell());
+        }
+    }
+}
+
+std::optional<Duration> ViewsPart::on_end(IncarnationEnd const&)
+{
+    due_.splice(due_.end(), kept_);
+    due_.splice(due_.end(), parked_);
+    for (AcceptedPoll& poll : std::exchange(due_, {})) {
+        poll.reply.fail(AskError{AskError::Restarting{}});
+    }
+    changes_ = {};
+    expiry_.reset();
+    task_check_.reset();
+    return std::nullopt;
+}
+
+class ViewsKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<ViewsPart>(grain);
+    }
+    RequestRole role_of(Envelope const& request) const override
+    {
+        return request.operations == &payload_operations<ApiPoll> ? RequestRole::delivery
+                                                                  : RequestRole::none;
+    }
+    // The activation for a subscription is recovered work, like the view itself.
+    std::optional<Duration> repeated_since(Envelope& request) const override
+    {
+        if (!static_cast<ApiPoll*>(request.payload())->is_subscription) {
+            return std::nullopt;
+        }
+        return milliseconds(wall_milliseconds(current_cell())) - resubscription_time;
+    }
+};
+
+} // namespace
+
+PartKind const& views_kind()
+{
+    static constexpr ViewsKind kind{};
+    return kind;
+}
+
+} // namespace janus::detail
