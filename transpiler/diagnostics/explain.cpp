@@ -6,7 +6,8 @@ namespace janus::diagnostics {
 
 Explanation const* explanation(Code code) noexcept
 {
-    for (auto const table : {syntax_explanations(), semantic_explanations()}) {
+    for (auto const table :
+         {syntax_explanations(), semantic_explanations(), exposure_explanations()}) {
         for (Explanation const& entry : table) {
             if (entry.code == code) {
                 return &entry;

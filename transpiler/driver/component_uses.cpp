@@ -20,7 +20,7 @@ constexpr std::pair<std::string_view, std::string_view> component_headers[] = {
     {"janus/regex.hpp", "regex"},      {"janus/grain.hpp", "grains"},
     {"janus/grain_ref.hpp", "grains"}, {"janus/cluster.hpp", "cluster"},
     {"janus/group.hpp", "cluster"},    {"janus/sim.hpp", "sim"},
-    {"janus/sql.hpp", "sql"},
+    {"janus/sql.hpp", "sql"},          {"janus/api.hpp", "api"},
 };
 
 class ComponentSearch final : public semantics::Visitor {
@@ -165,6 +165,9 @@ private:
     {
         if (actor.grain) {
             add_grain(actor, actor.span);
+        }
+        if (!actor.exposed.empty()) {
+            add("api", actor.span, "`@expose`");
         }
         add_type(actor.message, actor.span);
         add_fields(actor.state);

@@ -1,5 +1,7 @@
 #include "emit/class_text.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "emit/declaration_text.hpp"
@@ -148,6 +150,20 @@ std::string view_traits(cpp::Actor const& actor)
                actor.view->name, actor.former_names.empty() ? "" : ", former_names");
 }
 
+std::string api_traits(cpp::Actor const& actor)
+{
+    if (!actor.api) {
+        return {};
+    }
+    cpp::Api const& api = *actor.api;
+    return fmt::format("static constexpr std::string_view api_name = \"{}\";\n", api.name) +
+           (api.calls.empty() ? "" : names_text("exposed_calls", api.calls)) +
+           (api.views.empty() ? "" : names_text("exposed_views", api.views)) +
+           (api.authorizes_after_activation
+                ? "static constexpr bool authorizes_after_activation = true;\n"
+                : "");
+}
+
 std::string inbox_parameter(cpp::Actor const& actor)
 {
     return fmt::format("janus::Mailbox<{}>& {}", actor.message, actor.inbox);
@@ -156,6 +172,14 @@ std::string inbox_parameter(cpp::Actor const& actor)
 std::string block(std::string text)
 {
     return text.empty() ? text : std::move(text) + "\n";
+}
+
+/// Returns `janus_view`, through which the runtime runs the arm of a view outside any message.
+std::string view_entry_text(cpp::Actor const& actor)
+{
+    auto const handle = std::ranges::find(actor.functions, "handle", &cpp::Function::name);
+    return fmt::format("{} janus_view({}& message) {{ return handle(message{}); }}\n",
+                       handle->result, actor.message, handle->parameters.size() > 1 ? ", {}" : "");
 }
 
 /// Returns the statements that pass the session fields to an archive.
@@ -193,6 +217,9 @@ std::string actor_class_text(cpp::Actor const& actor)
         open += list_text("auto janus_workflow() { return std::tie(", actor.workflow_members,
                           "); }", 4);
     }
+    if (actor.api && !actor.api->views.empty()) {
+        open += view_entry_text(actor);
+    }
     std::string functions;
     for (cpp::Function const& function : actor.functions) {
         if (!function.template_head.empty()) {
@@ -205,12 +232,15 @@ std::string actor_class_text(cpp::Actor const& actor)
     return head + class_text(actor.doc, actor.name, "", open, joined_groups(functions, members));
 }
 
-std::string grain_type_text(cpp::Actor const& actor)
+std::string grain_type_text(cpp::Actor const& actor, std::string_view prefix)
 {
     if (!actor.grain || !actor.template_head.empty()) {
         return {};
     }
-    return fmt::format("template struct janus::grain_table<{}>;\n", actor.qualified);
+    auto const table = [&](std::string_view name) {
+        return fmt::format("{}template struct janus::{}<{}>;\n", prefix, name, actor.qualified);
+    };
+    return table("grain_table") + (actor.api ? table("api_table") : "");
 }
 
 std::string actor_traits_text(cpp::Actor const& actor)
@@ -244,7 +274,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
             facts += "static constexpr bool durable = false;\n";
         }
     }
-    facts += post_traits(actor) + view_traits(actor) + signature_traits(actor);
+    facts += post_traits(actor) + view_traits(actor) + api_traits(actor) + signature_traits(actor);
     if (!actor.mailbox.empty()) {
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);

@@ -19,6 +19,6 @@ std::string supervisor_traits_text(lowering::cpp::Supervisor const& supervisor);
 std::string supervisor_children_text(lowering::cpp::Supervisor const& supervisor);
 /// Returns the explicit instantiation for a grain, so that its users need not compile its tables.
 /// Returns an empty string for other actors.
-std::string grain_type_text(lowering::cpp::Actor const& actor);
+std::string grain_type_text(lowering::cpp::Actor const& actor, std::string_view prefix = "");
 
 } // namespace janus::emit

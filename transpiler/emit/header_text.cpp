@@ -166,8 +166,7 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     }
     std::string traits;
     for (cpp::Actor const& actor : unit.actors) {
-        std::string const grain = grain_type_text(actor);
-        append(traits, actor_traits_text(actor) + (grain.empty() ? "" : "extern " + grain));
+        append(traits, actor_traits_text(actor) + grain_type_text(actor, "extern "));
     }
     for (cpp::Supervisor const& supervisor : unit.supervisors) {
         append(traits, supervisor_traits_text(supervisor));

@@ -124,6 +124,14 @@ struct View {
     std::vector<std::string> members; // the exposed members of the class, without the key
 };
 
+/// The messages that clients can send to a grain, each named like "TableMsg.Play".
+struct Api {
+    std::string name; // of the grain, as clients write it
+    std::vector<std::string> calls;
+    std::vector<std::string> views;
+    bool authorizes_after_activation = false;
+};
+
 struct Actor {
     std::string name;
     std::string qualified;
@@ -174,6 +182,7 @@ struct Actor {
     std::vector<std::string> secret_key; // "true" or "false" for each part; empty without secrets
     std::string stored_name;
     std::optional<View> view;
+    std::optional<Api> api;
 };
 
 /// One entry of a supervisor's list, with its comments.

@@ -45,7 +45,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         find_unchanged_state(*program);
         find_replaced_state(*program);
         find_varying_state(*program);
-        find_shared_variables(*program);
+        find_shared_variables(*program, diagnostics);
     }
     return program;
 }

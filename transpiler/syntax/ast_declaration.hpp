@@ -142,6 +142,7 @@ enum class HookKind : std::uint8_t {
     on_down,
     on_reminder,
     on_returned,
+    on_authorize,
     on_run,
 };
 /// Returns the keyword of a hook.
@@ -168,6 +169,8 @@ inline std::string_view to_string(HookKind kind)
         return "on_reminder";
     case HookKind::on_returned:
         return "on_returned";
+    case HookKind::on_authorize:
+        return "on_authorize";
     case HookKind::on_run:
         return "on_run";
     }

@@ -104,7 +104,7 @@ std::string_view member_like(std::string_view written)
     return diagnostics::nearest_name(
         written, {"func", "async", "let", "var", "receive", "init", "migrate", "on_start",
                   "on_stop", "on_crash", "on_down", "on_activate", "on_deactivate", "on_migrate",
-                  "on_reminder", "on_returned", "on_run"});
+                  "on_reminder", "on_returned", "on_authorize", "on_run"});
 }
 
 } // namespace

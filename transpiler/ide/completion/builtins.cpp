@@ -88,6 +88,7 @@ constexpr AnnotationWords all_annotations[] = {
     {"column"},
     {"consumed"},
     {"evolve", "keep refuse"},
+    {"expose"},
     {"free"},
     {"idempotency"},
     {"independent"},

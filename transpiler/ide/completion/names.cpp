@@ -17,8 +17,7 @@ constexpr std::string_view keywords =
     "test trait true type unless use using var when where while with";
 constexpr std::string_view keywords_in_actors =
     "self on_start on_stop on_crash on_down on_activate on_deactivate on_reminder on_returned "
-    "on_run "
-    "migrate";
+    "on_authorize on_run migrate";
 constexpr std::string_view scalar_types =
     "bool char f32 f64 i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 void never Error";
 

@@ -122,6 +122,15 @@ std::string Calls::type_arguments(std::span<TypeRef const> arguments) const
     return text.empty() ? text : fmt::format("<{}>", text);
 }
 
+std::string Calls::grain_classes(Call const& call) const
+{
+    std::string text;
+    for (Actor const* const grain : call.grains) {
+        text += (text.empty() ? "<" : ", ") + module_.spell(*grain, {});
+    }
+    return text.empty() ? text : text + ">";
+}
+
 namespace {
 
 /// Returns the type arguments of the owner, followed by those of the function. They are always
@@ -350,7 +359,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     }
     ResultVariable wanted = take_result_variable();
     name_task(made, wanted);
-    std::string const name = foreign_name(function, made.type_arguments);
+    std::string const name = foreign_name(function, made.type_arguments) + grain_classes(made);
     parts_.reuse.prepare(made);
     auto parts = in_written_order(made, builtin_operands(made));
     annotate_function_types(made, TypeKind::parameter, parts); // for the initial value of `fold`
@@ -359,6 +368,9 @@ cpp::Expr Calls::call_builtin(Expr& expression)
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
     }
     parts = library_arguments(function, made.arguments, std::move(parts));
+    if (function.role == LibraryRole::serves_api) {
+        parts.erase(parts.begin() + 1);
+    }
     // `sim_on` deduces its result from the function, so a plain value must become a `Result` first.
     if (name == "janus::sim_on" && !is_fallible_function(*made.arguments[1])) {
         parts[1] = cpp::construct(

@@ -62,6 +62,8 @@ private:
     void name_task(semantics::Call const& call, ResultVariable& wanted);
     /// Returns the callee of a trait method: a static function of the trait for a `&dyn`, and a
     /// member of `janus::Impl` for a type parameter.
+    /// Returns the template arguments of `http_api`, or an empty string for any other call.
+    std::string grain_classes(semantics::Call const& call) const;
     std::string trait_method(semantics::Call const& call) const;
     /// Returns the name of a runtime or C++ function. A trailing `<>` is filled with the first type
     /// argument.

@@ -3,6 +3,7 @@
 #include "lowering/declarations/actor_handler.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/data_types.hpp"
+#include "lowering/declarations/exposed_grains.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"
@@ -79,7 +80,10 @@ public:
             cache();
         }
         for (Hook& hook : actor_.hooks) {
-            made_.hooks.push_back(lower_hook(hook));
+            made_.hooks.push_back(hook.kind == ast::HookKind::on_authorize
+                                      ? lower_authorization(module_, actor_, hook)
+                                      : lower_hook(hook));
+            place(made_.hooks.back(), hook.declaration);
         }
         if (!actor_.migrations.empty()) {
             migrate();
@@ -202,7 +206,6 @@ private:
         }
         made.body = body.lower(*hook.body);
         made.written = hook.declaration;
-        place(made, hook.declaration);
         return made;
     }
 
@@ -276,37 +279,15 @@ private:
         }
     }
 
-    /// Returns true if the arm names one case, has no guard, and tests none of the case's fields.
-    static bool takes_every_message_of_its_case(Arm const& arm)
-    {
-        if (arm.guard != nullptr || arm.pattern->kind != PatternKind::case_) {
-            return false;
-        }
-        auto const& fields = as<CasePattern>(*arm.pattern).elements;
-        return std::all_of(fields.begin(), fields.end(), [](Pattern const* field) {
-            return field == nullptr || field->kind == PatternKind::wildcard ||
-                   (field->kind == PatternKind::binding && !as<BindingPattern>(*field).inner);
-        });
-    }
-
     /// Lists the messages that have an arm, and all of whose arms satisfy `holds`.
     template <class Predicate> std::vector<std::string> messages_where(Predicate holds) const
     {
         std::vector<std::string> messages;
         for (TypeRef protocol : actor_.protocols) {
             for (Case const& one : protocol->variants->cases) {
-                bool some = false;
-                bool all = true;
-                for (Arm const& arm : actor_.arms) {
-                    bool const takes =
-                        std::find(arm.cases.begin(), arm.cases.end(), &one) != arm.cases.end();
-                    some = some || takes;
-                    all = all && (!takes || holds(arm));
-                    if (takes && takes_every_message_of_its_case(arm)) {
-                        break; // a later arm, such as `| _`, never gets this message
-                    }
-                }
-                if (some && all) {
+                std::vector<Arm const*> const arms = arms_reached_by(actor_, one);
+                if (!arms.empty() &&
+                    std::ranges::all_of(arms, [&](Arm const* arm) { return holds(*arm); })) {
                     messages.push_back(fmt::format("{}.{}", protocol->variants->name, one.name));
                 }
             }
@@ -377,6 +358,7 @@ private:
         if (actor_.row) {
             made_.view = view();
         }
+        made_.api = lower_api(module_, actor_);
         if (actor_.workflow) {
             workflow_traits();
         }

@@ -276,8 +276,9 @@ template <class Fields> void EntityNames::add_fields(Fields const& fields, NameS
 void EntityNames::add_actor(Actor const& actor)
 {
     NameSet& taken = members_[&actor];
-    taken = {"run",     "handle",      "serialize",     "on_start",   "on_stop",     "on_crash",
-             "on_down", "on_activate", "on_deactivate", "on_migrate", "on_reminder", "on_returned"};
+    taken = {"run",         "handle",      "serialize",   "on_start",      "on_stop",
+             "on_crash",    "on_down",     "on_activate", "on_deactivate", "on_migrate",
+             "on_reminder", "on_returned", "on_authorize"};
     taken.insert(simple(&actor));
     avoided_ = {"archive", "Archive"}; // the parameters of `serialize`
     for (TypeRef const protocol : actor.protocols) {

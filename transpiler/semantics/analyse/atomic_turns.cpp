@@ -294,6 +294,15 @@ bool handles(Actor const& grain, Case const* message)
            });
 }
 
+ExposedCase const* find_exposed_call(Actor const& grain, Arm const& arm)
+{
+    auto const found = std::ranges::find_if(grain.exposed, [&](ExposedCase const& one) {
+        return !one.is_view && arm.body &&
+               std::ranges::count(arms_reached_by(grain, *one.message), &arm) != 0;
+    });
+    return found == grain.exposed.end() ? nullptr : &*found;
+}
+
 class AtomicTurnChecker {
 public:
     AtomicTurnChecker(Program& program, AtomicCalls const& calls,
@@ -314,6 +323,9 @@ public:
                        is_durable_call(*call) ? "this step must take effect exactly once"
                        : call->intrinsic == Intrinsic::post ? "the message is posted here"
                                                             : "the message gets a key here");
+            } else if (ExposedCase const* const exposed = find_exposed_call(grain, arm)) {
+                report(FlowWalker(grain, functions).effects_of(arm.body), exposed->span,
+                       "a client repeats this call until it gets a response");
             }
         }
         for (Hook& hook : grain.hooks) {

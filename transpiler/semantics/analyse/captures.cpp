@@ -276,7 +276,7 @@ bool is_borrowed(Call const& call, std::size_t at)
 {
     Function const& callee = *call.function;
     if (callee.kind != FunctionKind::builtin || at >= callee.parameters.size() ||
-        callee.role == LibraryRole::wraps_handler) {
+        callee.role == LibraryRole::wraps_handler || callee.role == LibraryRole::serves_api) {
         return false;
     }
     std::string_view const role = callee.parameters[at]->name;

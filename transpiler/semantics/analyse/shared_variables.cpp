@@ -66,6 +66,8 @@ public:
     explicit SharedVariables(Program& program) : program_(program) {}
 
     void run();
+    /// Reports each `identify` that is confined, because a WebSocket calls it on any thread.
+    void check_identify_functions(diagnostics::Diagnostics& diagnostics) const;
 
     using Visitor::visit;
     void visit(Expr*& slot) override;
@@ -94,7 +96,8 @@ private:
     std::vector<Closure*> closures_;
     std::vector<SpawnTask*> tasks_;
     std::vector<Call*> servers_;
-    std::vector<FunctionRef*> references_; // references to functions that may be stored
+    std::vector<Expr const*> identify_functions_; // the arguments of `http.api`
+    std::vector<FunctionRef*> references_;        // references to functions that may be stored
     std::unordered_set<Expr const*> borrowed_;
     std::unordered_set<Expr const*> stand_ins_; // They run wherever their function is called.
     // Default values already visited, for each piece.
@@ -121,6 +124,9 @@ void SharedVariables::record_call(Call& call)
 {
     if (call.function->role == LibraryRole::serves_http) {
         servers_.push_back(&call);
+    }
+    if (call.function->role == LibraryRole::serves_api) {
+        identify_functions_.push_back(call.arguments[2]);
     }
     if (call.function->role == LibraryRole::installs_stand_in) {
         // The callers of the foreign function use the variables that its stand-in uses.
@@ -334,11 +340,30 @@ void SharedVariables::run()
     decide();
 }
 
+void SharedVariables::check_identify_functions(diagnostics::Diagnostics& diagnostics) const
+{
+    for (Expr const* value : identify_functions_) {
+        while (value->kind == ExprKind::convert) {
+            value = as<Convert>(*value).operand;
+        }
+        if ((value->kind == ExprKind::closure && as<Closure>(*value).confined) ||
+            (value->kind == ExprKind::function_reference && as<FunctionRef>(*value).confined)) {
+            diagnostics.add(
+                diagnostics::Diagnostic{diagnostics::Code::S3002, value->span,
+                                        "the `identify` of `http.api` shares a variable"}
+                    .note("each WebSocket keeps the function, and calls it on any thread")
+                    .suggest("use only `let` values in it, and keep sessions in a grain"));
+        }
+    }
+}
+
 } // namespace
 
-void find_shared_variables(Program& program)
+void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics)
 {
-    SharedVariables{program}.run();
+    SharedVariables pass{program};
+    pass.run();
+    pass.check_identify_functions(diagnostics);
 }
 
 } // namespace janus::semantics

@@ -1,5 +1,5 @@
 //! Finds code that shares mutable variables with other code, so that the runtime can run both on
-//! one strand and never in parallel. Reports nothing. Not thread-safe for one program.
+//! one strand and never in parallel. Not thread-safe for one program.
 //! - `Actor::shares_variables` marks an actor that uses a module-level variable, directly or
 //!   through calls. Such actors run on the strand of `main`.
 //! - `SpawnTask::shares` marks a task that uses such a variable, or a `var`, the state, a view or a
@@ -9,11 +9,13 @@
 //!   be called where it was created.
 #pragma once
 
+#include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
 
 namespace janus::semantics {
 
-/// Sets these flags. Call it once captures are known.
-void find_shared_variables(Program& program);
+/// Sets these flags. Call it once captures are known. Reports S3002 if the `identify` of an
+/// `http.api` is confined.
+void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

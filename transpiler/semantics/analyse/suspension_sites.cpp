@@ -39,6 +39,12 @@ void WaitSiteCollector::collect_hook(Hook& hook)
                           "move it to `on_start`, which runs when a supervisor restarts the actor");
         return;
     }
+    if (hook.kind == ast::HookKind::on_authorize) {
+        collect_forbidden(hook.body, "`on_authorize`",
+                          "keep what the decision needs in a field, or let `identify` put it into "
+                          "the caller's `roles`");
+        return;
+    }
     WaitUnit unit;
     unit.suspends = &hook.suspends;
     unit.may_yield = true;
@@ -76,7 +82,12 @@ void WaitSiteCollector::collect_handler(Handler handler)
     } else if (handler.kind == Handler::Kind::arm) {
         Arm& arm = actor.arms[handler.position];
         collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
-        collect_turn(arm.body, arm.suspends);
+        if (serves_view(actor, arm)) {
+            collect_forbidden(arm.body, "the arm of a view",
+                              "do it in a call, and keep its result in a field");
+        } else {
+            collect_turn(arm.body, arm.suspends);
+        }
     } else {
         collect_turn(actor.message_body, actor.message_suspends);
         collect_forbidden(actor.after_timeout, "the timeout of an `after`",

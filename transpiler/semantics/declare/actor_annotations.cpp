@@ -263,6 +263,8 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
             return wrong(annotation, "write `@idempotency(keep: 3600000)`");
         }
         actor_.options.key_retention_ms = positive_time(first, annotation.span);
+    } else if (name == "expose") {
+        actor_.options.is_exposed = true; // `read_exposed_cases` reads the arguments.
     } else if (name == "view") {
         read_view_name(environment_, actor_, annotation);
     } else if (name == "evolve") {
@@ -294,7 +296,7 @@ void AnnotationReader::read(ast::Annotation const& annotation)
     std::string_view const name = annotation.name.text;
     static std::vector<std::string_view> const grains{
         "lifecycle", "persist", "revision",    "evolve", "name", "was",
-        "placement", "retry",   "idempotency", "view",   "key"};
+        "placement", "retry",   "idempotency", "view",   "key",  "expose"};
     if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
         return of_grain(annotation);
     }

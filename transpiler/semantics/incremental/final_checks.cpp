@@ -14,6 +14,7 @@
 #include "semantics/analyse/missing_hooks.hpp"
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/posted_messages.hpp"
+#include "semantics/analyse/read_only_code.hpp"
 #include "semantics/analyse/replaced_subjects.hpp"
 #include "semantics/analyse/sent_values.hpp"
 #include "semantics/analyse/shared_names.hpp"
@@ -297,6 +298,7 @@ void FinalChecks::check_program()
     order_globals(program, diagnostics);
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_backfilled_fields(program, diagnostics);
+    check_read_only_code(program, diagnostics);
     check_workflows(environment_);
     warn_of_varying_constants(program, diagnostics);
     check_metric_names(metrics, diagnostics);

@@ -28,6 +28,7 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"", LibraryRole::none},
     {"serves_http", LibraryRole::serves_http},
     {"wraps_handler", LibraryRole::wraps_handler},
+    {"serves_api", LibraryRole::serves_api},
     {"checks_password", LibraryRole::checks_password},
     {"runs_on_node", LibraryRole::runs_on_node},
     {"installs_stand_in", LibraryRole::installs_stand_in},

@@ -40,16 +40,47 @@ ast::Module const& parse_part(Environment& environment, std::string_view part)
     return environment.program.prelude_syntax.back();
 }
 
+/// Each literal that omits such a field checks its default again.
+void record_library_defaults(Environment& environment, Declarations const& declarations)
+{
+    for (auto const& declared : declarations.structs) {
+        for (std::size_t at = 0; at < declared.syntax->fields.size(); ++at) {
+            if (ast::Expr const* const value = declared.syntax->fields[at].value) {
+                environment.field_defaults[&declared.entity->fields[at]] = {
+                    value, declared.scope, &declared.entity->generics};
+            }
+        }
+    }
+}
+
 } // namespace
 
 void declare_prelude(Environment& environment, Declarations& declarations)
 {
     // The order of the parts decides the order of overloads.
-    for (std::string_view const part :
-         {"types",   "values",    "collections", "functions", "characters",      "actors",
-          "numbers", "durations", "arithmetic",  "c_style",   "c_style_handles", "files",
-          "metrics", "net",       "http_types",  "http",      "encodings",       "regex",
-          "sign_in", "sql",       "foreign",     "workflows"}) {
+    for (std::string_view const part : {"types",
+                                        "values",
+                                        "collections",
+                                        "functions",
+                                        "characters",
+                                        "actors",
+                                        "numbers",
+                                        "durations",
+                                        "arithmetic",
+                                        "c_style",
+                                        "c_style_handles",
+                                        "files",
+                                        "metrics",
+                                        "net",
+                                        "http_types",
+                                        "http",
+                                        "encodings",
+                                        "regex",
+                                        "sign_in",
+                                        "sql",
+                                        "foreign",
+                                        "workflows",
+                                        "api"}) {
         declare_module(environment, declarations, environment.prelude,
                        parse_part(environment, part), false, false);
     }
@@ -57,6 +88,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     resolve_signatures(environment, declarations);
     add_shared_methods(environment, parse_part(environment, "shared_methods"));
     read_library_facts(environment);
+    record_library_defaults(environment, declarations);
     // These bounds have no methods and are useless to programs, so their names are hidden.
     environment.prelude.names.erase("Iterable");
     environment.prelude.names.erase("Comparison");

@@ -158,6 +158,7 @@ struct Call : Expr {
     TypeRef static_owner = nullptr; // the `Type` of a static call `Type.method(…)`
     TypeRef trait = nullptr;        // for a trait's method, that trait with its type arguments
     bool in_parallel = false; // for `serve`: the handler shares nothing, so it may run in parallel
+    NodeList<Actor*> grains = {}; // for `http.api`, whose second argument is then a unit
 };
 struct CallValue : Expr {
     Expr* callee = nullptr;

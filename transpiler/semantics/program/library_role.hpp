@@ -10,6 +10,7 @@ enum class LibraryRole : std::uint8_t {
     none,
     serves_http,       ///< Its handler runs in parallel if it shares nothing.
     wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
+    serves_api,        ///< Takes the names of grains, and keeps its function argument.
     checks_password,   ///< Its `bool` must be used, even though the call has effects.
     runs_on_node,      ///< Its function argument runs on another node.
     installs_stand_in, ///< Its second argument replaces its first, a foreign function.

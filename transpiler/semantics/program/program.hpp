@@ -6,6 +6,7 @@
 
 #include "semantics/program/access.hpp"
 #include "semantics/program/actor_policies.hpp"
+#include "semantics/program/exposure.hpp"
 #include "semantics/program/expression.hpp"
 #include "semantics/program/foreign.hpp"
 #include "semantics/program/library_role.hpp"
@@ -295,6 +296,7 @@ struct ActorOptions {
     bool has_encoded_key = false;                  // @key(.by_encoding)
     bool is_movable = false;                       // @placement(.movable)
     bool is_pinned = false;                        // @placement(.pinned)
+    bool is_exposed = false;                       // @expose
     MemoryTag memory = MemoryTag::none; // from `@memory`; the default for fields without a tag
     MailboxOptions mailbox;
     std::optional<std::int64_t> reductions; // from `@reductions`; loop iterations per turn
@@ -341,6 +343,7 @@ struct Actor : Entity {
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
     std::optional<Workflow> workflow;
     std::vector<ExposedField> columns;
+    std::vector<ExposedCase> exposed; // from `@expose`
     /// The fields that lead to each struct in the state that no code replaces as a whole.
     std::vector<std::vector<Field const*>> in_place;
     /// The fields that lead to each other value in which some code changes or replaces a struct.

@@ -88,8 +88,8 @@ public:
         case TypeKind::extern_type: // as `janus::Serialized` stores it
             return R"(["struct", ["archive", "Bytes"]])";
         case TypeKind::structure:
-            return written->structure->builtin ? of_library(written->structure->name, parts)
-                                               : named(*written->structure, parts);
+            return has_literals(written) ? named(*written->structure, parts)
+                                         : of_library(written->structure->name, parts);
         case TypeKind::variants:
             return named(*written->variants, parts);
         default:

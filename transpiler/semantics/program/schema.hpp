@@ -23,7 +23,7 @@
 //!
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
 //! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`
-//! also accompanies `messages`.
+//! also accompanies `messages`. The driver adds the member `api`; see api/openapi.hpp.
 #pragma once
 
 #include "semantics/program/program.hpp"

@@ -32,6 +32,8 @@ ast::HookKind hook_kind(TokenKind kind)
         return ast::HookKind::on_reminder;
     case T::word_on_returned:
         return ast::HookKind::on_returned;
+    case T::word_on_authorize:
+        return ast::HookKind::on_authorize;
     case T::word_on_run:
         return ast::HookKind::on_run;
     default:

@@ -5,6 +5,7 @@
 #include "semantics/check/actors/hooks.hpp"
 #include "semantics/check/default_values.hpp"
 #include "semantics/check/functions.hpp"
+#include "semantics/declare/exposed_cases.hpp"
 
 namespace janus::semantics {
 
@@ -50,8 +51,11 @@ public:
             return add(Handler::Kind::message_body, 0, syntax.span);
         }
         // Without a protocol, the patterns of the arms have decided the type of the messages.
+        // The pattern of one arm also decides whether a view reaches the later arms.
+        bool const affects_others =
+            actor_.protocols.empty() || std::ranges::any_of(actor_.exposed, &ExposedCase::is_view);
         for (ast::ReceiveArm const& arm : syntax.arms) {
-            add(Handler::Kind::arm, actor_.arms.size(), arm.span, actor_.protocols.empty());
+            add(Handler::Kind::arm, actor_.arms.size(), arm.span, affects_others);
         }
         if (syntax.after) {
             add(Handler::Kind::after, 0, syntax.after->span);
@@ -106,6 +110,7 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
         }
     }
     state.check_names();
+    read_exposed_cases(environment, actor, syntax);
     for (Function* function : actor.functions) {
         if (actor.generics.empty() && function->generics.empty()) {
             check_default_arguments(environment, *function);

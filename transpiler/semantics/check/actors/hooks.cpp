@@ -55,6 +55,9 @@ std::vector<TypeRef> Hooks::hook_parameters(ast::HookKind kind)
     case ast::HookKind::on_run:
         return {actor_.workflow ? actor_.workflow->protocol->arguments[0]
                                 : environment_.error_type()};
+    case ast::HookKind::on_authorize:
+        return {types.structure(environment_.prelude.find_own("Caller").structure),
+                actor_.message ? actor_.message : environment_.error_type()};
     case ast::HookKind::on_returned:
         actor_.posts = true;
         actor_.returned = returned_message();
@@ -70,7 +73,7 @@ void Hooks::hook(ast::Hook const& syntax)
     bool const grain_only =
         syntax.kind == ast::HookKind::on_activate || syntax.kind == ast::HookKind::on_deactivate ||
         syntax.kind == ast::HookKind::on_migrate || syntax.kind == ast::HookKind::on_reminder ||
-        syntax.kind == ast::HookKind::on_returned;
+        syntax.kind == ast::HookKind::on_returned || syntax.kind == ast::HookKind::on_authorize;
     if (grain_only && !actor_.grain) {
         environment_.report(
             Diagnostic{Code::P0010, syntax.name.span,
@@ -112,8 +115,9 @@ void Hooks::hook(ast::Hook const& syntax)
         body.state().scopes.declare(local);
         made.parameters.push_back(local);
     }
-    made.body = kind == ast::HookKind::on_run ? body.workflow_block(*syntax.body)
-                                              : body.effect_block(*syntax.body);
+    made.body = kind == ast::HookKind::on_run         ? body.workflow_block(*syntax.body)
+                : kind == ast::HookKind::on_authorize ? body.decision_block(*syntax.body)
+                                                      : body.effect_block(*syntax.body);
     body.finish();
     actor_.hooks.push_back(std::move(made));
 }

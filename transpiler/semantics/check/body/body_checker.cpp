@@ -42,6 +42,11 @@ Expr* BodyChecker::workflow_block(ast::Block const& block)
     return parts_.function_bodies.workflow_block(block);
 }
 
+Expr* BodyChecker::decision_block(ast::Block const& block)
+{
+    return parts_.function_bodies.decision_block(block);
+}
+
 void BodyChecker::script_body(Function& main, std::vector<ast::Stmt const*> const& statements)
 {
     parts_.function_bodies.script_body(main, statements);

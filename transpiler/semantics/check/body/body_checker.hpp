@@ -40,6 +40,8 @@ public:
     Expr* message_block(ast::Block const& block);
     /// Checks `on_run`, which returns the result of its workflow or any error.
     Expr* workflow_block(ast::Block const& block);
+    /// Checks `on_authorize`, which returns a `bool`.
+    Expr* decision_block(ast::Block const& block);
     void script_body(Function& main, std::vector<ast::Stmt const*> const& statements);
     /// Checks an expression. `check` treats `expected` as a hint, whereas `check_as` converts the
     /// value to that type or reports a mismatch.

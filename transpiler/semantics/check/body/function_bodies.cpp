@@ -178,6 +178,24 @@ Expr* FunctionBodies::workflow_block(ast::Block const& syntax)
     return &made;
 }
 
+Expr* FunctionBodies::decision_block(ast::Block const& syntax)
+{
+    Frame frame;
+    frame.result = scalar(TypeKind::boolean);
+    body_.push_frame(frame);
+    auto& made = as<Block>(*parts_.statements.block(syntax, Want::value, frame.result));
+    if (made.value && resolve(made.value->type)->kind != TypeKind::void_) {
+        made.value = coerce(made.value, frame.result);
+        made.type = made.value->type;
+    } else if (resolve(made.type)->kind != TypeKind::never) {
+        report(Diagnostic{Code::S0010, end_keyword_span(syntax.span),
+                          "`on_authorize` may end without returning a value"}
+                   .suggest("return `true` or `false` on every path"));
+    }
+    body_.pop_frame();
+    return &made;
+}
+
 void FunctionBodies::script_body(Function& main, std::vector<ast::Stmt const*> const& statements)
 {
     Frame frame;

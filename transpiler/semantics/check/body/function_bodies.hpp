@@ -21,6 +21,8 @@ public:
     Expr* message_block(ast::Block const& block);
     /// Checks `on_run`, which returns the result of its workflow or any error.
     Expr* workflow_block(ast::Block const& block);
+    /// Checks `on_authorize`, which returns a `bool`.
+    Expr* decision_block(ast::Block const& block);
     void script_body(Function& main, std::vector<ast::Stmt const*> const& statements);
 
 private:

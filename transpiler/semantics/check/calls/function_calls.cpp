@@ -56,6 +56,9 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
     if (function.role == LibraryRole::installs_stand_in && &parameter == function.parameters[0]) {
         return replaced_function(written, type);
     }
+    if (function.role == LibraryRole::serves_api && &parameter == function.parameters[1]) {
+        return unit(written->span); // The names go into `Call::grains`.
+    }
     if (parameter.type->kind == TypeKind::dyn && function.kind != FunctionKind::builtin) {
         return as_argument(check_as(written, type));
     }
@@ -191,10 +194,11 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     made->static_owner = skip ? nullptr : static_owner;
     made->trait = is_trait_method(function) ? actual(function.owner->bounds[0]) : nullptr;
     body_.type_lists.push_back(made->type_arguments);
-    if (!skip || (owner && owner->kind == TypeKind::slice)) {
-        return made;
+    if (function.role == LibraryRole::serves_api) {
+        made->grains = exposed_grains(placed[1]->value);
+    } else if (skip && !(owner && owner->kind == TypeKind::slice)) {
+        check_receiver_mutation(function, arguments);
     }
-    check_receiver_mutation(function, arguments);
     return made;
 }
 

@@ -42,6 +42,8 @@ public:
 private:
     /// Checks the first argument of `stand_in`, and makes `type` the type of its stand-ins.
     Expr* replaced_function(ast::Expr const* written, TypeRef type);
+    /// Checks the second argument of `http.api`, which lists the names of grains.
+    NodeList<Actor*> exposed_grains(ast::Expr const* written);
     Expr* argument(Function const&, Local const& parameter, ast::Expr const* written, TypeRef);
     Expr* function_argument(Function const& callee, ast::Expr const* written, TypeRef type);
     void check_receiver_mutation(Function& function, CallArguments const& arguments);

@@ -28,6 +28,10 @@ Expr* FunctionValues::function_value(std::vector<Function*> const& overloads, Sp
     if (Expr* const refused = parts_.function_calls.refuse_graft(*chosen, span)) {
         return refused;
     }
+    if (chosen->role == LibraryRole::serves_api) {
+        return fail(Diagnostic{Code::S8001, span, "`http.api` cannot be used as a value"}.suggest(
+            "write `|request| http.api(request, [Room, User], identify)`"));
+    }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (overloads.size() > 1 && wanted && wanted->kind == TypeKind::function) {
         std::vector<TypeRef> parameters;

@@ -93,7 +93,7 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
     if (type->kind == TypeKind::error) {
         return error_node(span);
     }
-    if (type->kind != TypeKind::structure || type->structure->builtin) {
+    if (!has_literals(type)) {
         return fail(Diagnostic{Code::S2001, span, fmt::format("{} is not a struct", show(type))});
     }
     Struct& structure = *type->structure;

@@ -11,7 +11,7 @@ namespace janus::semantics {
 Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
 {
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin) {
+    if (wanted && has_literals(wanted)) {
         return construct(wanted, literal.fields, literal.span);
     }
     if (wanted && wanted->kind == TypeKind::error) {

@@ -38,7 +38,7 @@ Expr* Literals::table(ast::Table const& literal, TypeRef expected)
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     bool const map = wanted && is_map(wanted);
     Struct* const kind = map ? wanted->structure : environment_.builtins.hash_map;
-    if (wanted && wanted->kind == TypeKind::structure && !wanted->structure->builtin) {
+    if (wanted && has_literals(wanted)) {
         if (std::optional<std::vector<ast::FieldInit>> fields = as_fields(literal)) {
             return parts_.structs.construct(wanted, *fields, literal.span);
         }

@@ -103,7 +103,7 @@ Pattern* CasePatterns::struct_pattern(ast::List<ast::FieldPattern> fields, TypeR
                                       bool mutable_bindings)
 {
     TypeRef const owner = resolve(type);
-    if (owner->kind != TypeKind::structure || owner->structure->builtin) {
+    if (!has_literals(owner)) {
         if (owner->kind != TypeKind::error) {
             parts_.patterns.report_mismatch(
                 span, fmt::format("a struct pattern cannot match {}", show(type)));

@@ -1,0 +1,62 @@
+#include "diagnostics/explanations.hpp"
+
+#include <array>
+
+namespace janus::diagnostics {
+
+namespace {
+
+constexpr auto exposure_table = std::to_array<Explanation>({
+    {Code::S8001,
+     "`@expose(calls: […], views: […])` names the cases of a grain that clients can reach through\n"
+     "`http.api`. Each case is named once, and a view has a `Reply`. The grain needs the hook\n"
+     "`on_authorize`, which decides who may send them.",
+     "message CounterMsg { Add }\n"
+     "@expose(calls: [.Add])\n"
+     "grain Counter(name: String) implements CounterMsg do\n"
+     "    var count := 0\n"
+     "    receive do | Add => count += 1 end\n"
+     "end\n"},
+    {Code::S8002,
+     "The fields and the reply of an exposed case travel as JSON. They cannot hold a reference to\n"
+     "an actor or a grain. A reply cannot hold a `@secret` field. A `Caller` must be a field of\n"
+     "the case itself, because the server fills in only those.",
+     "message RoomMsg { Invite { guests: [Caller] } }\n"
+     "@expose(calls: [.Invite])\n"
+     "grain Room(name: String) implements RoomMsg do\n"
+     "    on_authorize do true end\n"
+     "    receive do | Invite { guests } => println(guests) end\n"
+     "end\n"},
+    {Code::S8003,
+     "The runtime runs `on_authorize` and the arm of a view again whenever the grain changes, so\n"
+     "they must have no effects. The arm must reply by itself, and its value may depend only on\n"
+     "the message and the grain's fields. Do everything else in a call.",
+     "message PageMsg { Visits(Reply[i64]) }\n"
+     "@expose(views: [.Visits])\n"
+     "grain Page(name: String) implements PageMsg do\n"
+     "    var visits := 0\n"
+     "    on_authorize do true end\n"
+     "    receive do | Visits(reply) => do visits += 1; reply.send(visits) end end\n"
+     "end\n"},
+    {Code::W0090,
+     "If `on_authorize` reads a field that `on_activate` writes, the grain must be activated\n"
+     "before the hook can decide. If that changes its stored state, a caller without permission\n"
+     "creates a row for every key that it invents.",
+     "message PageMsg { Title(Reply[String]) }\n"
+     "@expose(views: [.Title])\n"
+     "grain Page(name: String) implements PageMsg do\n"
+     "    var title: String\n"
+     "    on_activate do title = name end\n"
+     "    on_authorize(caller) do caller.id == title end\n"
+     "    receive do | Title(reply) => reply.send(title) end\n"
+     "end\n"},
+});
+
+} // namespace
+
+std::span<Explanation const> exposure_explanations() noexcept
+{
+    return exposure_table;
+}
+
+} // namespace janus::diagnostics

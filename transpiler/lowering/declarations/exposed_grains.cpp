@@ -1,0 +1,53 @@
+#include "lowering/declarations/exposed_grains.hpp"
+
+#include "lowering/declarations/actor_members.hpp"
+#include "lowering/declarations/functions.hpp"
+#include "semantics/analyse/read_only_code.hpp"
+
+#include <fmt/format.h>
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grain)
+{
+    if (grain.exposed.empty()) {
+        return std::nullopt;
+    }
+    cpp::Api made;
+    made.name = grain.name;
+    for (ExposedCase const& one : grain.exposed) {
+        (one.is_view ? made.views : made.calls)
+            .push_back(fmt::format("{}.{}", one.protocol->variants->name, one.message->name));
+    }
+    made.authorizes_after_activation = authorizes_after_activation(module.program, grain);
+    return made;
+}
+
+cpp::Function lower_authorization(ModuleContext& module, Actor& grain, Hook& hook)
+{
+    LocalNames names = names_around(module, &grain);
+    names.open();
+    cpp::Function made;
+    made.owner = module.names.simple(&grain);
+    made.name = "on_authorize";
+    made.result = "bool";
+    made.parameters = {{"janus::Caller const&", "", false},
+                       {module.spell(grain.message) + " const&", "", false}};
+    TypeRef const result = module.program.types.scalar(TypeKind::boolean);
+    Body body(module, names, {result, false, true, &grain, hook.reductions});
+    bind_members(module, grain, body);
+    LocalUsage const usage = local_usage_in(*hook.body);
+    for (std::size_t at = 0; at < hook.parameters.size(); ++at) {
+        if (usage.uses(hook.parameters[at])) {
+            made.parameters[at].name = names.take(hook.parameters[at]->name);
+            body.bind(hook.parameters[at], cpp::name(made.parameters[at].name));
+        }
+    }
+    made.body = body.lower(*hook.body);
+    made.written = hook.declaration;
+    return made;
+}
+
+} // namespace janus::lowering
