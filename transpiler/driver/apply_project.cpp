@@ -30,6 +30,12 @@ void apply_project_in(Project const& project, std::filesystem::path const& folde
     if (project.is_package) {
         add_package_modules(load);
     }
+    line.project_name = project.name;
+    if (line.command == Command::run || line.command == Command::build) {
+        for (std::string const& client : project.clients) {
+            line.clients.push_back((folder / client).string());
+        }
+    }
     if (line.executable.empty()) {
         line.executable = project.name;
     }

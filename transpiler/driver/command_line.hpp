@@ -29,6 +29,7 @@ enum class Command {
     fetch,
     state,
     schema,
+    api,
     lsp,
     new_project,
     doctor
@@ -37,17 +38,19 @@ enum class Command {
 struct CommandLine {
     Command command{};
     Options options;
-    bool json = false;                  // --diagnostics=json
-    bool side_by_side = false;          // emit
-    bool check_only = false;            // fmt and fix: --check
-    bool reveals = false;               // state --reveal
-    bool uses_cmake = false;            // new --cmake
-    std::string out_folder;             // compile --out-dir
-    std::string executable;             // build -o
-    bool includes_private = false;      // doc --private
-    bool only_builds = false;           // run and test: --no-run
-    std::string project_folder;         // fetch, and compile --project
-    std::vector<std::string> importers; // compile --if-imported-by
+    bool json = false;                    // --diagnostics=json
+    bool side_by_side = false;            // emit
+    bool check_only = false;              // fmt and fix: --check
+    bool reveals = false;                 // state --reveal
+    std::string project_kind = "service"; // new: a folder of templates/project
+    std::string out_folder;               // compile --out-dir
+    std::string executable;               // build -o
+    bool includes_private = false;        // doc --private
+    bool only_builds = false;             // run and test: --no-run
+    std::string project_folder;           // fetch, and compile --project
+    std::vector<std::string> importers;   // compile --if-imported-by
+    std::string project_name;             // from janus.toml
+    std::vector<std::string> clients;     // run and build: the files that janus.toml names
     std::string depfile;
     std::string depfile_target;
     std::string store;                          // run and test: --store
@@ -60,7 +63,7 @@ struct CommandLine {
     BuildMode mode = BuildMode::quick;          // --release, --gdb, --static
     bool watches = false;                       // run and test: --watch
     std::optional<std::uintmax_t> cache_size;   // bytes
-    std::string action;                         // cache, state and schema
+    std::string action;                         // cache, state, schema and api
     std::vector<std::string> operands;          // the arguments after the action
     std::vector<std::string> call_options;      // call: the options that janus-state reads
     std::string call_timeout = "5s";            // call --timeout

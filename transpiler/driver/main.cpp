@@ -1,3 +1,4 @@
+#include "driver/api_command.hpp"
 #include "driver/apply_project.hpp"
 #include "driver/building/jobs.hpp"
 #include "driver/command_line.hpp"
@@ -17,7 +18,7 @@ using namespace janus::driver;
 static bool uses_project(Command command)
 {
     constexpr std::array commands{Command::run,  Command::test, Command::build, Command::check,
-                                  Command::emit, Command::dump, Command::doc};
+                                  Command::emit, Command::dump, Command::doc,   Command::api};
     return std::ranges::find(commands, command) != commands.end();
 }
 
@@ -56,6 +57,8 @@ static int run(CommandLine& line)
         return state_command(line);
     case Command::schema:
         return schema_command(line);
+    case Command::api:
+        return api_command(line);
     case Command::cache:
         return cache_command(line);
     case Command::fetch:

@@ -93,18 +93,18 @@ int new_command(CommandLine const& line)
                         "only letters, digits, - and _",
                         folder.empty() ? folder : name));
     }
-    if (line.uses_cmake && is_reserved_by_cmake(name)) {
+    bool const uses_cmake = line.project_kind == "cmake";
+    if (uses_cmake && is_reserved_by_cmake(name)) {
         return fail(fmt::format("CMake reserves the name '{}'; choose another name", name));
     }
-    if (auto const problem =
-            create_all(project_files(line.uses_cmake ? "cmake" : "service", folder, name))) {
+    if (auto const problem = create_all(project_files(line.project_kind, folder, name))) {
         return fail(*problem);
     }
     fmt::print("Created the project {} in '{}'; see its README.md. In that folder, run:\n  {}\n",
                name, folder,
-               line.uses_cmake
-                   ? fmt::format("cmake -B build && cmake --build build && build/{}", name)
-                   : "janusc run");
+               uses_cmake ? fmt::format("cmake -B build && cmake --build build && build/{}", name)
+               : line.project_kind == "web" ? "janusc run --watch"
+                                            : "janusc run");
     return 0;
 }
 

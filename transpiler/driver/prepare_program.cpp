@@ -1,5 +1,6 @@
 #include "driver/prepare_program.hpp"
 
+#include "driver/api_command.hpp"
 #include "driver/building/content_hash.hpp"
 #include "driver/building/program_builder.hpp"
 #include "driver/commands.hpp"
@@ -246,6 +247,9 @@ PreparedProgram prepare_program(CommandLine const& line)
     try {
         PreparedProgram program = prepare_from(line, parts, inputs);
         program.inputs.add(inputs);
+        if (program.executable && !write_clients(line)) {
+            return {std::nullopt, 2, program.inputs};
+        }
         return program;
     } catch (ProjectError const& error) {
         inputs.add(parts.libraries);

@@ -69,6 +69,24 @@ std::vector<std::string> imports_in(toml::node const& node, std::filesystem::pat
     return folders;
 }
 
+std::vector<std::string> clients_in(toml::node const& node)
+{
+    if (!node.is_array()) {
+        refuse(node, "'clients' must be an array of files, such as [\"public/api.js\"]");
+    }
+    std::vector<std::string> files;
+    for (toml::node const& element : *node.as_array()) {
+        std::string const& file = files.emplace_back(path_in(element));
+        if (!file.ends_with(".ts") && !file.ends_with(".js") && !file.ends_with(".mjs") &&
+            !file.ends_with(".json")) {
+            refuse(element, fmt::format("element {} of 'clients' must end in .ts, .js or .mjs, or "
+                                        "in .json for OpenAPI",
+                                        files.size()));
+        }
+    }
+    return files;
+}
+
 Components components_in(toml::node const& node)
 {
     if (!node.is_array()) {
@@ -190,6 +208,8 @@ Project project_in(toml::node const& table, std::string_view title,
             project.entry = entry_in(node, folder);
         } else if (key == "imports" && !project.is_package) {
             project.imports = imports_in(node, folder);
+        } else if (key == "clients" && !project.is_package) {
+            project.clients = clients_in(node);
         } else if (key == "components" && !project.is_package) {
             project.components = components_in(node);
         } else if (key == "canonical") {
@@ -197,7 +217,7 @@ Project project_in(toml::node const& table, std::string_view title,
         } else if (native != native_keys().end()) {
             project.native.*native->list = native_list_in(node, *native);
         } else {
-            std::string others = project.is_package ? "" : ", 'imports', 'components'";
+            std::string others = project.is_package ? "" : ", 'imports', 'clients', 'components'";
             for (NativeKey const& known : native_keys()) {
                 others += fmt::format(", '{}'", known.name);
             }

@@ -34,6 +34,7 @@ struct Project {
     std::string name;                     ///< Of the package, or of the executable if not empty.
     std::string entry;                    ///< The file with `main`.
     std::vector<std::string> imports;     ///< Searched after the folders given with `-I`.
+    std::vector<std::string> clients;     ///< The files that `run` and `build` generate.
     std::optional<Components> components; ///< What `janusc build` links.
     bool is_canonical = false;            ///< Old forms cause a warning.
     bool is_package = false;              ///< The table is `[package]`.

@@ -1,3 +1,5 @@
+#include "api/describe.hpp"
+#include "api/openapi.hpp"
 #include "driver/apply_project.hpp"
 #include "driver/building/jobs.hpp"
 #include "driver/building/process.hpp"
@@ -82,6 +84,19 @@ int print_sql(CommandLine const& line)
     return path.empty() ? 2 : exec_tool(line, {words[0], path});
 }
 
+/// Returns the grain's schema, with the member `api` if clients can reach the grain.
+std::string whole_schema(semantics::Program const& program, semantics::Actor const& actor,
+                         api::Description const& exposed)
+{
+    std::string schema = semantics::schema_with_messages_of(program, actor);
+    auto const grain =
+        std::ranges::find(exposed.grains, actor.options.stored_name, &api::Grain::stored_name);
+    if (grain != exposed.grains.end()) {
+        schema.insert(schema.rfind('\n'), ",\n  \"api\": " + api::exposure_text(exposed, *grain));
+    }
+    return schema;
+}
+
 } // namespace
 
 bool write_schemas(CommandLine const& line, Words const& files, std::ostream& out)
@@ -94,11 +109,11 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
         report(*result, line.json);
         return false;
     }
+    api::Description const exposed = api::describe(*result->program, result->loaded.sources, "");
     std::string all;
     for (semantics::Actor const& actor : result->program->actors) {
         if (actor.grain) {
-            all += (all.empty() ? "" : ", ") +
-                   semantics::schema_with_messages_of(*result->program, actor);
+            all += (all.empty() ? "" : ", ") + whole_schema(*result->program, actor, exposed);
         }
     }
     out << '[' << all << ']' << std::endl;

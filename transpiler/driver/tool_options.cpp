@@ -166,7 +166,31 @@ void add_new(CLI::App& app, CommandLine& line)
             "The project's folder; existing files are never overwritten")
         ->required()
         ->type_name("");
-    command.add_flag("--cmake", line.uses_cmake, "Create a CMake project that mixes C++ and Janus");
+    auto const add_kind = [&](std::string const& kind, std::string const& help) {
+        return command.add_flag_callback(
+            "--" + kind, [&line, kind] { line.project_kind = kind; }, help);
+    };
+    CLI::Option* const web = add_kind("web", "Create a service with a page that updates live");
+    add_kind("cmake", "Create a CMake project that mixes C++ and Janus")->excludes(web);
+}
+
+void add_api(CLI::App& app, CommandLine& line)
+{
+    CLI::App& command = *app.add_subcommand("api", "Print a client for the exposed grains");
+    command.callback([&line] { line.command = Command::api; });
+    command
+        .add_option("FORM", line.action,
+                    "typescript or javascript: a client without dependencies; openapi: OpenAPI 3.1")
+        ->required()
+        ->check(CLI::IsMember({"typescript", "javascript", "openapi"}))
+        ->type_name("");
+    LoadOptions& load = line.options.load;
+    command.add_option("FILE", load.files, "The sources of one program (default: from janus.toml)")
+        ->type_name("");
+    command.add_option("--module-root", load.module_root, "As for compile")->type_name("DIR");
+    command.add_option("-I", load.include_folders, "As for compile")
+        ->allow_extra_args(false)
+        ->type_name("DIR");
 }
 
 void add_doc(CLI::App& app, CommandLine& line)
@@ -303,12 +327,13 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
                     "For diff: count the workflows in this store that a change would strand")
         ->check(&store_problem)
         ->type_name("WHERE");
-    command.footer("  show FILE...        prints the schemas of a program as JSON\n"
-                   "  diff OLD NEW        compares two Janus files, projects or such JSON files\n"
-                   "  sql ENGINE FILE...  prints the statements that create the indexes and\n"
-                   "                      views of a program; ENGINE is sqlite or postgresql\n\n"
-                   "FILE and NEW default to the project of janus.toml.\n"
-                   "Exit codes: 0 success, 1 data would be lost, 2 the command failed.");
+    command.footer(
+        "  show FILE...        prints the schemas of a program as JSON\n"
+        "  diff OLD NEW        compares two Janus files, projects or such JSON files\n"
+        "  sql ENGINE FILE...  prints the statements that create the indexes and\n"
+        "                      views of a program; ENGINE is sqlite or postgresql\n\n"
+        "FILE and NEW default to the project of janus.toml.\n"
+        "Exit codes: 0 success, 1 data would be lost or a client broken,\n2 the command failed.");
 }
 
 void add_explain(CLI::App& app, CommandLine& line)
@@ -340,6 +365,7 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_doctor(app, line);
     add_state(app, line, format);
     add_schema(app, line, format);
+    add_api(app, line);
     add_cluster(app, line, format);
     add_cert(app, line);
     add_call(app, line);

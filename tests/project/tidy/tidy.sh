@@ -159,7 +159,8 @@ ownership: source semantics
 lowering: source diagnostics syntax semantics ownership
 emit: source lowering
 documentation: source diagnostics syntax
-driver: platform source diagnostics syntax semantics lowering emit documentation
+api: source diagnostics semantics documentation
+driver: platform source diagnostics syntax semantics lowering emit documentation api
 driver/main: driver lsp
 ide: source diagnostics syntax semantics ownership driver
 lsp: platform source diagnostics syntax semantics driver ide'

@@ -1,0 +1,96 @@
+//! Describes what a program exposes, in terms of JSON and without any type of Janus. The writers of
+//! OpenAPI and TypeScript read only this description. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace janus::api {
+
+/// A member of an object. It is a template only because `Shape` and this type contain each other.
+template <class Value> struct MemberOf {
+    std::string name;
+    Value shape;
+    bool is_optional = false;
+    std::string comment = {};
+};
+
+struct Shape;
+using Member = MemberOf<Shape>;
+
+/// A set of JSON values. The comment on each kind names the members that it uses.
+struct Shape {
+    enum class Kind : std::uint8_t {
+        null,
+        boolean,
+        integer,  ///< A number; `text` is a Janus type such as "u8".
+        digits,   ///< An integer in a string; `text` is a Janus type such as "u64".
+        floating, ///< A number, or the name of a value that is not finite.
+        timestamp,
+        duration,
+        string, ///< `text` describes its content, or is empty.
+        bytes,
+        any,
+        constant, ///< The string `text`.
+        option,   ///< `parts[0]` or null.
+        list,     ///< Of `parts[0]`, with exactly `length` elements if that is set.
+        tuple,    ///< Of `parts`.
+        map,      ///< From `parts[0]` to `parts[1]`.
+        object,   ///< Has `members`.
+        choice,   ///< One of `parts`. If `text` is not empty, that member tells them apart.
+        named,    ///< The definition called `text`.
+    };
+    Kind kind{};
+    std::string text = {};
+    std::vector<Shape> parts = {};
+    std::vector<Member> members = {};
+    std::optional<std::uint64_t> length = {};
+    std::string case_name = {}; ///< For a part of a choice, the name of its case in JSON.
+};
+
+struct Definition {
+    Shape shape;
+    std::string comment;
+};
+
+/// An exposed case.
+struct Operation {
+    std::string name;
+    std::string comment;
+    bool is_view = false;
+    bool is_positional = false; ///< The arguments are named by their positions.
+    Shape arguments = {};       ///< An object.
+    Shape reply = {};
+};
+
+struct Grain {
+    std::string name;
+    std::string stored_name;
+    std::string comment;
+    std::string prefix;           ///< The `prefix` of `http.api`, or empty if it is computed.
+    bool accepts_retries = false; ///< It is stored after every turn, and so remembers calls.
+    std::vector<Member> key = {};
+    std::vector<Operation> operations = {};
+};
+
+struct Description {
+    std::string title;
+    std::vector<Grain> grains;
+    std::map<std::string, Definition> definitions;
+};
+
+/// Returns whether the shape is a choice of strings only.
+inline bool is_enumeration(Shape const& shape)
+{
+    for (Shape const& part : shape.parts) {
+        if (part.kind != Shape::Kind::constant) {
+            return false;
+        }
+    }
+    return shape.kind == Shape::Kind::choice;
+}
+
+} // namespace janus::api
