@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "api_diff.hpp"
 #include "message_diff.hpp"
 #include "schema_view.hpp"
 #include "state_diff.hpp"
@@ -212,6 +213,7 @@ std::vector<Difference> differences(json::array const& older, json::array const&
                            "schema; save it again with `janusc schema show`"});
         }
     }
+    compare_apis(older, newer, all);
     return all;
 }
 
