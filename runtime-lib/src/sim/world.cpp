@@ -202,6 +202,7 @@ std::size_t World::start_client(std::vector<std::size_t> const& gateways)
     Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
     made.is_client = true;
     made.net = network_.open(number);
+    made.sockets = sockets_.open(number);
     Options options = settings_.options;
     for (std::size_t const gateway : gateways) {
         options.cluster.connect.push(String(name_of(gateway)));
@@ -212,6 +213,7 @@ std::size_t World::start_client(std::vector<std::size_t> const& gateways)
                                                                .executor = &executor_,
                                                                .output = &output_,
                                                                .net = made.net.get(),
+                                                               .sockets = made.sockets.get(),
                                                                .types = settings_.types});
     executor_.add(made.system->runtime());
     made.system->runtime().get<ClusterModule>().connect();

@@ -27,6 +27,8 @@ constexpr Duration resubscription_time = seconds(30);
 struct AcceptedPoll : ApiPoll {
     Duration kept_until = {};
     Attempt attempt = {};
+
+    bool is_abandoned() const { return reply.reply_slot()->is_abandoned(); }
 };
 
 class ViewsPart final : public GrainPart {
@@ -41,8 +43,11 @@ public:
     void add_to_commit(Commit& commit) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     bool has_requests() const override { return !due_.empty(); }
-    bool keeps_active() const override { return !kept_.empty() || !parked_.empty(); }
-    bool needs_cell() const override { return has_requests() || keeps_active(); }
+    bool keeps_active() const override
+    {
+        return !parked_.empty() || !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
+    }
+    bool needs_cell() const override { return !due_.empty() || !kept_.empty() || !parked_.empty(); }
 
 private:
     // What the part knows of the present activation.
@@ -147,8 +152,7 @@ void ViewsPart::keep_current_polls()
         }
     }
     if (kept_.size() > next_sweep_) {
-        kept_.remove_if(
-            [](ApiPoll const& poll) { return poll.reply.reply_slot()->is_abandoned(); });
+        kept_.remove_if(std::mem_fn(&AcceptedPoll::is_abandoned));
         next_sweep_ = 2 * kept_.size() + 16;
     }
     while (!kept_.empty() && kept_.front().kept_until <= now) {
@@ -166,8 +170,8 @@ void ViewsPart::keep_current_polls()
 bool ViewsPart::try_reply(AcceptedPoll& poll)
 {
     Runtime& runtime = grain_.runtime();
-    if (poll.attempt.is_waiting() || poll.reply.reply_slot()->is_abandoned()) {
-        return poll.reply.reply_slot()->is_abandoned();
+    if (poll.attempt.is_waiting() || poll.is_abandoned()) {
+        return poll.is_abandoned();
     }
     PollReply reply{.version = changes_.version};
     auto message = ExposedMessage::load(runtime, grain_.type(), poll.message, true);
