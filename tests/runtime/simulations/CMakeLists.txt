@@ -42,7 +42,9 @@ set_tests_properties("${pairs}" "${mixed}" PROPERTIES LABELS simulations TIMEOUT
 if(JANUS_PLANTED_BUGS)
   set(bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of workflows are found")
   add_test(NAME "${bugs}" COMMAND sim_grains --bugs --seeds 2000)
-  set_tests_properties("${bugs}" PROPERTIES LABELS simulations TIMEOUT 300)
+  set(api_bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of calls and views are found")
+  add_test(NAME "${api_bugs}" COMMAND sim_grains --bugs --browsers --seeds 2000)
+  set_tests_properties("${bugs}" "${api_bugs}" PROPERTIES LABELS simulations TIMEOUT 300)
 endif()
 
 set(model "${JANUS_TEST_PREFIX}simulations/the model of posts")

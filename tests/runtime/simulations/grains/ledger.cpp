@@ -132,6 +132,7 @@ void Ledger::expect(bool holds, Rule rule, std::string_view problem, std::string
                                "what is erased goes away",
                                "stored work takes effect once",
                                "a workflow does what its function would do",
+                               "a client sees only committed state that it may see",
                                "every pair of parts meets every event",
                                "the simulator's invariants hold"};
     if (!holds) {

@@ -25,6 +25,7 @@ enum class Rule : std::uint8_t {
     erasure,
     delivery,
     workflows,
+    browsers,
     coverage,
     invariants,
 };
@@ -58,6 +59,7 @@ struct Job {
     Turn* cause = nullptr; ///< null if the job is not the effect of a turn
     int depth = 0;         ///< the length of the chain of causes
     std::int64_t id = 0;
+    std::string_view caller{}; ///< is set for an exposed call
     int attempts = 0;
     Duration last_attempt{};
     std::vector<Turn*> turns{}; ///< includes the turns of `on_returned`
@@ -129,6 +131,8 @@ public:
     Job& job(std::int64_t id) { return jobs_.at(static_cast<std::size_t>(id - 1)); }
     Turn& turn(std::int64_t id) { return turns_.at(static_cast<std::size_t>(id - 1)); }
     GrainRecord& record(std::int64_t grain) { return grains_.at(static_cast<std::size_t>(grain)); }
+    /// Returns when the last handler of a job has run.
+    Duration last_turn_time() const { return turns_.empty() ? Duration() : turns_.back().time; }
     /// Records that an effect of the turn has been seen.
     void confirm(Turn& turn, std::string evidence);
 
@@ -148,6 +152,7 @@ public:
     Duration last_activity;  ///< when the code of a grain last ran
     bool is_at_rest = false; ///< the hooks must start no further work
     bool has_lost_session = false;
+    Duration watched_until;      ///< a poll may activate a grain until then
     Job const* poison = nullptr; ///< a run has at most one job that ends its process
     int dead_posts = 0;
 

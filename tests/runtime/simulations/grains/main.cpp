@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "api/api_bugs.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/forked.hpp"
 #include "workload.hpp"
@@ -13,9 +14,10 @@
 namespace {
 
 constexpr char const* usage =
-    R"(usage: sim_grains [--pairs] [--bugs] [--first SEED] [--seeds COUNT] [--seed SEED]
+    R"(usage: sim_grains [--pairs] [--bugs] [--browsers] [--first SEED] [--seeds N] [--seed SEED]
   --pairs   only take each pair of parts through each event, without other features or faults
   --bugs    plant each bug of workflows, and fail unless one of the seeds finds it
+  --browsers  give every seed browsers; with --bugs, plant the bugs of calls and views
   --first   the first seed (default: 1)
   --seeds   the number of seeds (default: one for each pair and event)
   --seed    run only this seed, and show its events
@@ -26,6 +28,7 @@ struct Arguments {
     std::uint64_t seeds = grain_workload::crossing_count;
     bool is_pair_only = false;
     bool plants_bugs = false;
+    bool has_browsers = false;
     bool is_verbose = false;
 };
 
@@ -34,6 +37,10 @@ std::optional<Arguments> parse(std::span<char*> words)
     Arguments parsed;
     for (std::size_t i = 1; i < words.size(); ++i) {
         std::string_view const option = words[i];
+        if (option == "--browsers") {
+            parsed.has_browsers = true;
+            continue;
+        }
         if (option == "--pairs" || option == "--bugs") {
             (option == "--bugs" ? parsed.plants_bugs : parsed.is_pair_only) = true;
             continue;
@@ -67,13 +74,14 @@ bool finds(janus::detail::PlantedBug bug, Arguments const& arguments)
 {
     for (std::uint64_t i = 0; i < arguments.seeds; ++i) {
         grain_workload::Plan plan(arguments.first + i, false);
-        if (bug == janus::detail::bugs::repeats_lost_attempt ? !plan.faults.has("crash")
-                                                             : plan.nodes > 1) {
+        bool const needs_crash = bug == janus::detail::bugs::repeats_lost_attempt;
+        if (needs_crash ? !plan.faults.has("crash") : plan.nodes > 1) {
             continue;
         }
         plan.features.reset();
         plan.set(grain_workload::Feature::expiry, plan.event == grain_workload::Event::expiry);
-        plan.set(grain_workload::Feature::workflows);
+        plan.set(arguments.has_browsers ? grain_workload::Feature::browsers
+                                        : grain_workload::Feature::workflows);
         grain_workload::Plan const correct = plan;
         plan.faults.planted = bug;
         if (std::string const report = report_of(plan, false); !report.empty()) {
@@ -89,9 +97,13 @@ int search_for_bugs(Arguments const& arguments)
 {
     using namespace janus::detail::bugs;
     int missed = 0;
-    for (auto const bug :
-         {cancels_deferred_step, cancels_running_step, forgets_cancellation,
-          skips_failed_compensation, repeats_lost_attempt, keeps_panicked_segment}) {
+    std::vector const of_workflows{cancels_deferred_step, cancels_running_step,
+                                   forgets_cancellation,  skips_failed_compensation,
+                                   repeats_lost_attempt,  keeps_panicked_segment};
+    std::vector const of_browsers{runs_denied_call,       repeats_sequence,    authorizes_view_once,
+                                  shows_uncommitted_view, misses_view_change,  serves_cached_view,
+                                  resumes_wrong_base,     forgets_slow_viewer, keeps_unused_feed};
+    for (auto const bug : arguments.has_browsers ? of_browsers : of_workflows) {
         missed += finds(bug, arguments) ? 0 : 1;
     }
     return missed == 0 ? 0 : 1;
@@ -111,7 +123,10 @@ int main(int argc, char** argv)
     }
     int failed = 0;
     for (std::uint64_t i = 0; i < arguments->seeds; ++i) {
-        grain_workload::Plan const plan(arguments->first + i, arguments->is_pair_only);
+        grain_workload::Plan plan(arguments->first + i, arguments->is_pair_only);
+        if (arguments->has_browsers) {
+            plan.set(grain_workload::Feature::browsers);
+        }
         if (arguments->is_verbose) {
             fmt::print("{}\n", plan.to_text());
         }

@@ -35,12 +35,46 @@ struct JobMsg {
     janus::Variant<Call, Tell> value;
 };
 
+/// The view of a grain. The number of its last turn determines the rest, so that a client can tell
+/// whether the deltas have added up.
+struct Picture {
+    static Picture after(std::int64_t turn)
+    {
+        return {turn, {turn - 1, turn}, {{turn % 3, turn % 2}, {turn % 5 + 3, 0}}};
+    }
+
+    std::int64_t turn = 0;
+    janus::List<std::int64_t> list = {};
+    janus::HashMap<std::int64_t, std::int64_t> map = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("turn", turn);
+        archive& boost::serialization::make_nvp("list", list);
+        archive& boost::serialization::make_nvp("map", map);
+    }
+};
+
+/// Says whether a grain admits a caller after that turn. Guests come and go, and strangers never.
+inline bool admits(std::string_view caller, std::int64_t last_turn)
+{
+    return caller == "member" || (caller == "guest" && last_turn % 4 != 3);
+}
+
 /// Another protocol, whose request has the same bytes as that of `JobMsg`.
 struct TwinMsg {
     struct Call : JobCall {};
-    enum class Case : std::uint8_t { Call };
+    struct Watch {
+        janus::Reply<Picture> reply = {};
 
-    janus::Variant<Call> value;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("reply", reply);
+        }
+    };
+    enum class Case : std::uint8_t { Call, Watch };
+
+    janus::Variant<Call, Watch> value;
 };
 
 using SubjectMsg = janus::OneOf<JobMsg, TwinMsg>;
@@ -61,7 +95,7 @@ template <> struct janus::type_info<grain_workload::JobMsg> {
 };
 template <> struct janus::type_info<grain_workload::TwinMsg> {
     static constexpr std::string_view name = "workload.TwinMsg";
-    static constexpr std::array<std::string_view, 1> cases{"Call"};
+    static constexpr std::array<std::string_view, 2> cases{"Call", "Watch"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::reply_field<grain_workload::JobMsg::Call> {
@@ -71,4 +105,7 @@ template <> struct janus::reply_field<grain_workload::JobMsg::Call> {
 template <> struct janus::reply_field<grain_workload::TwinMsg::Call> {
     static constexpr janus::Reply<std::int64_t> grain_workload::TwinMsg::Call::* pointer =
         &grain_workload::JobCall::reply;
+};
+template <> struct janus::reply_field<grain_workload::TwinMsg::Watch> {
+    static constexpr auto pointer = &grain_workload::TwinMsg::Watch::reply;
 };

@@ -59,6 +59,7 @@ void Plan::draw_features()
     idle_timeout =
         std::array{janus::milliseconds(300), usual_idle_timeout, janus::minutes(15)}[below(3)];
     set(Feature::workflows, below(2) == 0);
+    set(Feature::browsers, below(3) == 0);
 }
 
 void Plan::add_crossing()
@@ -121,10 +122,10 @@ bool Plan::is_calm() const
 std::string Plan::to_text() const
 {
     constexpr std::array<char const*, feature_count> names{
-        "reminders",      "expiry",       "posts",    "keys",      "sessions", "queries",
-        "refusals",       "panics",       "kills",    "schedules", "timers",   "tasks",
-        "sends",          "asks",         "erasure",  "reloading", "hooks",    "small_mailboxes",
-        "small_outboxes", "large_states", "overload", "poison",    "workflows"};
+        "reminders",      "expiry",       "posts",    "keys",      "sessions",  "queries",
+        "refusals",       "panics",       "kills",    "schedules", "timers",    "tasks",
+        "sends",          "asks",         "erasure",  "reloading", "hooks",     "small_mailboxes",
+        "small_outboxes", "large_states", "overload", "poison",    "workflows", "browsers"};
     constexpr std::array events{"a crash", "erase", "reload", "expiry", "hibernation", "migration"};
     constexpr std::array modes{"turn", "interval", "deactivate", "manual", "none"};
     constexpr std::array policies{"suspend", "reject", "drop_new", "drop_oldest"};

@@ -69,6 +69,9 @@ void Subject::on_activate()
         return;
     }
     known.object = this;
+    if (ledger->now() < ledger->watched_until) {
+        known.expiries_since_use = 0;
+    }
     // A grain that is killed while it expires is erased without its hook.
     if (Turn const* const last = known.stored.last_turn();
         plan().has(Feature::kills) && plan().expires(key_) && last_turn_ == 0 &&
@@ -220,6 +223,8 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
     if (job.cause != nullptr) {
         ledger->confirm(*job.cause, describe(job));
     }
+    expect(job.caller.empty() || admits(job.caller, last_turn_), Rule::browsers,
+           "a handler runs for a caller whom the state denies");
     bool const is_first = ++job.attempts == 1;
     janus::Task<> waiting = wait_before_changes(job);
     co_await waiting;

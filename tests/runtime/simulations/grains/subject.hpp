@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include <janus/caller.hpp>
 #include <janus/grain_view.hpp>
 
 #include "ledger.hpp"
@@ -23,6 +24,16 @@ public:
     void on_deactivate(janus::DeactivationReason reason);
     janus::Task<> on_reminder(janus::String name, janus::Timestamp scheduled_at);
     void on_returned(janus::GrainRef<JobMsg> const&, JobMsg message, janus::AskError const& error);
+    bool on_authorize(janus::Caller const& caller, SubjectMsg const&) const
+    {
+        return admits(caller.id.view(), last_turn_);
+    }
+    void janus_view(SubjectMsg& message) const
+    {
+        janus::state_unchanged();
+        janus::as<TwinMsg::Watch>(janus::as<TwinMsg>(message))
+            .reply.send(Picture::after(last_turn_));
+    }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -87,6 +98,9 @@ template <> struct janus::actor_traits<grain_workload::Subject> {
          {"last_turn", janus::ColumnType::integer, janus::ColumnRole::indexed}}};
     static constexpr janus::GrainView view{name, "", 1, columns};
     static constexpr std::array<std::string_view, 2> writing_messages{"JobMsg.Call", "JobMsg.Tell"};
+    static constexpr std::string_view api_name = "Subject";
+    static constexpr std::array<std::string_view, 1> exposed_calls{"JobMsg.Call"};
+    static constexpr std::array<std::string_view, 1> exposed_views{"TwinMsg.Watch"};
 };
 
 namespace grain_workload {
@@ -97,6 +111,8 @@ janus::detail::ProgramTypes const& make_types(Ledger& ledger, std::function<void
 
 /// Returns the stored name of the type of a grain.
 std::string_view type_name_of(std::int64_t grain);
+
+janus::detail::GrainType const& type_of(std::int64_t grain);
 
 // Call these functions on one of the nodes.
 janus::ActorRef<SubjectMsg> subject_at(std::int64_t grain);

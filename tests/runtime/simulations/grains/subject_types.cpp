@@ -76,11 +76,16 @@ janus::detail::ProgramTypes const& make_types(Ledger& ledger, std::function<void
     return types;
 }
 
+janus::detail::GrainType const& type_of(std::int64_t grain)
+{
+    return subject_types.at(type_name_of(grain));
+}
+
 janus::ActorRef<SubjectMsg> subject_at(std::int64_t grain)
 {
-    return janus::ActorRef<SubjectMsg>(janus::detail::find_grain(
-        janus::detail::current_runtime(), subject_types.at(type_name_of(grain)),
-        *janus::detail::encode_key(std::tuple{grain})));
+    return janus::ActorRef<SubjectMsg>(
+        janus::detail::find_grain(janus::detail::current_runtime(), type_of(grain),
+                                  *janus::detail::encode_key(std::tuple{grain})));
 }
 
 janus::Task<janus::Result<janus::List<SubjectRow>, janus::Error>> query_subjects()

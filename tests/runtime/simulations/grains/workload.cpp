@@ -6,6 +6,7 @@
 #include <janus/cluster.hpp>
 
 #include "activation/grain_host.hpp"
+#include "browsers.hpp"
 #include "callers.hpp"
 #include "roles/cluster_member.hpp"
 #include "saga_callers.hpp"
@@ -37,6 +38,7 @@ public:
         cross_parts();
         if (plan_.has_load) {
             apply_load();
+            browsers_.finish([this] { return heal(); });
         }
         if (finish_sagas() && come_to_rest() && deactivate_all_grains()) {
             ledger_.is_at_rest = true;
@@ -216,6 +218,7 @@ private:
 
     void apply_load()
     {
+        browsers_.start();
         // Without faults the burst comes first, so that other work does not distort its outcome.
         if (plan_.has(Feature::overload) && plan_.is_calm()) {
             overload_a_grain();
@@ -240,6 +243,7 @@ private:
                 }
             }
             start_query();
+            browsers_.act_at_random();
             world_.run_for(milliseconds(ledger_.below(length.millis() / 5)));
         }
         // A partition must last for some seconds until a node is declared dead.
@@ -277,12 +281,15 @@ private:
                !world_.frozen().empty();
     }
 
-    // It is called repeatedly, because some faults begin only at the next write.
-    void heal()
+    // It is called repeatedly, because some faults begin only at the next write. Returns whether
+    // there was a fault.
+    bool heal()
     {
-        if (has_faults()) {
+        bool const had_faults = has_faults();
+        if (had_faults) {
             world_.heal();
         }
+        return had_faults;
     }
 
     // Other faults may end two processes while the same work runs. That work then never finishes.
@@ -449,6 +456,7 @@ private:
     std::set<std::string> quarantined_; // the reports in the log
     janus::detail::SimEvents events_;
     World world_;
+    Browsers browsers_{ledger_, world_};
     int refused_calls_ = 0;
 };
 
