@@ -38,6 +38,8 @@ endif()
 if(TARGET janus_runtime AND JANUS_SANITIZE MATCHES "fuzzer")
   janus_add_fuzz_target(sockets janus_runtime)
   target_link_libraries(fuzz_sockets PRIVATE janus_private_headers)
+  janus_add_fuzz_target(api janus_runtime)
+  target_link_libraries(fuzz_api PRIVATE janus_private_headers)
   janus_add_fuzz_target(frames janus_runtime)
   target_sources(fuzz_frames PRIVATE ../../runtime/cluster/workload.cpp
     ../../runtime/core/wire/sample_messages.cpp)
