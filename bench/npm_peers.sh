@@ -13,7 +13,7 @@ install_npm_peers() { # FOLDER PACKAGE@VERSION...
 
 has_new_node() { node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)'; }
 
-# Restate's SDK needs Node 22 or later. If the machine has an older one, micromamba fetches Node
+# Restate and Colyseus need Node 22 or later. If the machine has an older one, micromamba fetches it
 # from conda-forge into the folder of `install_npm_peers`.
 provide_new_node() {
     has_new_node || micromamba create --quiet --yes --prefix "${NODE_PATH%/*}/node" \
