@@ -6,6 +6,7 @@
 #include "semantics/analyse/waits.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
 
@@ -143,17 +144,15 @@ std::optional<Violation> find_outside_input(ReachedNode reached)
     return std::nullopt;
 }
 
-/// Returns the local to which the arm binds the `Reply` of its case, or null.
+/// Returns the local to which the arm binds a `Reply`, or null. An exposed case has only one.
 Local const* reply_of(Arm const& arm)
 {
-    if (arm.pattern->kind != PatternKind::case_) {
-        return nullptr;
+    for (Local const* const local : locals_bound_by(*arm.pattern)) {
+        if (is_library_type(local->type, {"Reply"})) {
+            return local;
+        }
     }
-    auto const& pattern = as<CasePattern>(*arm.pattern);
-    auto const at = static_cast<std::size_t>(pattern.case_->reply_field);
-    Pattern const* const field = at < pattern.elements.size() ? pattern.elements[at] : nullptr;
-    return field && field->kind == PatternKind::binding ? as<BindingPattern>(*field).local
-                                                        : nullptr;
+    return nullptr;
 }
 
 bool is_send_through(Expr const& node, Local const* reply)
@@ -192,8 +191,12 @@ bool hook_needs_activation(Actor const& grain, Program const* whole)
                 .add(whole ? with_indirect_calls(*whole, std::move(code)) : code);
         }
     }
+    // A message to itself or a task may write any field.
+    bool const writes_later =
+        whole && activation.effects.has({EffectKind::sends, EffectKind::starts_task});
     return std::ranges::any_of(grain.state_locals, [&](Local const* field) {
-        return touches_field(activation, field, true) && touches_field(decision, field, false);
+        return ((writes_later && field->mutable_) || touches_field(activation, field, true)) &&
+               touches_field(decision, field, false);
     });
 }
 
@@ -348,7 +351,19 @@ private:
 
 bool authorizes_after_activation(Program const& program, Actor const& grain)
 {
-    return hook_needs_activation(grain, &program);
+    using enum EffectKind;
+    // Otherwise any thread may construct the object and run the hook, for any caller.
+    auto const needs_own_actor = [&](Field const& field) {
+        return find_reached({program, Reach::possible_calls, &grain},
+                            initialising_code(field.initial, field.type),
+                            [](ReachedNode reached) {
+                                return reached.effects.may_have(
+                                    {sends, starts_actor, starts_task, creates_reply, uses_self});
+                            })
+            .has_value();
+    };
+    return grain.shares_variables || std::ranges::any_of(grain.state, needs_own_actor) ||
+           hook_needs_activation(grain, &program);
 }
 
 void check_read_only_code(Program& program, diagnostics::Diagnostics& diagnostics)

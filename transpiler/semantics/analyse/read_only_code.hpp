@@ -7,8 +7,10 @@
 
 namespace janus::semantics {
 
-/// Returns whether `on_authorize` may read a field that `on_activate` or `on_start` writes.
-/// Otherwise the runtime can deny a message without activating a grain that does not exist.
+/// Returns whether only an active grain can run `on_authorize`: the hook may read a field that
+/// `on_activate` or `on_start` writes, an initial value needs an actor, or the grain shares
+/// variables. Otherwise the runtime can deny a message without activating a grain that does not
+/// exist. Call it after `find_shared_variables`.
 bool authorizes_after_activation(Program const& program, Actor const& grain);
 
 /// Reports S8003 if `on_authorize` or the arm of a view has an effect, or if that arm does not

@@ -12,13 +12,22 @@ bool matches_any_value(Pattern const* pattern)
            (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner);
 }
 
-/// Returns whether the arm has no guard and tests none of the fields of its cases.
-bool takes_all_of_its_cases(Arm const& arm)
+/// Returns whether the pattern matches every message of this case.
+bool matches_whole_case(Pattern const* pattern, Case const& message)
 {
-    return !arm.guard &&
-           (matches_any_value(arm.pattern) ||
-            (arm.pattern->kind == PatternKind::case_ &&
-             std::ranges::all_of(as<CasePattern>(*arm.pattern).elements, matches_any_value)));
+    if (matches_any_value(pattern)) {
+        return true;
+    }
+    if (pattern->kind == PatternKind::binding) {
+        return matches_whole_case(as<BindingPattern>(*pattern).inner, message);
+    }
+    if (pattern->kind == PatternKind::either) {
+        return std::ranges::any_of(as<ManyPattern>(*pattern).elements, [&](Pattern const* one) {
+            return matches_whole_case(one, message);
+        });
+    }
+    return pattern->kind == PatternKind::case_ && as<CasePattern>(*pattern).case_ == &message &&
+           std::ranges::all_of(as<CasePattern>(*pattern).elements, matches_any_value);
 }
 
 } // namespace
@@ -41,7 +50,7 @@ std::vector<Arm const*> arms_reached_by(Actor const& actor, Case const& message)
             continue;
         }
         reached.push_back(&arm);
-        if (takes_all_of_its_cases(arm)) {
+        if (!arm.guard && matches_whole_case(arm.pattern, message)) {
             break;
         }
     }
