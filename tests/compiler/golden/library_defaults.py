@@ -74,7 +74,8 @@ def defaults_of(function):
     options = re.search(r'@options\("(.*?)"', function["marks"])
     entries = options[1].replace(":ms", "").split() if options else []
     paths = {path.split(".")[-1]: path for path in entries}
-    positional = [name for name in parameters if name not in paths]
+    # The grains of `http.api` become template arguments.
+    positional = [name for name in parameters if name not in paths and name != "grains"]
     for declared in cpp_declarations(function) or [[("", "")] * len(parameters)]:
         for name, value in parameters.items():
             if name in paths:

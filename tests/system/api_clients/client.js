@@ -1,0 +1,188 @@
+// The generated client against a real server, which the test kills and drains.
+const WebSocket = require("ws");
+const { assert, follow, generate, once, plain, service, start, tests } = require("./harness");
+
+const ace = { suit: "Hearts", rank: 1, note: null }, king = { suit: "Spades", rank: 13, note: "old" };
+let client, server, port = 0;
+
+async function serve() {
+  server = await start(`exec api_clients_service --store tables.db ${port}`);
+  [port] = server.ports;
+}
+const as = (token, options = {}, url = `http://127.0.0.1:${port}/api`) => client.connect(url, { token, WebSocket, ...options });
+const failure = (promise) => promise.then(() => assert.fail("it has succeeded"),
+  ({ code, status, maybeExecuted }) => [code, status, maybeExecuted]);
+
+// Returns a class of WebSockets that record their frames.
+function recording() {
+  const record = { sockets: [], sent: [], received: [] };
+  record.WebSocket = class extends WebSocket {
+    constructor(url) {
+      super(url);
+      record.sockets.push(this);
+      this.on("message", (text) => record.received.push(JSON.parse(text)));
+    }
+    send(text) {
+      record.sent.push(JSON.parse(text));
+      super.send(text);
+    }
+  };
+  return record;
+}
+
+tests({
+  async "calls return replies and errors"() {
+    client = await import(generate("javascript", service, "api.mjs"));
+    await serve();
+    const table = as("ann").Table("calls");
+    assert.deepEqual(await failure(table.play({ card: ace })), ["Forbidden", 403, false]);
+    await table.join();
+    assert.deepEqual((await failure(table.play({ card: ace }))).slice(0, 2), ["NotYours", 409]);
+    await table.deal({ to: "ann", cards: [{ suit: "Hearts", rank: 1 }] });
+    assert.equal(await table.play({ card: ace }), 1);
+    assert.deepEqual(plain(await table.log({ from: 1 }).get()), { items: [{ kind: "Played", by: "ann", card: ace }], total: 2 });
+    assert.deepEqual((await failure(table.deal({ to: "absent", cards: [] }))).slice(0, 2), ["Internal", 500]);
+    assert.deepEqual(await failure(as("nobody").Table("calls").join()), ["Unauthenticated", 401, false]);
+    assert.equal(table.reset, undefined);
+  },
+  async "every key names its own grain"() {
+    const keys = ["", ".", "..", "a/b", "a%2Fb", "?#&", "é😀", "socket"], api = as("ann");
+    for (const [at, key] of keys.entries()) assert.equal(await api.Counter(key, -1).add(at + 1), at + 1);
+    for (const [at, key] of keys.entries()) assert.equal(await api.Counter(key, -1).total().refresh(), at + 1);
+  },
+  async "no number is rounded"() {
+    const table = as("ann").Table("calls");
+    const numbers = { small: -(2 ** 53 - 1), wide: `${2n ** 64n - 1n}`, huge: `${-(2n ** 127n)}`, ratio: 0.1, at: 1, data: "AP8=" };
+    for (const ratio of [0.1, NaN, Infinity, -Infinity, 1e300]) {
+      assert.deepEqual(plain(await table.echo({ numbers: { ...numbers, ratio } })), { ...numbers, ratio });
+    }
+    assert.deepEqual(await failure(table.double(2 ** 53 + 2)), ["BadRequest", 400, false]);
+    assert.deepEqual(await failure(table.double(NaN)), ["BadRequest", 400, false]);
+    assert.deepEqual((await failure(table.double(2 ** 52 + 1))).slice(0, 2), ["UnsafeNumber", 500]);
+    const counter = as("ann").Counter("large", 1), total = follow(counter.total());
+    await counter.add(2 ** 53 - 1);
+    await total.until(({ value }) => value === 2 ** 53 - 1);
+    await failure(counter.add(2));
+    assert.equal((await total.until(({ status }) => status === "failed")).error.code, "UnsafeNumber");
+  },
+  async "calls take effect once and in order, although responses are lost"() {
+    let attempts = 0;
+    const unreliable = async (...request) => {
+      const fault = attempts++ % 4;
+      if (fault === 0) throw new Error("not sent");
+      const response = await fetch(...request);
+      if (fault === 1) throw new Error("the response is lost");
+      return fault === 2 && attempts < 8 ? new Response("<h1>Bad gateway</h1>", { status: 502 }) : response;
+    };
+    const counter = as("ann", { fetch: unreliable }).Counter("lossy", 1);
+    assert.deepEqual(await Promise.all([1, 10, 100].map((amount) => counter.add(amount))), [1, 11, 111]);
+    const lost = async (...request) => { await fetch(...request); throw new Error("the response is lost"); };
+    assert.deepEqual(await failure(as("ann", { fetch: lost, timeout: 1500 }).Counter("lossy", 1).add(1000)), ["Unavailable", 0, true]);
+    assert.equal(await as("ann").Counter("lossy", 1).total().get(), 1111);
+  },
+  async "a call is not repeated after the device has slept"() {
+    const now = Date.now;
+    let attempts = 0;
+    const asleep = async () => { attempts++; Date.now = () => now() + 600_000; throw new Error("asleep"); };
+    const outcome = await failure(as("ann", { fetch: asleep, timeout: Infinity }).Counter("asleep", 1).add(1));
+    Date.now = now;
+    assert.deepEqual([outcome, attempts], [["Unavailable", 0, true], 1]);
+  },
+  async "each caller has its own view, until its permission ends"() {
+    const [ann, bob] = ["ann", "bob"].map((name) => as(name).Table("views"));
+    const early = follow(bob.hand());
+    assert.equal((await early.until(({ status }) => status === "failed")).error.code, "Forbidden");
+    await Promise.all([ann.join(), bob.join()]);
+    await ann.deal({ to: "ann", cards: [ace] });
+    await ann.deal({ to: "bob", cards: [king] });
+    assert.deepEqual(plain(await bob.hand().refresh()), [king]);
+    assert.deepEqual(plain(await ann.hand().refresh()), [ace]);
+    await bob.leave();
+    const { value, error } = await early.until(({ status }) => status === "failed");
+    assert.deepEqual([value, error.code], [undefined, "Forbidden"]);
+    assert.deepEqual(await failure(as("nobody").Table("views").hand().refresh()), ["Unauthenticated", 401, false]);
+  },
+  async "listeners share a subscription, and values share their unchanged parts"() {
+    const record = recording(), table = as("ann", record).Table("views");
+    const listeners = [follow(table.notes()), follow(table.notes())];
+    await table.note("__proto__", { Node: { children: [{ Leaf: NaN }, { Pair: [1, "NaN"] }] } });
+    const before = await table.notes().refresh();
+    await table.note("second", "Empty");
+    const { value } = await listeners[1].until(({ value }) => "second" in value);
+    assert.deepEqual(Object.keys(value).sort(), ["__proto__", "second"]);
+    assert.deepEqual(plain(value["__proto__"]), { Node: { children: [{ Leaf: NaN }, { Pair: [1, "NaN"] }] } });
+    assert.equal(value["__proto__"], before["__proto__"]);
+    assert.equal(value.constructor, undefined);
+    assert.throws(() => value["__proto__"].Node.children.pop(), TypeError);
+    assert.equal(record.sent.filter(([kind]) => kind === "subscribe").length, 1);
+    listeners.forEach(({ stop }) => stop());
+    await once(record.sockets[0], "close");
+    assert.equal(record.sent.at(-1)[0], "unsubscribe");
+  },
+  async "a view continues with a delta after its connection breaks"() {
+    const record = recording(), table = as("ann", record).Table("views"), log = follow(table.log());
+    await table.play({ card: ace });
+    await table.log().refresh();
+    record.sockets[0].terminate();
+    assert.equal((await log.until(({ status }) => status === "stale")).value.total, 2);
+    await table.deal({ to: "ann", cards: [king] });
+    await table.play({ card: king });
+    const { value } = await log.until(({ status, value }) => status === "live" && value.total === 3);
+    assert.deepEqual(value, await table.log().get());
+    assert.equal(record.received.filter((frame) => JSON.stringify(frame).includes("Opened")).length, 1);
+  },
+  async "a grain that stores nothing is called over the WebSocket"() {
+    const record = recording(), cursor = as("ann", { ...record, fetch: assert.fail }).Cursor();
+    const total = follow(cursor.total());
+    for (let count = 1; count <= 40; ++count) { // These are more frames than the server sends ahead.
+      assert.equal(await cursor.add(1), count);
+      await total.until(({ value }) => value === count);
+    }
+    const replies = await Promise.all([1, 2, 3].map((amount) => cursor.add(amount)));
+    assert.deepEqual(replies, [41, 43, 46]);
+    assert.deepEqual(await failure(as("ann", {}, "http://127.0.0.1:1").Cursor().add(1)), ["Unavailable", 0, false]);
+  },
+  async "a view and its calls continue through a kill and a drain"() {
+    const counter = as("ann", {}, ["http://127.0.0.1:1/api", `http://127.0.0.1:${port}/api`]).Counter("durable", 1);
+    const total = follow(counter.total());
+    let count = 0;
+    for (const signal of ["SIGKILL", "SIGTERM"]) {
+      const calls = Array.from({ length: 30 }, () => counter.add(1));
+      await calls[10];
+      await total.until(({ status }) => status === "live");
+      const ended = once(server, "close");
+      server.kill(signal);
+      await ended;
+      await total.until(({ status }) => status === "stale");
+      await serve();
+      assert.deepEqual(await Promise.all(calls), calls.map(() => ++count));
+      await total.until(({ status, value }) => status === "live" && value === count);
+    }
+    const values = total.states.map(({ value }) => value ?? 0);
+    assert.deepEqual(values, [...values].sort((one, other) => one - other));
+  },
+  async "the progress of a workflow is a view"() {
+    const order = as("ann").Order("ann", 1), progress = follow(order.track());
+    await progress.until(({ value }) => value?.status === "New");
+    await order.start({ input: "tea" });
+    assert.equal((await progress.until(({ value }) => value.done.length === 1)).value.status, "Running");
+    await order.approve();
+    const { value } = await progress.until(({ value }) => value.status === "Done");
+    assert.deepEqual(value.done, ["reserved tea", "shipped tea"]);
+    assert.deepEqual(await failure(as("bob").Order("ann", 1).cancel()), ["Forbidden", 403, false]);
+
+    const other = as("ann").Order("ann", 2), cancelled = follow(other.track());
+    await other.start({ input: "jam" });
+    await other.cancel();
+    await cancelled.until(({ value }) => value?.status === "Cancelled");
+  },
+  async "closing ends calls and views"() {
+    const api = as("ann", { fetch: () => Promise.reject(new Error("away")) }), total = follow(api.Cursor().total());
+    await total.until(({ status }) => status === "live");
+    const call = failure(api.Counter("closed", 1).add(1));
+    api.close();
+    assert.equal((await call)[0], "Closed");
+    assert.equal(total.states.at(-1).error.code, "Closed");
+    await server.end();
+  },
+});

@@ -1,0 +1,80 @@
+// The project of `janusc new --web` in two windows of Chromium, while `janusc run --watch` follows
+// an edit, and the to-do list of the guide. Set SCREENSHOTS to a folder to see the page.
+const fs = require("node:fs");
+const { assert, generate, once, run, start, tests } = require("./harness");
+const { open, quit } = require("../net/chromium");
+
+let watcher, port;
+
+tests({
+  async "the project is formatted, and passes its test"() {
+    assert.match(await run("janusc new notes --web"), /janusc run --watch/);
+    assert.equal(await run("cd notes && janusc fmt --check && janusc check"), "");
+    assert.match(await run("cd notes && janusc test"), /1 passed/);
+  },
+  async "a file that janusc has not written is left alone"() {
+    fs.writeFileSync("notes/public/api.js", "// mine\n");
+    assert.match(await run("cd notes && janusc run"), /'public\/api.js' was not written by janusc/);
+    assert.equal(fs.readFileSync("notes/public/api.js", "utf8"), "// mine\n");
+    fs.rmSync("notes/public/api.js");
+  },
+  async "the page updates live, also after the program has been edited"() {
+    const probe = require("node:net").createServer().listen(0);
+    port = probe.address().port;
+    await once(probe.close(), "close");
+    watcher = await start(`cd notes && exec janusc run --watch -- --port ${port}`);
+    const writer = await open(port), reader = await open(port);
+    await writer.value("text.focus()");
+    await writer.enter("<b>first</b>");
+    await reader.shows("notes", "<b>first</b>");
+
+    const source = fs.readFileSync("notes/src/board.jan", "utf8");
+    fs.writeFileSync("notes/src/board.jan", source.replace("    Remove {", "    Clear,\n    Remove {")
+      .replace("[.Add,", "[.Add, .Clear,").replace("        | Remove", "        | Clear => notes = []\n        | Remove"));
+    await watcher.says("restarting");
+    assert.match(fs.readFileSync("notes/public/api.js", "utf8"), /clear: \(\) => client.call/);
+    await writer.enter("second");
+    await reader.shows("notes", "second");
+    await reader.shows("state", "live");
+    if (process.env.SCREENSHOTS) await reader.screenshot(`${process.env.SCREENSHOTS}/web_project.png`);
+    await reader.value("notes.querySelector('button').click()");
+    await writer.until("notes.children.length === 1 && notes.innerText.includes('second')");
+    await watcher.end();
+    await Promise.all([writer.close(), reader.close()]);
+  },
+  async "the to-do list of the guide is short, and two users share it"() {
+    const guide = fs.readFileSync(`${__dirname}/../../../docs/guides/browsers.md`, "utf8");
+    const [, grain, , server, , , , page] = guide.split(/^```.*\n/m);
+    assert((grain + server).trimEnd().split("\n").length < 60);
+    fs.mkdirSync("public");
+    fs.writeFileSync("public/index.html", page);
+    fs.writeFileSync("todos.jan", grain + server);
+    generate("javascript", "todos.jan", "public/api.js");
+    const todos = await start(`echo 0; exec janusc run todos.jan -- --port ${port} --key "$(head -c 32 /dev/urandom | base64)"`);
+    while (!await fetch(`http://127.0.0.1:${port}`).catch(() => false));
+    const fill = (window, field, text) => window.value(`${field}.focus()`).then(() => window.enter(text));
+    async function signIn(window, name, password, shown) {
+      await window.value(`user.value = "${name}"; old = true`);
+      await fill(window, "password", password);
+      await window.until(`!window.old && document.readyState === "complete" && list.innerText === "${shown}"`);
+    }
+    // The second window uses another host name, so that it has its own cookies.
+    const ann = await open(port, "#ann"), bob = await open(port, "#ann");
+    await bob.call("Page.navigate", { url: `http://localhost:${port}/#ann` });
+    await bob.until("location.hostname === 'localhost' && list.innerText === 'Unauthenticated'");
+    await signIn(ann, "ann", "correct horse", "");
+    await fill(ann, "text", "Buy tea");
+    await ann.shows("list", "☐ Buy tea");
+    await signIn(bob, "ann", "a guess", "Unauthenticated");
+    await signIn(bob, "bob", "battery staple", "Forbidden");
+    await ann.value("text.value = 'bob'; share.click()");
+    await fill(ann, "text", "Buy jam");
+    await ann.shows("list", "Buy jam");
+    await bob.call("Page.reload");
+    await bob.shows("list", "Buy jam");
+    await bob.value("list.firstElementChild.click()");
+    await ann.shows("list", "☑ Buy tea");
+    await todos.end();
+    await quit();
+  },
+});

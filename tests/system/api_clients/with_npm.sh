@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# with_npm.sh BIN PACKAGES SCRIPT: runs the script with the tools that npm installs into the folder
+# PACKAGES on first use.
+here=$(cd "$(dirname "$0")" && pwd)
+libraries=(typescript@5.9.3 @types/node@20.19.43 @redocly/cli@1.34.21 ajv@8.21.0
+    openapi-typescript@7.13.0 openapi-fetch@0.17.0 react@19.3.1 react-test-renderer@19.3.1
+    @types/react@19.3.4)
+mkdir -p "$2"
+[[ -d $2/node_modules/openapi-fetch ]] ||
+    timeout 240 npm install --silent --ignore-scripts --no-audit --prefix "$2" "${libraries[@]}" ||
+    { echo "skipped: needs nodejs, and npm to install ${libraries[*]}" && exit 77; }
+PATH=$2/node_modules/.bin:$PATH NODE_PATH=$2/node_modules \
+    exec bash "$here/../net/with_node.sh" "$1" "$3"
