@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # demo.sh GAME_SERVER NODES [FIRST_PORT]: starts a cluster of game servers, and keeps killing the
-# node on which the latest match runs. `./dev demo game_server --nodes 3` runs this script.
+# node on which the latest match runs. `./dev demo game_server --nodes 3` runs this script,
+# after it has generated public/api.js.
 set -euo pipefail
 server=$(realpath "$1") nodes=${2:-} first_port=${3:-8080}
 if [[ ! $nodes =~ ^[2-9]$ ]]; then

@@ -1,10 +1,15 @@
 // The two examples in windows of Chromium.
 const fs = require("node:fs");
 const net = require("node:net");
+const { execSync } = require("node:child_process");
 const { assert, once, start, tests } = require("./programs");
-const { open, quit } = require("./chromium");
+const { events, open, quit } = require("./chromium");
 
-const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: `${__dirname}/../../../examples/${name}` });
+// The examples run in a copy, because the game needs its generated client.
+for (const name of ["chat", "game_server"]) fs.cpSync(`${__dirname}/../../../examples/${name}`, name, { recursive: true });
+execSync("janusc api javascript main.jan > public/api.js", { cwd: "game_server" });
+const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: name });
+const isLive = "note.innerText.includes('green paddle')";
 
 // Returns the first of several consecutive free ports. They are below the range from which the
 // kernel chooses, so other tests cannot take them in the meantime.
@@ -115,20 +120,29 @@ tests({
     const nodes = await Promise.all([0, 1, 2].map((index) => begin(index, 0)));
     const ports = nodes.map((node) => node.ports[0]);
     const windows = [await open(ports[0], `?ports=${ports}`), await open(ports[1], `?ports=${ports}`)];
+    await windows[0].call("Network.enable");
+    // Returns the port to which the first window is connected.
+    const frontEnd = () => {
+      const url = events.findLast(({ method }) => method === "Network.webSocketCreated")?.params.url;
+      return url ? Number(new URL(url).port) : ports[0];
+    };
     const points = "score.innerText.split(':').reduce((sum, one) => sum + Number(one), 0)";
     for (const window of windows) {
       await window.until(`${points} > 0`);
       await window.value(`seen = []; new MutationObserver(() => seen.push(${points})).observe(score, { childList: true })`);
     }
     for (const signal of ["SIGKILL", "SIGTERM"]) {
-      for (const victim of ["Number(host.innerText)", `[${ports}].indexOf(Number(port))`]) {
-        const index = await windows[0].value(victim);
+      for (const victim of ["host", "front end"]) {
+        const index = victim === "host" ? await windows[0].value("Number(host.innerText)") : ports.indexOf(frontEnd());
         const ended = once(nodes[index], "close");
         nodes[index].kill(signal);
         assert.deepEqual(await ended, signal === "SIGKILL" ? [null, signal] : [0, null]);
-        for (const window of windows) await window.until(`host.innerText !== '${index}' && port != ${ports[index]} && socket.readyState === WebSocket.OPEN`);
+        for (const window of windows) await window.until(`host.innerText !== '${index}' && ${isLive}`);
         const before = await windows[0].value(points);
         for (const window of windows) await window.until(`${points} > ${before}`);
+        for (const [at, window] of process.env.SCREENSHOTS ? windows.entries() : []) {
+          await window.screenshot(`${process.env.SCREENSHOTS}/game ${signal} ${victim} ${at}.png`);
+        }
         nodes[index] = await begin(index, ports[index]);
       }
     }
@@ -141,14 +155,14 @@ tests({
   },
   async "the demo kills the node of a match, and the match continues"() {
     const first = await freePorts(3), ports = [first, first + 1, first + 2];
-    const demo = await start(`exec bash ${__dirname}/../../../examples/game_server/demo.sh "$(command -v game_server)" 3 ${first}`, { detached: true });
+    const demo = await start(`exec bash game_server/demo.sh "$(command -v game_server)" 3 ${first}`, { detached: true });
     process.on("exit", () => { try { process.kill(-demo.pid, "SIGKILL"); } catch { /* All nodes have ended. */ } });
     let printed = "";
     demo.stdout.on("data", (text) => { printed += text; });
     const windows = [await open(ports[0], `?ports=${ports}`), await open(ports[1], `?ports=${ports}`)];
     while (!printed.includes("is back")) await once(demo.stdout, "data");
     const [, killed] = printed.match(/runs on node (\d+)\. Killing that node/);
-    for (const window of windows) await window.until(`/^\\d+$/.test(host.innerText) && host.innerText !== '${killed}' && socket.readyState === WebSocket.OPEN`);
+    for (const window of windows) await window.until(`/^\\d+$/.test(host.innerText) && host.innerText !== '${killed}' && ${isLive}`);
     for (const window of windows) await window.close();
     await demo.end();
   },
