@@ -20,6 +20,7 @@ constexpr std::pair<std::string_view, std::string_view> sections_of_types[] = {
     {"Adapters", "iterators.md"},
     {"AskError", "concurrency.md#`AskError"},
     {"Bytes", "strings.md#Bytes"},
+    {"Caller", "api.md#`Caller"},
     {"CancelToken", "concurrency.md#Cancellation"},
     {"Channel", "concurrency.md#Channels"},
     {"ClusterGroup", "concurrency.md#Groups"},
