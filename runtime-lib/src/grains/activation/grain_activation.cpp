@@ -243,6 +243,7 @@ void GrainActivation::begin_message() noexcept
     if (!has_yet_to_run(cell())) {
         incarnation_->scheduler().count_taken_message();
         turn_metrics_.begin(*this);
+        ++incarnation_->state().turns_begun;
     }
 }
 
