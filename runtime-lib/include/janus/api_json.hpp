@@ -112,7 +112,11 @@ template <class T> void write_api_sum(std::string& out, T const& sum)
             JsonParts parts(out, '{', '}');
             parts.key(type_info<T>::json_tag);
             write_json_text(out, name);
-            detail::write_api_members<T>(out, parts, payload, case_name(sum));
+            // The fields, or the case's only struct, form an object that then loses its braces.
+            std::size_t const start = out.size();
+            detail::write_api_fields<T>(out, payload, case_name(sum));
+            out[start] = ',';
+            out.resize(out.size() == start + 2 ? start : out.size() - 1);
         } else if (detail::shape_of_fields(payload).count == 0) {
             write_json_text(out, name);
         } else {

@@ -38,6 +38,8 @@ function generator(seed) {
   const scalars = [...keys, () => text,
     () => scalar("i32", [0, -(2 ** 31), 2 ** 31 - 1]),
     () => scalar("f64", [0, 0.1, -2.5, 1e300, 5e-324, 2 ** 60, NaN, Infinity, -Infinity]),
+    () => { const made = pick(keys)(); return { ...made, spelling: declare((name) => `type ${name} = unique ${made.spelling}`) }; },
+    () => scalar(declare((name) => `@json(tag: "kind")\nenum ${name} { On, Off }`), [{ kind: "On" }, { kind: "Off" }]),
     () => scalar("f32", [0, 0.5, -1024, NaN, Infinity]),
     () => scalar("char", ["a", "é", "😀"]),
     () => scalar("Bytes", ["", "AA==", "AAEC", "AAEC/w=="]),
@@ -111,7 +113,9 @@ function generator(seed) {
       const name = `C${at}`, parts = times(below(3) + (at === 0), () => type(depth - 1));
       const isNamed = isTagged || below(2) === 0;
       const payload = isNamed ? fields(parts) : parts.length === 1 ? parts[0] : sequence("", parts);
-      const spelling = !parts.length ? name : isNamed ? `${name} ${payload.spelling}` : `${name}(${spellings(parts)})`;
+      const spelling = !parts.length ? name
+        : isTagged && below(2) ? `${name}(${declare((struct) => `struct ${struct} ${payload.spelling}`)})`
+        : isNamed ? `${name} ${payload.spelling}` : `${name}(${spellings(parts)})`;
       const wrap = (inner) => isTagged ? { kind: name, ...inner } : parts.length ? { [name]: inner } : name;
       const has = (value) => isTagged ? value.kind === name : value === name || Object.hasOwn(Object(value), name);
       const apply = (action, value) => wrap(payload[action](isTagged ? value : value[name]));

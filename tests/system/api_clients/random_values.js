@@ -9,7 +9,7 @@ const Ajv = require("ajv/dist/2020");
 const { assert, generate, plain, run, start } = require("./harness");
 const { generator } = require("./random_types");
 
-const TYPES = 10, CHANGES = 60;
+const TYPES = 16, CHANGES = 60;
 
 function program(declarations, types) {
   const each = (line) => types.map(({ spelling }, at) => line(at, spelling)).join("\n");
