@@ -13,7 +13,8 @@ globalThis.WebSocket = class extends WebSocket {
     super(...parameters);
     this.addEventListener("message", ({ data }) => {
       ++updates;
-      bytes += data.byteLength ?? data.length;
+      const length = data.byteLength ?? data.length;
+      bytes += length + (length < 126 ? 2 : 4); // with the header of the WebSocket frame
     });
   }
 };

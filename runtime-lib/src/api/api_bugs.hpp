@@ -5,7 +5,7 @@
 
 namespace janus::detail::bugs {
 
-inline constexpr PlantedBug runs_denied_call{"runs_denied_call"};
+inline constexpr PlantedBug runs_denied_call{"runs_denied_call", PlantedBug::always};
 inline constexpr PlantedBug repeats_sequence{"repeats_sequence"};
 inline constexpr PlantedBug authorizes_view_once{"authorizes_view_once", PlantedBug::always};
 inline constexpr PlantedBug shows_uncommitted_view{"shows_uncommitted_view", PlantedBug::always};

@@ -2,6 +2,7 @@
 // linked with exactly those programs that have such a type.
 
 #include "activation/part_kind.hpp"
+#include "api/api_metrics.hpp"
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
 #include "api/part/exposed_message.hpp"
@@ -22,6 +23,7 @@ public:
     void start(NodeStage stage) override
     {
         if (stage == NodeStage::objects) {
+            node_.runtime().slots.emplace<ApiMetrics>(node_.runtime().metrics.registry());
             node_.runtime().slots.emplace<FrontEnd>(
                 FrontEnd{std::make_shared<CallerLimits>(), std::make_shared<Feeds>()});
         }

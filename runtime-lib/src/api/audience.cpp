@@ -17,14 +17,15 @@ constexpr std::int64_t service_restart = 1'012; // the WebSocket close code
 } // namespace
 
 Audience::Audience(Runtime& runtime, Feeds& feeds, Feed const& feed)
-    : runtime_(runtime), feeds_(feeds), feed_(feed),
-      message_memory_(feeds, 2 * feed.target.message.bytes.view().size())
+    : runtime_(runtime), feeds_(feeds), feed_(feed), metrics_(runtime.get<ApiMetrics>()),
+      message_memory_(feeds, metrics_, 2 * feed.target.message.bytes.view().size())
 {}
 
 Audience::~Audience()
 {
     for (auto const& [number, viewer] : viewers_) {
         viewer.link->socket.close(service_restart);
+        metrics_.viewers.add(-1);
     }
 }
 
@@ -62,6 +63,7 @@ void Audience::join(std::uint64_t number, FeedCommand::Join joining)
         update(viewer, deltas);
     }
     viewers_.emplace(number, std::move(viewer));
+    metrics_.viewers.add(1);
     have_callers_changed_ = needs_fresh_value_ = true;
 }
 
@@ -94,6 +96,7 @@ void Audience::leave(Viewers::iterator viewer, bool may_return)
                              front_end_time() + max_absence});
     }
     viewers_.erase(viewer);
+    metrics_.viewers.add(-1);
     have_callers_changed_ = true;
     if (viewers_.empty()) {
         latest_ = nullptr;
@@ -210,7 +213,7 @@ void Audience::set_latest(ApiValue value, Deltas& deltas)
         deltas.emplace_back(std::move(latest_), std::move(delta));
     }
     std::size_t const size = api_case.reply->memory(value.get());
-    latest_ = Base(new Value{std::move(value), {feeds_, size}});
+    latest_ = Base(new Value{std::move(value), {feeds_, metrics_, size}});
     if (feeds_.retained_bytes.load(std::memory_order_relaxed) - former_size > feed_.memory_budget) {
         deltas.clear();
         enforce_budget(former_size);

@@ -2,6 +2,7 @@
 // Audience holds the viewers of one feed, and the value that each of them has. It sends each viewer
 // the difference to the latest value. Only the feed's actor uses it.
 
+#include "api/api_metrics.hpp"
 #include "api/feeds.hpp"
 
 namespace janus::detail {
@@ -9,19 +10,26 @@ namespace janus::detail {
 /// Counts against the memory budget of the node until it is destroyed.
 class RetainedBytes {
 public:
-    RetainedBytes(Feeds& feeds, std::size_t bytes)
-        : size(static_cast<std::int64_t>(bytes)), total_(feeds.retained_bytes)
+    RetainedBytes(Feeds& feeds, ApiMetrics& metrics, std::size_t bytes)
+        : size(static_cast<std::int64_t>(bytes)), feeds_(feeds), metrics_(metrics)
     {
-        total_.fetch_add(size, std::memory_order_relaxed);
+        add(size);
     }
     RetainedBytes(RetainedBytes const&) = delete;
     RetainedBytes& operator=(RetainedBytes const&) = delete;
-    ~RetainedBytes() { total_.fetch_sub(size, std::memory_order_relaxed); }
+    ~RetainedBytes() { add(-size); }
 
     std::int64_t const size;
 
 private:
-    std::atomic<std::int64_t>& total_;
+    void add(std::int64_t bytes)
+    {
+        feeds_.retained_bytes.fetch_add(bytes, std::memory_order_relaxed);
+        metrics_.view_bytes.add(static_cast<double>(bytes));
+    }
+
+    Feeds& feeds_;
+    ApiMetrics& metrics_;
 };
 
 class Audience {
@@ -88,6 +96,7 @@ private:
     Runtime& runtime_;
     Feeds& feeds_;
     Feed const& feed_;
+    ApiMetrics& metrics_;
     RetainedBytes const message_memory_;
     Viewers viewers_;
     std::deque<Departed> departed_; // the oldest is first

@@ -116,6 +116,7 @@ public:
     std::function<void(View&)> on_change = [](View&) {};
 
 private:
+    janus::Task<> open(std::int64_t connection, std::int64_t port, bool says_hello);
     void on_frame(String const& text);
 
     std::int64_t connection_ = 0;
@@ -154,11 +155,16 @@ spawn_browser_actor(Browser* browser, std::int64_t connection)
     co_return janus::spawn<BrowserActor>(browser, connection);
 }
 
+// The task may start late, on a node that is suspended, and must then not replace a newer one.
 inline janus::Task<> Browser::connect(std::int64_t port, bool says_hello)
 {
     abandon();
-    std::int64_t const connection = connection_;
     data_frames = close_code = unacknowledged_ = 0;
+    return open(connection_, port, says_hello);
+}
+
+inline janus::Task<> Browser::open(std::int64_t connection, std::int64_t port, bool says_hello)
+{
     janus::NetAccept const accept = [this, connection](janus::NetSocket) {
         return spawn_browser_actor(this, connection);
     };

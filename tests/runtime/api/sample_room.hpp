@@ -197,7 +197,7 @@ inline void Room::act(Request<std::int64_t>& request)
     } else if (verb == "remind") {
         janus::grain_remind("add", janus::seconds(1));
     } else if (verb == "work") {
-        (void)janus::spawn_task([this] { return add_later(); });
+        (void)janus::spawn_sharing_task([this] { return add_later(); });
     } else if (verb == "panic") {
         board_.notes.set("panic", "a secret of the panic");
     }

@@ -82,6 +82,7 @@ TEST_CASE("a view that keeps ending processes is quarantined", "[api]")
     std::set<std::size_t> ended;
     room_counts.end_process = [&] {
         if (ended.insert(host).second) {
+            site.world.store().cut(host); // the view returns, but its process must write no more
             site.world.after({}, [&] { site.world.crash(host); });
         }
     };
@@ -333,15 +334,20 @@ TEST_CASE("subscriptions and retained values have limits", "[api]")
 TEST_CASE("when all clients have left, no feed and no poll remains", "[api]")
 {
     Site site(2);
+    janus::detail::Metrics& metrics = site.world.node(0).runtime().metrics;
+    metrics.enable({});
     site.place_room(1);
     Browser& ann = site.open("ann");
     ann.subscribe(whole_room);
     ann.subscribe(own_note);
     site.settle();
+    CHECK(String(metrics.text()).contains("\njanus_api_subscriptions 2\n"));
     ann.socket.abort();
     site.pass(seconds(31));
     CHECK(site.front_end().feeds->count() == 0);
     CHECK(site.front_end().feeds->retained_bytes == 0);
+    CHECK(String(metrics.text()).contains("\njanus_api_subscriptions 0\n"));
+    CHECK(String(metrics.text()).contains("\njanus_api_view_bytes 0\n"));
     site.pass(janus::minutes(16));
     CHECK(room_counts.deactivations == room_counts.activations);
 }

@@ -62,6 +62,12 @@ private:
     PostState& state() const { return grain_.incarnation().state().ensure_field<PostState>(); }
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool is_atomic() const { return grain_.type().persist == Persist::turn; }
+    bool is_authorized(AcceptedApiCall& call) const
+    {
+        return call.loaded->authorize(grain_, call.caller) ||
+               grain_.runtime().should_inject(bugs::runs_denied_call);
+    }
+    static Behaviour empty_turn() { co_return; }
     void take_from_mailbox();
     void examine_first();
     std::optional<ApiReply> find_reply(AcceptedApiCall& call);
@@ -112,8 +118,7 @@ void CallsPart::take_from_mailbox()
     }
 }
 
-// A call that was ready before is examined again, because another turn may have come first. The
-// hook has thus always seen the state in which the handler begins.
+// A call that was ready before is examined again, because another turn may have come first.
 void CallsPart::before_commit(Moment)
 {
     is_first_ready_ = false;
@@ -187,8 +192,7 @@ std::optional<ApiReply> CallsPart::find_reply(AcceptedApiCall& call)
                    ? ApiReply{ApiOutcome::replied, known->reply()}
                    : ApiReply{ApiOutcome::key_reused};
     }
-    if (!call.loaded->authorize(grain_, call.caller) &&
-        !runtime.should_inject(bugs::runs_denied_call)) {
+    if (!is_authorized(call)) {
         return ApiReply{ApiOutcome::denied};
     }
     if (has_key && !quota_.admits(state().stored().replies, call.stored_key, grain_.now())) {
@@ -241,10 +245,17 @@ AttemptVerdict CallsPart::request_attempt(AcceptedApiCall& call)
     return call.attempt.verdict();
 }
 
+// The hook runs once more, because `before_commit` is skipped while the state seems to expire. The
+// first run keeps a denial from becoming a turn, which would count as a use of the grain.
 Behaviour CallsPart::begin_turn()
 {
     AcceptedApiCall& call = calls_.front();
     is_first_ready_ = false;
+    if (!is_authorized(call)) {
+        call.reply.send(ApiReply{ApiOutcome::denied});
+        calls_.pop_front();
+        return empty_turn();
+    }
     call.attempt.begin();
     if (is_atomic()) {
         committer().begin_atomic_turn();

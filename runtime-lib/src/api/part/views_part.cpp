@@ -14,6 +14,7 @@
 #include "message/countdown.hpp"
 #include "quarantine/attempt.hpp"
 #include "store/checksum.hpp"
+#include "task/task_group.hpp"
 
 namespace janus::detail {
 
@@ -58,6 +59,7 @@ private:
         bool is_counted = false;  // the version covers the changes in the next commit
     };
 
+    bool has_running_tasks() const;
     bool may_have_changed();
     void keep_current_polls();
     bool try_reply(AcceptedPoll& poll);
@@ -81,6 +83,13 @@ bool ViewsPart::accept(Envelope& request, bool)
         due_.push_back(std::move(poll));
     }
     return true;
+}
+
+// `has_tasks` stays true after the last task has ended. Between handlers, no nursery is open.
+bool ViewsPart::has_running_tasks() const
+{
+    auto const* const tasks = static_cast<TaskGroup*>(grain_.cell().cold_state->loose_tasks.get());
+    return tasks != nullptr && !tasks->is_empty() && grain_.incarnation().scheduler().has_tasks();
 }
 
 bool ViewsPart::may_have_changed()
@@ -119,7 +128,7 @@ void ViewsPart::before_commit(Moment)
         changes_.is_counted = true;
         due_.splice(due_.end(), kept_);
     }
-    if (scheduler.has_tasks() && !task_check_) {
+    if (has_running_tasks() && !task_check_) {
         if (needs_cell()) {
             task_check_.emplace(grain_.cell(), task_check_interval);
         } else {

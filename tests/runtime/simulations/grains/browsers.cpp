@@ -66,6 +66,18 @@ bool Browsers::may_be_reset(std::int64_t grain) const
     return ledger_.plan.has(Feature::erasure) || ledger_.plan.expires(grain);
 }
 
+// Returns false if the grain's row was last written before the turn.
+bool Browsers::is_stored(Turn const& turn)
+{
+    auto const& rows = world_.store().rows();
+    auto const row = rows.find({std::string(type_name_of(turn.grain)),
+                                *janus::detail::encode_key(std::tuple{turn.grain})});
+    Duration const wall = janus::nanoseconds(ledger_.clock.wall_nanoseconds());
+    return may_be_reset(turn.grain) ||
+           (row != rows.end() &&
+            row->second.stored_at >= (wall - (ledger_.now() - turn.time)).millis());
+}
+
 std::size_t Browsers::any_node()
 {
     std::vector<std::size_t> const living = world_.living();
@@ -112,8 +124,9 @@ void Browsers::tick()
         }
     }
     for (Page& page : pages_) {
-        if (std::ranges::count(living, page.home) == 0 || world_.is_shutting_down(page.home)) {
-            page.browser.abandon();
+        // A real page notices from the missing pings that its front end is gone.
+        if (std::ranges::count(living, page.home) == 0 || world_.is_shutting_down(page.home) ||
+            std::ranges::count(living, page.front_end) == 0) {
             page.browser.close_code = 1'006;
         }
         if (page.browser.close_code != 0 && !living.empty()) {
@@ -131,10 +144,11 @@ void Browsers::tick()
 void Browsers::connect(Page& page)
 {
     page.browser.socket.abort();
-    page.browser.abandon();
-    page.browser.close_code = 0;
     page.home = any_node();
-    run_on(page.home, await_task(page.browser.connect(port_of(any_node()))));
+    page.front_end = any_node();
+    ledger_.trace(fmt::format("the {} connects from {} to {}", page.browser.token,
+                              world_.name_of(page.home), world_.name_of(page.front_end)));
+    run_on(page.home, await_task(page.browser.connect(port_of(page.front_end))));
 }
 
 void Browsers::check_change(Page& page, api_test::View& view)
@@ -161,6 +175,7 @@ void Browsers::check_change(Page& page, api_test::View& view)
         ledger_.confirm(ledger_.turn(turn), "a view");
     }
     if (watch.grain < first_lazy_grain && !(turn == 0 && may_be_reset(watch.grain))) {
+        expect(turn <= 0 || is_stored(ledger_.turn(turn)), "a view is ahead of the store");
         expect(turn >= watch.newest_turn, "a view goes back");
         expect(view.fresh < watch.refreshes || turn >= watch.turn_at_refresh,
                "a refreshed view lacks a completed call");

@@ -31,11 +31,13 @@ private:
     struct Page {
         api_test::Browser browser;
         std::size_t home = 0; // the node on which the browser's socket runs
+        std::size_t front_end = 0;
         std::vector<Watch> watches = {};
     };
 
     bool is_used() const { return ledger_.plan.has(Feature::browsers) && ledger_.plan.has_load; }
     bool may_be_reset(std::int64_t grain) const;
+    bool is_stored(Turn const& turn);
     std::size_t any_node();
     void run_on(std::size_t node, janus::Behaviour behaviour);
     void tick();
