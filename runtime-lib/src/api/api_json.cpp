@@ -18,11 +18,12 @@ template <class Float> void write_api_float(std::string& out, Float value)
     }
 }
 
-// A `JsonValue` writes each number that is not an integer with a fraction or an exponent.
+// Our parser makes an integer beyond 64 bits a float. JavaScript writes digits up to 1e21, so a
+// float below that may be such an integer.
 void check_integers_in(JsonValue const& value)
 {
-    if (std::abs(value.as_number().unwrap_or(0)) > static_cast<double>(max_safe_integer) &&
-        value.to_text().view().find_first_of(".eE") == std::string_view::npos) {
+    if (double const size = std::abs(value.as_number().unwrap_or(0));
+        size > static_cast<double>(max_safe_integer) && size < 1e21) {
         throw UnsafeNumber{};
     }
     if (Option<List<JsonValue>> const elements = value.as_array()) {

@@ -43,9 +43,11 @@ void Audience::handle(FeedCommand command)
     } else if (auto const* const refresh = std::get_if<FeedCommand::Refresh>(&command.action)) {
         viewer->second.refresh_wanted = refresh->number;
         needs_fresh_value_ = true;
-    } else if (viewer->second.is_admitted && !runtime_.should_inject(bugs::forgets_slow_viewer)) {
-        Deltas deltas;
-        update(viewer->second, deltas);
+    } else if (!runtime_.should_inject(bugs::forgets_slow_viewer)) {
+        viewer->second.is_blocked = false;
+        if (Deltas deltas; viewer->second.is_admitted) {
+            update(viewer->second, deltas);
+        }
     }
 }
 
@@ -255,7 +257,8 @@ std::string const& Audience::delta_from(Base const& base, Deltas& deltas) const
 void Audience::update(Viewer& viewer, Deltas& deltas)
 {
     if (viewer.base != latest_ || !viewer.is_live) {
-        if (!viewer.link->has_capacity(viewer.id)) {
+        viewer.is_blocked = !viewer.link->has_capacity(viewer.id);
+        if (viewer.is_blocked) {
             return;
         }
         std::string const& delta = delta_from(viewer.base, deltas);

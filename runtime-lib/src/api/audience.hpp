@@ -43,6 +43,12 @@ public:
 
     void handle(FeedCommand command);
     bool has_viewers() const { return !viewers_.empty(); }
+    /// Returns false while no viewer could take another value, so that a poll would be wasted.
+    bool has_reader() const
+    {
+        return std::ranges::any_of(viewers_,
+                                   [](auto const& one) { return !one.second.is_blocked; });
+    }
     /// Returns true if a viewer waits for a value that is read after its request.
     bool needs_fresh_value() const { return needs_fresh_value_; }
     /// Forgets the values of viewers that have not returned in time. Returns the time until the
@@ -71,6 +77,7 @@ private:
         std::int64_t caller_index = -1; // in the poll, or -1 if the viewer has joined since
         bool is_admitted = false;       // the hook has allowed it to see `latest_`
         bool is_live = false;           // it has had a frame since it joined or became stale
+        bool is_blocked = false;        // its window was full, and no `Unblock` has come since
         // The numbers of its last refresh, and of those that a poll and a value have covered.
         Option<std::int64_t> refresh_wanted = {}, refresh_polled = {}, refresh_covered = {};
     };

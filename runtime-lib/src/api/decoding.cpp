@@ -1,6 +1,7 @@
 #include "api/decoding.hpp"
 
 #include <charconv>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -33,6 +34,47 @@ int count_levels(std::string_view text)
     return deepest;
 }
 
+// Returns true for a number that parsing would turn into another integer. JavaScript writes none.
+bool is_rounded_to_integer(std::string_view number)
+{
+    constexpr std::size_t exact_digits = 15;
+    if (number.size() <= exact_digits || number.find_first_of("eE") != number.npos) {
+        return false;
+    }
+    std::size_t const point = number.find('.');
+    if (point == number.npos) {
+        return number.size() > 21; // from 1e21 on
+    }
+    double value = 0;
+    std::from_chars(number.data(), number.data() + number.size(), value);
+    return value == std::trunc(value) && number.find_first_not_of('0', point + 1) != number.npos;
+}
+
+bool has_rounded_integer(std::string_view text)
+{
+    bool is_in_string = false;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        if (text[i] == '"') {
+            is_in_string = !is_in_string;
+        } else if (is_in_string) {
+            i += text[i] == '\\' ? 1U : 0U;
+        } else if (text[i] >= '0' && text[i] <= '9') {
+            std::string_view const number =
+                text.substr(i, text.find_first_not_of("0123456789.eE+-", i) - i);
+            if (is_rounded_to_integer(number)) {
+                return true;
+            }
+            i += number.size() - 1;
+        }
+    }
+    return false;
+}
+
+ApiFailure inexact_number()
+{
+    return ApiFailure::bad_request("a number has more digits than a double can hold");
+}
+
 ApiFailure arguments_too_large()
 {
     return {413, "TooLarge", "the arguments have more than 1 MiB"};
@@ -54,6 +96,9 @@ JsonValue parse_part(std::string_view subject, String const& text)
     }
     if (count_levels(text.view()) > max_levels) {
         throw ApiFailure::bad_request(fmt::format("in {}: there are more than 64 levels", subject));
+    }
+    if (has_rounded_integer(text.view())) {
+        throw inexact_number();
     }
     return decode_part(subject, [&] { return JsonPlace::root(text).value; });
 }
@@ -227,7 +272,8 @@ ClientFrame decode_client_frame(String const& text)
     if ((kind != "subscribe" && kind != "call") || frame.len() < 6) {
         refuse_frame();
     }
-    frames::Request request{number_at(frame, 1), kind == "subscribe", frame, none};
+    frames::Request request{number_at(frame, 1), kind == "subscribe", frame, none,
+                            has_rounded_integer(text.view())};
     if (Option<JsonValue> const position = frame.at(6); position && !position->is_null()) {
         request.resumes = ViewPosition{text_at(*position, 0), number_at(*position, 1)};
     }
@@ -240,6 +286,9 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     ApiTarget target = find_case(types, text_at(frame, 2).view(), text_at(frame, 4).view());
     if (target.is_view() != request.is_view) {
         throw ApiFailure::not_found();
+    }
+    if (request.has_inexact_number) {
+        throw inexact_number();
     }
     decode_key(target, parse_part("the grain's key", frame.at(3)->to_text()), false);
     decode_arguments(target, parse_part("the arguments", frame.at(5)->to_text()));

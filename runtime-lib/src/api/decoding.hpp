@@ -51,6 +51,7 @@ struct Request {
     bool is_view;
     JsonValue frame;
     Option<ViewPosition> resumes;
+    bool has_inexact_number;
 };
 struct Unsubscribe {
     std::int64_t id;

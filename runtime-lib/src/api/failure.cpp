@@ -86,6 +86,9 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
         throw ApiFailure{422, "KeyReused", "the key was used for another message"};
     case ApiOutcome::stale_sequence:
         throw ApiFailure{422, "StaleSequence", "this client has used a higher number", true};
+    case ApiOutcome::reply_not_stored:
+        throw ApiFailure{422, "ReplyNotStored",
+                         "the call has taken effect, but its reply was too large to keep", true};
     case ApiOutcome::over_quota:
         throw ApiFailure::too_many("the grain stores 64 KiB of replies for this caller");
     case ApiOutcome::key_not_supported:

@@ -146,7 +146,7 @@ void FeedActor::continue_polling(Cell& cell)
             poll_.reset();
         }
     }
-    if (!poll_ && !pause_) {
+    if (!poll_ && !pause_ && audience_.has_reader()) {
         begin_poll(cell);
     }
     if (poll_ && !watchdog_) {

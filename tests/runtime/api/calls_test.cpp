@@ -71,7 +71,8 @@ TEST_CASE("bad requests are refused before a grain is activated", "[api]")
     };
     for (std::string const& body : std::vector<std::string>{
              "{", "[]", R"({"by":{"id":"root"}})", R"({"number":"x"})", R"({"number":1.5})",
-             R"({"number":9007199254740992})", R"({"number":1e300})", nested(65)}) {
+             R"({"number":9007199254740992})", R"({"number":1e300})",
+             R"({"number":9007199254740990.5})", R"({"x":1000000000000000000001})", nested(65)}) {
         CHECK(site.post("Room/ann/Do", "ann", body) == "400 BadRequest");
     }
     CHECK(site.act("ann", std::string(1024 * 1024, 'x')) == "413 TooLarge");
@@ -149,6 +150,23 @@ TEST_CASE("a client keeps one entry, and a caller has a share of the entries", "
     CHECK(site.act("root", "", 0, sequence(1)) == "200 0");
     site.pass(janus::minutes(61));
     CHECK(call_anew() == "200 0");
+}
+
+TEST_CASE("large replies lock out neither their caller nor others", "[api]")
+{
+    Site site;
+    auto const call = [&](std::int64_t page, std::int64_t size) {
+        return site.post("Room/ann/Echo", "ann", fmt::format(R"({{"number":{}}})", size),
+                         sequence(1, janus::to_text(page)));
+    };
+    for (std::int64_t page = 0; page < 30; ++page) {
+        CHECK(call(page, page < 6 ? 900'000 : 10'000).starts_with("200 "));
+    }
+    CHECK(call(0, 900'000) == "422 ReplyNotStored");
+    CHECK(call(10, 10'000) == "422 ReplyNotStored");
+    CHECK(call(29, 10'000).starts_with("200 "));
+    CHECK(room_counts.handlers == 30);
+    CHECK(site.act("root", "", 0, sequence(1)) == "200 0");
 }
 
 namespace {

@@ -34,6 +34,7 @@ TEST_CASE("each type has one form", "[api]")
           R"({"9007199254740992":true})");
     CHECK(json_for(-unsafe) == "unsafe");
     CHECK(json_for(parsed(R"({"a":[9007199254740993]})")) == "unsafe");
+    CHECK(json_for(parsed("18446744073709551616")) == "unsafe");
     CHECK(json_for(parsed("1e300")) != "unsafe");
     CHECK(json_for(janus::days(200) + janus::nanoseconds(1)) == "unsafe");
 }

@@ -45,6 +45,8 @@ struct RoomMsg {
     struct Mine : Request<String> {};
     /// Does the same as `Do`, but is not exposed.
     struct Admin : Request<std::int64_t> {};
+    /// Replies with `number` bytes.
+    struct Echo : Request<String> {};
     struct All {
         janus::Reply<Board> reply = {};
 
@@ -53,9 +55,9 @@ struct RoomMsg {
             archive& boost::serialization::make_nvp("0", reply);
         }
     };
-    enum class Case : std::uint8_t { Do, Mine, Admin, All };
+    enum class Case : std::uint8_t { Do, Mine, Admin, All, Echo };
 
-    janus::Variant<Do, Mine, Admin, All> value;
+    janus::Variant<Do, Mine, Admin, All, Echo> value;
 };
 
 /// What the grains have done, for the tests to look at.
@@ -108,7 +110,7 @@ struct RoomTraits {
     using message = RoomMsg;
     using key = std::tuple<String>;
     static constexpr bool grain = true;
-    static constexpr std::array<std::string_view, 1> exposed_calls{"RoomMsg.Do"};
+    static constexpr std::array<std::string_view, 2> exposed_calls{"RoomMsg.Do", "RoomMsg.Echo"};
     static constexpr std::array<std::string_view, 2> exposed_views{"RoomMsg.Mine", "RoomMsg.All"};
 };
 
@@ -119,9 +121,9 @@ template <> struct janus::type_info<api_test::Board> {
 };
 template <> struct janus::type_info<api_test::RoomMsg> {
     static constexpr std::string_view name = "api_test.RoomMsg";
-    static constexpr std::array<std::string_view, 4> cases{"Do", "Mine", "Admin", "All"};
-    static constexpr std::array<std::string_view, 4> defaults{"Do.text", "Do.number", "Mine.text",
-                                                              "Mine.number"};
+    static constexpr std::array<std::string_view, 5> cases{"Do", "Mine", "Admin", "All", "Echo"};
+    static constexpr std::array<std::string_view, 5> defaults{"Echo.text", "Do.text", "Do.number",
+                                                              "Mine.text", "Mine.number"};
     static inline janus::WireMessage const wire = janus::wire_message<api_test::RoomMsg>();
 };
 template <> struct janus::reply_field<api_test::RoomMsg::Do> {
@@ -132,6 +134,9 @@ template <> struct janus::reply_field<api_test::RoomMsg::Mine> {
 };
 template <> struct janus::reply_field<api_test::RoomMsg::Admin> {
     static constexpr auto pointer = &api_test::RoomMsg::Admin::reply;
+};
+template <> struct janus::reply_field<api_test::RoomMsg::Echo> {
+    static constexpr auto pointer = &api_test::RoomMsg::Echo::reply;
 };
 template <> struct janus::reply_field<api_test::RoomMsg::All> {
     static constexpr auto pointer = &api_test::RoomMsg::All::reply;
@@ -161,6 +166,8 @@ inline janus::Behaviour Room::run(janus::Mailbox<RoomMsg>& inbox)
         ++room_counts.handlers;
         if (janus::holds<RoomMsg::Admin>(message)) {
             act(janus::as<RoomMsg::Admin>(message));
+        } else if (auto* const echo = janus::get_if<RoomMsg::Echo>(&message.value)) {
+            echo->reply.send(String(std::string(static_cast<std::size_t>(echo->number), 'x')));
         } else if (!janus::holds<RoomMsg::Do>(message)) {
             janus_view(message);
         } else if (janus::as<RoomMsg::Do>(message).text == "end the process") {

@@ -133,6 +133,19 @@ TEST_CASE("a view continues with a delta through a migration, a crash and a lost
     ann.on_change = [](View const&) {};
 }
 
+TEST_CASE("a view leaves a frozen node as soon as calls do", "[api]")
+{
+    Site site(3);
+    site.place_room(1);
+    View const& view = site.open("ann").subscribe(whole_room);
+    site.settle();
+    site.world.freeze(1, seconds(18));
+    while (site.act("ann", "", 1, sequence(1), 2) != "200 1") {
+    }
+    site.pass(seconds(1));
+    CHECK(total_in(view) == 1);
+}
+
 TEST_CASE("a view is stale while its grain is unreachable", "[api]")
 {
     Site site;
@@ -307,6 +320,7 @@ TEST_CASE("a client gets at most a mebibyte ahead", "[api]")
         site.act("ann", "fill a", 600'000 - i);
     }
     CHECK(slow.data_frames == 3);
+    CHECK(room_counts.views == 4); // the grain does no work for a client that does not read
 }
 
 TEST_CASE("subscriptions and retained values have limits", "[api]")

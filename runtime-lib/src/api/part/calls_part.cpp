@@ -27,6 +27,7 @@ namespace {
 constexpr std::size_t max_waiting_api_calls = 10'000;
 // Our clients stop repeating a call after this time.
 constexpr Duration max_repetition_time = minutes(10);
+constexpr Duration sequence_retention = max_repetition_time + minutes(5);
 // Other clients do not say that a call is a repetition, so their calls count as recovered work for
 // this long after a process has been lost.
 constexpr Duration usual_repetition_time = seconds(10);
@@ -73,7 +74,7 @@ private:
     std::optional<ApiReply> find_reply(AcceptedApiCall& call);
     Option<AskError> find_overload(AcceptedApiCall& call) const;
     AttemptVerdict request_attempt(AcceptedApiCall& call);
-    void store_reply_of(AcceptedApiCall const& call, KeyedReply const& reply);
+    void store_reply_of(AcceptedApiCall const& call, KeyedReply reply);
 
     GrainActivation& grain_;
     std::list<AcceptedApiCall> calls_;
@@ -189,7 +190,9 @@ std::optional<ApiReply> CallsPart::find_reply(AcceptedApiCall& call)
         }
         call.loaded->api_case().set_caller(message.payload(), {});
         return matches_fingerprint(grain_.host(), message, known->fingerprint())
-                   ? ApiReply{ApiOutcome::replied, known->reply()}
+                   ? ApiReply{lacks_reply(*known) ? ApiOutcome::reply_not_stored
+                                                  : ApiOutcome::replied,
+                              known->reply()}
                    : ApiReply{ApiOutcome::key_reused};
     }
     if (!is_authorized(call)) {
@@ -287,13 +290,19 @@ void CallsPart::end_turn()
     has_just_run_ = true;
 }
 
-void CallsPart::store_reply_of(AcceptedApiCall const& call, KeyedReply const& reply)
+void CallsPart::store_reply_of(AcceptedApiCall const& call, KeyedReply reply)
 {
-    Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
-    StoredReply stored{call.sequence, Timestamp::from_milliseconds(expiry.millis()),
-                       StoredReply::pack(reply, call.fingerprint)};
-    quota_.add(state().stored().replies, call.stored_key, stored);
-    state().add_reply(call.stored_key, std::move(stored));
+    Duration const retention = grain_.type().key_retention;
+    Duration const expiry =
+        wall_time(grain_) +
+        (call.sequence != 0 ? std::min(retention, sequence_retention) : retention);
+    // A client gets only the name of an error, whose fields may be large.
+    if (reply.error.is_some() && holds<AskError::Failed>(*reply.error)) {
+        reply.error = AskError{AskError::Failed{reply.error->name()}};
+    }
+    quota_.store(state(), call.stored_key,
+                 {call.sequence, Timestamp::from_milliseconds(expiry.millis()),
+                  StoredReply::pack(std::move(reply), call.fingerprint)});
 }
 
 // `Restarting` tells the front ends of the calls that have not begun to repeat them.

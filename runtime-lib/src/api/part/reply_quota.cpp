@@ -9,6 +9,9 @@ namespace janus::detail {
 namespace {
 
 constexpr std::size_t max_bytes_of_caller = 64 * 1024;
+constexpr std::size_t max_reply_size = max_bytes_of_caller / 4;
+// No error of a program has such a name.
+constexpr std::string_view dropped_reply = "@dropped";
 // Counting takes linear time, so a caller at its limit must not cause that with every call.
 constexpr Duration min_recount_interval = seconds(1);
 
@@ -30,6 +33,19 @@ std::size_t charge_for(String const& key, StoredReply const& reply)
 std::size_t present_charge(ReplyQuota::Replies const& replies, String const& key)
 {
     return replies.contains(key) ? charge_for(key, replies.at(key)) : 0;
+}
+
+// Dropping a smaller reply would save little, because the key and the fingerprint stay.
+bool is_large(StoredReply const& entry)
+{
+    return entry.packed.value.view().size() > 512 && !lacks_reply(entry);
+}
+
+StoredReply without_reply(StoredReply const& entry)
+{
+    return {entry.message_hash, entry.expires_at,
+            StoredReply::pack({AskError{AskError::Failed{String(dropped_reply)}}},
+                              entry.fingerprint())};
 }
 
 } // namespace
@@ -56,9 +72,37 @@ bool ReplyQuota::admits(Replies const& replies, String const& key, Duration now)
     return has_space();
 }
 
-void ReplyQuota::add(Replies const& replies, String const& key, StoredReply const& reply)
+bool lacks_reply(StoredReply const& entry)
 {
-    usage_[caller_in(key)] += charge_for(key, reply) - present_charge(replies, key);
+    return entry.packed.error.is_some() && entry.packed.error->name().view() == dropped_reply;
+}
+
+void ReplyQuota::store(PostState& state, String const& key, StoredReply entry)
+{
+    Replies const& replies = state.stored().replies;
+    std::string const caller = caller_in(key);
+    if (entry.packed.value.view().size() > max_reply_size) {
+        entry = without_reply(entry);
+    }
+    if (is_large(entry) && usage_[caller] > max_reply_size + present_charge(replies, key)) {
+        std::vector<String> others;
+        for (auto const& [other, stored] : replies) {
+            if (is_large(stored) && other.view().starts_with(reserved_key_prefix) &&
+                caller_in(other) == caller) {
+                others.push_back(other);
+            }
+        }
+        for (String const& other : others) {
+            replace(state, other, without_reply(replies.at(other)));
+        }
+    }
+    replace(state, key, std::move(entry));
+}
+
+void ReplyQuota::replace(PostState& state, String const& key, StoredReply entry)
+{
+    usage_[caller_in(key)] += charge_for(key, entry) - present_charge(state.stored().replies, key);
+    state.add_reply(key, std::move(entry));
 }
 
 void ReplyQuota::recount(Replies const& replies, Duration now)

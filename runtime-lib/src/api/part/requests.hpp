@@ -20,6 +20,7 @@ enum class ApiOutcome : std::uint8_t {
     panicked,
     too_large,
     unknown_case, ///< The host runs a version that cannot read the message or does not expose it.
+    reply_not_stored,
 };
 
 struct ApiReply {

@@ -22,6 +22,8 @@ namespace {
 
 // Tasks can change the state at any time, so a grain with tasks counts as changing this often.
 constexpr Duration task_check_interval = milliseconds(100);
+// Views that have taken this long make way for messages, for as long as they have taken.
+constexpr Duration max_view_time = milliseconds(5);
 // Feeds and clients have subscribed again within this time after the loss of a process.
 constexpr Duration resubscription_time = seconds(30);
 
@@ -43,10 +45,11 @@ public:
     void before_commit(Moment) override;
     void add_to_commit(Commit& commit) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
-    bool has_requests() const override { return !due_.empty(); }
+    bool has_requests() const override { return !due_.empty() && !rest_; }
     bool keeps_active() const override
     {
-        return !parked_.empty() || !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
+        return !parked_.empty() || (rest_ && !due_.empty()) ||
+               !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
     }
     bool needs_cell() const override { return !due_.empty() || !kept_.empty() || !parked_.empty(); }
 
@@ -62,6 +65,7 @@ private:
     bool has_running_tasks() const;
     bool may_have_changed();
     void keep_current_polls();
+    void reply_to_due_polls();
     bool try_reply(AcceptedPoll& poll);
     AttemptVerdict request_attempt(AcceptedPoll& poll);
     void read_into(PollReply& reply, ExposedMessage& message, bool is_local);
@@ -74,6 +78,7 @@ private:
     Changes changes_;
     std::optional<Countdown> expiry_; // of the first kept poll, or of an earlier one
     std::optional<Countdown> task_check_;
+    std::optional<Countdown> rest_; // while it runs, the due polls wait
 };
 
 bool ViewsPart::accept(Envelope& request, bool)
@@ -136,12 +141,25 @@ void ViewsPart::before_commit(Moment)
         }
     }
     keep_current_polls();
+    reply_to_due_polls();
+}
+
+void ViewsPart::reply_to_due_polls()
+{
+    if (rest_ && !rest_->has_ended()) {
+        return;
+    }
+    rest_.reset();
     due_.splice(due_.end(), parked_);
-    while (!due_.empty()) {
+    auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
+    for (Duration const start = due_.empty() ? Duration() : now(); !due_.empty() && !rest_;) {
         if (try_reply(due_.front())) {
             due_.pop_front();
         } else {
             parked_.splice(parked_.end(), due_, due_.begin());
+        }
+        if (Duration const taken = now() - start; taken > max_view_time) {
+            rest_.emplace(grain_.cell(), taken);
         }
     }
 }
@@ -269,6 +287,7 @@ std::optional<Duration> ViewsPart::on_end(IncarnationEnd const&)
     }
     changes_ = {};
     expiry_.reset();
+    rest_.reset();
     task_check_.reset();
     return std::nullopt;
 }
