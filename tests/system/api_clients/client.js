@@ -88,6 +88,39 @@ tests({
     Date.now = now;
     assert.deepEqual([outcome, attempts], [["Unavailable", 0, true], 1]);
   },
+  async "a token that never arrives holds up no call for longer than its timeout"() {
+    let isStuck = true;
+    const counter = as(() => isStuck ? new Promise(() => {}) : "ann", { timeout: 1000 }).Counter("token", 1);
+    assert.deepEqual(await failure(counter.add(1)), ["Unauthenticated", 0, false]);
+    isStuck = false;
+    assert.equal(await counter.add(2), 2);
+    const api = as(() => new Promise(() => {}), { timeout: Infinity });
+    const calls = [1, 2].map((amount) => failure(api.Counter("token", 1).add(amount)));
+    api.close();
+    assert.deepEqual(await Promise.all(calls), [["Closed", 0, false], ["Closed", 0, false]]);
+  },
+  async "bad arguments fail only their own view or call"() {
+    const record = recording(), api = as("ann", record), good = follow(api.Counter("token", 1).total());
+    const nested = (levels) => levels === 0 ? 0 : [nested(levels - 1)];
+    const table = api.Table("calls");
+    const refused = [api.Counter("\ud800", 1).total(), table.log({ "\udc00": 1 }), table.log({ other: nested(64) }), table.log(null)];
+    for (const view of refused) assert.deepEqual(await failure(view.refresh()), ["BadRequest", 400, false]);
+    assert.deepEqual(await failure(table.log({ other: "é".repeat(600_000) }).refresh()), ["TooLarge", 413, false]);
+    assert.deepEqual(await failure(api.Cursor().add("\ud800")), ["BadRequest", 400, false]);
+    await table.log({ other: nested(63), text: "\\ud800 😀" }).refresh();
+    assert.equal(await api.Counter("token", 1).total().refresh(), 2);
+    assert.deepEqual([good.states.map(({ status }) => status), record.sockets.length], [["loading", "live"], 1]);
+  },
+  async "a view beyond the limit shows why it waits, and begins when there is room"() {
+    const api = as("many"), views = Array.from({ length: 256 }, (_, at) => follow(api.Counter("many", at).total()));
+    for (const view of views) await view.until(({ status }) => status === "live");
+    const extra = follow(api.Counter("many", 256).total());
+    const { status, error } = await extra.until(({ error }) => error);
+    assert.deepEqual([status, error.code], ["loading", "TooManyRequests"]);
+    views[0].stop();
+    assert.equal((await extra.until(({ status }) => status === "live")).error, undefined);
+    api.close();
+  },
   async "each caller has its own view, until its permission ends"() {
     const [ann, bob] = ["ann", "bob"].map((name) => as(name).Table("views"));
     const early = follow(bob.hand());
