@@ -7,8 +7,8 @@
 
 namespace janus::api {
 
-/// Describes the grains that some `http.api` lists, or all exposed grains if the program has no
-/// such call. The program must have no errors. The comments come from `sources`.
+/// Describes the grains that some `http.api` lists, or all exposed grains if the program has
+/// neither such a call nor `main`. It must have no errors. The comments come from `sources`.
 Description describe(semantics::Program& program, source::SourceSet const& sources,
                      std::string title);
 

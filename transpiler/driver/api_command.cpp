@@ -31,7 +31,8 @@ std::optional<api::Description> describe_program(CommandLine const& line)
     api::Description made =
         api::describe(*result->program, result->loaded.sources, std::move(title));
     if (made.grains.empty()) {
-        fail("the program exposes no grain; write `@expose(calls: […], views: […])` before one");
+        fail("the program serves no grain; write `@expose(calls: […], views: […])` before one, "
+             "and list it in `http.api`");
         return std::nullopt;
     }
     std::set<std::string> names;

@@ -82,4 +82,6 @@ expect 's/^@name/@persist(.interval(100)) @name/' \
 expect 's/grain Shop/grain Store/; s/\[Shop\]/[Store]/; s/, \.Close\], views: .*/])/' \
     'error: Shop: is no longer exposed under this name' \
     'note: Store.Order: is newly exposed to clients'
+expect 's/http\.api\(.*"\/v1"\)/http.response(200)/' \
+    'error: Shop: is no longer exposed under this name'
 exit "$failed"
