@@ -82,6 +82,7 @@ TEST_CASE("a view that keeps ending processes is quarantined", "[api]")
     std::set<std::size_t> ended;
     room_counts.end_process = [&] {
         if (ended.insert(host).second) {
+            site.world.store().cut(host); // the view returns, but its process must write no more
             site.world.after({}, [&] { site.world.crash(host); });
         }
     };
@@ -130,6 +131,19 @@ TEST_CASE("a view continues with a delta through a migration, a crash and a lost
     site.settle();
     CHECK(view.last_delta == R"({"total":3})");
     ann.on_change = [](View const&) {};
+}
+
+TEST_CASE("a view leaves a frozen node as soon as calls do", "[api]")
+{
+    Site site(3);
+    site.place_room(1);
+    View const& view = site.open("ann").subscribe(whole_room);
+    site.settle();
+    site.world.freeze(1, seconds(18));
+    while (site.act("ann", "", 1, sequence(1), 2) != "200 1") {
+    }
+    site.pass(seconds(1));
+    CHECK(total_in(view) == 1);
 }
 
 TEST_CASE("a view is stale while its grain is unreachable", "[api]")
@@ -306,6 +320,7 @@ TEST_CASE("a client gets at most a mebibyte ahead", "[api]")
         site.act("ann", "fill a", 600'000 - i);
     }
     CHECK(slow.data_frames == 3);
+    CHECK(room_counts.views == 4); // the grain does no work for a client that does not read
 }
 
 TEST_CASE("subscriptions and retained values have limits", "[api]")
@@ -333,15 +348,20 @@ TEST_CASE("subscriptions and retained values have limits", "[api]")
 TEST_CASE("when all clients have left, no feed and no poll remains", "[api]")
 {
     Site site(2);
+    janus::detail::Metrics& metrics = site.world.node(0).runtime().metrics;
+    metrics.enable({});
     site.place_room(1);
     Browser& ann = site.open("ann");
     ann.subscribe(whole_room);
     ann.subscribe(own_note);
     site.settle();
+    CHECK(String(metrics.text()).contains("\njanus_api_subscriptions 2\n"));
     ann.socket.abort();
     site.pass(seconds(31));
     CHECK(site.front_end().feeds->count() == 0);
     CHECK(site.front_end().feeds->retained_bytes == 0);
+    CHECK(String(metrics.text()).contains("\njanus_api_subscriptions 0\n"));
+    CHECK(String(metrics.text()).contains("\njanus_api_view_bytes 0\n"));
     site.pass(janus::minutes(16));
     CHECK(room_counts.deactivations == room_counts.activations);
 }

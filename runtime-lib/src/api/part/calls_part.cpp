@@ -27,6 +27,7 @@ namespace {
 constexpr std::size_t max_waiting_api_calls = 10'000;
 // Our clients stop repeating a call after this time.
 constexpr Duration max_repetition_time = minutes(10);
+constexpr Duration sequence_retention = max_repetition_time + minutes(5);
 // Other clients do not say that a call is a repetition, so their calls count as recovered work for
 // this long after a process has been lost.
 constexpr Duration usual_repetition_time = seconds(10);
@@ -62,12 +63,18 @@ private:
     PostState& state() const { return grain_.incarnation().state().ensure_field<PostState>(); }
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool is_atomic() const { return grain_.type().persist == Persist::turn; }
+    bool is_authorized(AcceptedApiCall& call) const
+    {
+        return call.loaded->authorize(grain_, call.caller) ||
+               grain_.runtime().should_inject(bugs::runs_denied_call);
+    }
+    static Behaviour empty_turn() { co_return; }
     void take_from_mailbox();
     void examine_first();
     std::optional<ApiReply> find_reply(AcceptedApiCall& call);
     Option<AskError> find_overload(AcceptedApiCall& call) const;
     AttemptVerdict request_attempt(AcceptedApiCall& call);
-    void store_reply_of(AcceptedApiCall const& call, KeyedReply const& reply);
+    void store_reply_of(AcceptedApiCall const& call, KeyedReply reply);
 
     GrainActivation& grain_;
     std::list<AcceptedApiCall> calls_;
@@ -112,8 +119,7 @@ void CallsPart::take_from_mailbox()
     }
 }
 
-// A call that was ready before is examined again, because another turn may have come first. The
-// hook has thus always seen the state in which the handler begins.
+// A call that was ready before is examined again, because another turn may have come first.
 void CallsPart::before_commit(Moment)
 {
     is_first_ready_ = false;
@@ -184,11 +190,12 @@ std::optional<ApiReply> CallsPart::find_reply(AcceptedApiCall& call)
         }
         call.loaded->api_case().set_caller(message.payload(), {});
         return matches_fingerprint(grain_.host(), message, known->fingerprint())
-                   ? ApiReply{ApiOutcome::replied, known->reply()}
+                   ? ApiReply{lacks_reply(*known) ? ApiOutcome::reply_not_stored
+                                                  : ApiOutcome::replied,
+                              known->reply()}
                    : ApiReply{ApiOutcome::key_reused};
     }
-    if (!call.loaded->authorize(grain_, call.caller) &&
-        !runtime.should_inject(bugs::runs_denied_call)) {
+    if (!is_authorized(call)) {
         return ApiReply{ApiOutcome::denied};
     }
     if (has_key && !quota_.admits(state().stored().replies, call.stored_key, grain_.now())) {
@@ -241,10 +248,17 @@ AttemptVerdict CallsPart::request_attempt(AcceptedApiCall& call)
     return call.attempt.verdict();
 }
 
+// The hook runs once more, because `before_commit` is skipped while the state seems to expire. The
+// first run keeps a denial from becoming a turn, which would count as a use of the grain.
 Behaviour CallsPart::begin_turn()
 {
     AcceptedApiCall& call = calls_.front();
     is_first_ready_ = false;
+    if (!is_authorized(call)) {
+        call.reply.send(ApiReply{ApiOutcome::denied});
+        calls_.pop_front();
+        return empty_turn();
+    }
     call.attempt.begin();
     if (is_atomic()) {
         committer().begin_atomic_turn();
@@ -276,13 +290,19 @@ void CallsPart::end_turn()
     has_just_run_ = true;
 }
 
-void CallsPart::store_reply_of(AcceptedApiCall const& call, KeyedReply const& reply)
+void CallsPart::store_reply_of(AcceptedApiCall const& call, KeyedReply reply)
 {
-    Duration const expiry = wall_time(grain_) + grain_.type().key_retention;
-    StoredReply stored{call.sequence, Timestamp::from_milliseconds(expiry.millis()),
-                       StoredReply::pack(reply, call.fingerprint)};
-    quota_.add(state().stored().replies, call.stored_key, stored);
-    state().add_reply(call.stored_key, std::move(stored));
+    Duration const retention = grain_.type().key_retention;
+    Duration const expiry =
+        wall_time(grain_) +
+        (call.sequence != 0 ? std::min(retention, sequence_retention) : retention);
+    // A client gets only the name of an error, whose fields may be large.
+    if (reply.error.is_some() && holds<AskError::Failed>(*reply.error)) {
+        reply.error = AskError{AskError::Failed{reply.error->name()}};
+    }
+    quota_.store(state(), call.stored_key,
+                 {call.sequence, Timestamp::from_milliseconds(expiry.millis()),
+                  StoredReply::pack(std::move(reply), call.fingerprint)});
 }
 
 // `Restarting` tells the front ends of the calls that have not begun to repeat them.

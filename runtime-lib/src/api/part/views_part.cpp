@@ -14,6 +14,7 @@
 #include "message/countdown.hpp"
 #include "quarantine/attempt.hpp"
 #include "store/checksum.hpp"
+#include "task/task_group.hpp"
 
 namespace janus::detail {
 
@@ -21,6 +22,8 @@ namespace {
 
 // Tasks can change the state at any time, so a grain with tasks counts as changing this often.
 constexpr Duration task_check_interval = milliseconds(100);
+// Views that have taken this long make way for messages, for as long as they have taken.
+constexpr Duration max_view_time = milliseconds(5);
 // Feeds and clients have subscribed again within this time after the loss of a process.
 constexpr Duration resubscription_time = seconds(30);
 
@@ -42,10 +45,11 @@ public:
     void before_commit(Moment) override;
     void add_to_commit(Commit& commit) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
-    bool has_requests() const override { return !due_.empty(); }
+    bool has_requests() const override { return !due_.empty() && !rest_; }
     bool keeps_active() const override
     {
-        return !parked_.empty() || !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
+        return !parked_.empty() || (rest_ && !due_.empty()) ||
+               !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
     }
     bool needs_cell() const override { return !due_.empty() || !kept_.empty() || !parked_.empty(); }
 
@@ -58,8 +62,10 @@ private:
         bool is_counted = false;  // the version covers the changes in the next commit
     };
 
+    bool has_running_tasks() const;
     bool may_have_changed();
     void keep_current_polls();
+    void reply_to_due_polls();
     bool try_reply(AcceptedPoll& poll);
     AttemptVerdict request_attempt(AcceptedPoll& poll);
     void read_into(PollReply& reply, ExposedMessage& message, bool is_local);
@@ -72,6 +78,7 @@ private:
     Changes changes_;
     std::optional<Countdown> expiry_; // of the first kept poll, or of an earlier one
     std::optional<Countdown> task_check_;
+    std::optional<Countdown> rest_; // while it runs, the due polls wait
 };
 
 bool ViewsPart::accept(Envelope& request, bool)
@@ -81,6 +88,13 @@ bool ViewsPart::accept(Envelope& request, bool)
         due_.push_back(std::move(poll));
     }
     return true;
+}
+
+// `has_tasks` stays true after the last task has ended. Between handlers, no nursery is open.
+bool ViewsPart::has_running_tasks() const
+{
+    auto const* const tasks = static_cast<TaskGroup*>(grain_.cell().cold_state->loose_tasks.get());
+    return tasks != nullptr && !tasks->is_empty() && grain_.incarnation().scheduler().has_tasks();
 }
 
 bool ViewsPart::may_have_changed()
@@ -119,7 +133,7 @@ void ViewsPart::before_commit(Moment)
         changes_.is_counted = true;
         due_.splice(due_.end(), kept_);
     }
-    if (scheduler.has_tasks() && !task_check_) {
+    if (has_running_tasks() && !task_check_) {
         if (needs_cell()) {
             task_check_.emplace(grain_.cell(), task_check_interval);
         } else {
@@ -127,12 +141,25 @@ void ViewsPart::before_commit(Moment)
         }
     }
     keep_current_polls();
+    reply_to_due_polls();
+}
+
+void ViewsPart::reply_to_due_polls()
+{
+    if (rest_ && !rest_->has_ended()) {
+        return;
+    }
+    rest_.reset();
     due_.splice(due_.end(), parked_);
-    while (!due_.empty()) {
+    auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
+    for (Duration const start = due_.empty() ? Duration() : now(); !due_.empty() && !rest_;) {
         if (try_reply(due_.front())) {
             due_.pop_front();
         } else {
             parked_.splice(parked_.end(), due_, due_.begin());
+        }
+        if (Duration const taken = now() - start; taken > max_view_time) {
+            rest_.emplace(grain_.cell(), taken);
         }
     }
 }
@@ -260,6 +287,7 @@ std::optional<Duration> ViewsPart::on_end(IncarnationEnd const&)
     }
     changes_ = {};
     expiry_.reset();
+    rest_.reset();
     task_check_.reset();
     return std::nullopt;
 }
