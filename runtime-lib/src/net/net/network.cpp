@@ -1,7 +1,5 @@
 #include "net/network.hpp"
 
-#include <sys/resource.h>
-
 #include <fmt/format.h>
 
 #include "actor/activation.hpp"
@@ -28,11 +26,6 @@ std::shared_ptr<Net> net_of(Runtime& runtime)
     }
     if (runtime.executor() != nullptr) {
         fail_with(NetError::not_simulable{});
-    }
-    // Raise the limit of open files. The usual 1,024 only protects `select`, which we do not use.
-    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
-        files.rlim_cur = files.rlim_max;
-        ::setrlimit(RLIMIT_NOFILE, &files);
     }
     try {
         return open_tcp_net(PeerKind::any_host);
