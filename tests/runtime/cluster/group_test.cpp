@@ -281,7 +281,7 @@ TEST_CASE("publications that cannot reach the home become a gap", "[world]")
 TEST_CASE("an actor that publishes pauses while the home is behind, and loses nothing", "[world]")
 {
     Newsroom room(3, 0);
-    Inbox const& member = room.join(2);
+    Inbox const& member = room.join(0); // a slow link to a relay would be allowed to drop messages
     Inbox& publisher = room.inboxes.emplace_back();
     publisher.react = [&](NewsMsg::Item const& item) {
         room.group.publish(NewsMsg::Item{0, item.serial, std::string(std::size_t{6} << 20, 'x')});
